@@ -449,7 +449,7 @@ class ImpactHooks(Generic[S, M]):
     def switchover_steps(self, state: S, node: str) -> LifecycleSteps:
         """Return the steps with which a rolling maintenance moves the node's active roles to other nodes.
 
-        Unlike a drain, they are not reverted afterwards. See `Effect.avoided_by_switchover`.
+        Unlike a drain, they are not reverted afterwards. See `FailureEffect.avoided_by_switchover`.
         """
         return LifecycleSteps()
 

@@ -105,7 +105,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
     verdict = compute_verdict(state, current_problems)
     unreadable = unreadable_reason(state)
     # if every login was rejected, nothing is known about the cluster
-    any_login_accepted = any(node.connection_state is not Link.REFUSED for node in state.nodes.nodes)
+    any_login_accepted = any(node.connection_state is not Link.LOGIN_REFUSED for node in state.nodes.nodes)
     if (verdict.severity >= Severity.CRITICAL and any_login_accepted) or not unreadable:
         status = _PLUGIN_STATUSES[verdict.severity]
         label = _plugin_label(verdict.severity)

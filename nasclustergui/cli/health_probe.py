@@ -20,7 +20,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.local import profiles
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.machines.model import Link
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -30,7 +30,7 @@ def probe(options: Namespace) -> int:
     profile = profiles.load_profile(selected_profile_file(options.cluster))
     declined_prompts: list[LoginPrompt] = []
     # Without the keyring, which may open a dialog of its own.
-    credentials = StoredCredentials(SecretStore(load_keyring=lambda: None), declined_prompts.append)
+    credentials = StoreOrPromptCredentials(SecretStore(load_keyring=lambda: None), declined_prompts.append)
     with closing(Session(profile, credentials)) as session:
         session.nodes.connect_all()
         session.skip_slow_nodes()
@@ -43,7 +43,7 @@ def probe(options: Namespace) -> int:
 
 def summarize_health(state: ClusterState, lacks_password: bool) -> ClusterHealth:
     """Return the overall status. What could not be read for want of a login is not reported as the cluster's fault."""
-    refused = [node for node in state.nodes.nodes if node.connection_state is Link.REFUSED]
+    refused = [node for node in state.nodes.nodes if node.connection_state is Link.LOGIN_REFUSED]
     unreadable = unreadable_reason(state)
     if any(node.host_key_untrusted for node in refused):
         title = _("Open the cluster to check the host keys of its nodes.")

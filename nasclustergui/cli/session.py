@@ -19,7 +19,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_day_and_time
 from nasclustergui.local import profiles
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.remote.ssh.nodes import SshNodes
 
 if TYPE_CHECKING:
@@ -52,7 +52,7 @@ def open_session(options: Namespace) -> Iterator[Session]:
         return
     file = selected_profile_file(options.cluster)
     profile = profiles.load_profile(file)
-    credentials = StoredCredentials(SecretStore(), ask_secret)
+    credentials = StoreOrPromptCredentials(SecretStore(), ask_secret)
     # A command may name a "module:function" that applies its own login options to the profile and the credentials.
     if adapt := getattr(options, "adapt", ""):
         profile, credentials = import_function(adapt)(profile, credentials, options)

@@ -24,7 +24,7 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.profile_validation import host_errors
 from nasclustergui.local import profiles
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.route import Route, SshConfig, parse_destination
 from nasclustergui.remote.ssh.route_text import route_data, route_lines
@@ -85,7 +85,8 @@ def _print_route(host: str, host_route: Route | NasError) -> None:
 def trust(options: Namespace) -> Exit:
     """Connect to every node until no new keys appear. An accepted jump host may reveal more unknown keys."""
     nodes = SshNodes(
-        profiles.load_profile(selected_profile_file(options.cluster)), StoredCredentials(SecretStore(), ask_secret)
+        profiles.load_profile(selected_profile_file(options.cluster)),
+        StoreOrPromptCredentials(SecretStore(), ask_secret),
     )
     rejected: set[str] = set()
     try:

@@ -30,7 +30,7 @@ def node_status_label(state: ClusterState, node: NodeState) -> NodeStatusLabel:
     """Return the connection problem if there is one, else the most severe subsystem status, else Online."""
     if node.connection_state is LinkState.CONNECTING:
         return NodeStatusLabel("unknown", _("Connecting"))
-    if node.connection_state is LinkState.REFUSED:
+    if node.connection_state is LinkState.LOGIN_REFUSED:
         return NodeStatusLabel("warn", _("Login failed"), node.error.removeprefix(f"{node.name}: "))
     if node.connection_state is LinkState.LOST:
         last_seen = _("last seen {time}").format(time=short_time(node.last_seen_at)) if node.last_seen_at else ""

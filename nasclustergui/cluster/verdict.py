@@ -108,7 +108,7 @@ def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
         ):
             title = _("The SSH server on {node} is not responding").format(node=node.name)
             problem = replace(problem, title=title, urgency=Urgency.CAUSES_OTHER_PROBLEMS)
-    if node is not None and all(other.connection_state is LinkState.REFUSED for other in state.nodes.nodes):
+    if node is not None and all(other.connection_state is LinkState.LOGIN_REFUSED for other in state.nodes.nodes):
         # This is why nothing can be read. An untrusted host key ranks above a failed login.
         urgency = Urgency.CLUSTER_BLOCKED if node.host_key_untrusted else Urgency.NODE_BLOCKED
         return replace(problem, severity=Severity.CRITICAL, urgency=urgency)

@@ -42,7 +42,7 @@ class Job:
 
     Attributes:
         number: Unique within this process.
-        affected_resources: The resource paths that it changes. Jobs with overlapping paths run one after another.
+        locked_resources: The resource paths that it changes. Jobs with overlapping paths run one after another.
         started_by: The user who started it.
         unlisted: True for background polling, which is not shown in the job list.
         activity_text: The current activity.
@@ -63,7 +63,7 @@ class Job:
     def __init__(
         self,
         title: str,
-        affected_resources: tuple[str, ...] = (),
+        locked_resources: tuple[str, ...] = (),
         *,
         started_by: str = "",
         unlisted: bool = False,
@@ -71,7 +71,7 @@ class Job:
     ) -> None:
         self.number = next(_job_numbers)
         self.title = title
-        self.affected_resources = affected_resources
+        self.locked_resources = locked_resources
         self.started_by = started_by
         self.unlisted = unlisted
         self.icon = icon

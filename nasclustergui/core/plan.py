@@ -215,7 +215,7 @@ class Recipe:
     cancel_effect_text="cancel_effect",
     estimated_seconds="seconds",
     undo_text="undo",
-    affected_resources="touches",
+    locked_resources="touches",
     confirmation_name="confirm",
     takes_cluster_lock="guarded",
 )
@@ -230,7 +230,7 @@ class Plan:
         consequences: What the change means for data and clients, most severe first.
         undo_text: Sentences on how to reverse the change.
         confirmation_name: The name that the user must type to confirm a risky plan.
-        affected_resources: The resource paths that it changes, such as "gluster/data/settings". Plans with overlapping
+        locked_resources: The resource paths that it changes, such as "gluster/data/settings". Plans with overlapping
             paths run one after another.
         estimated_seconds: The estimated duration, or None if unknown.
         cancel_effect_text: What cancelling it partway leaves behind.
@@ -249,7 +249,7 @@ class Plan:
     consequences: tuple[Consequence, ...] = ()
     undo_text: str = ""
     confirmation_name: str = ""
-    affected_resources: tuple[str, ...] = ()
+    locked_resources: tuple[str, ...] = ()
     estimated_seconds: float | None = None
     cancel_effect_text: str = ""
     icon: str = "list-checks"
@@ -285,9 +285,9 @@ class Plan:
         return tuple(dict.fromkeys(step.unverified_reason for step in self.steps if step.unverified_reason))
 
     @property
-    def first_affected_resource(self) -> str:
+    def first_locked_resource(self) -> str:
         """The first resource path. Earlier releases use it to decide which plans must not run concurrently."""
-        return self.affected_resources[0] if self.affected_resources else ""
+        return self.locked_resources[0] if self.locked_resources else ""
 
     def with_postconditions(self, *conditions: Postcondition, after_undo: Iterable[Postcondition] = ()) -> Plan:
         """Return the plan with postconditions for its completion and for the completion of its rollback.

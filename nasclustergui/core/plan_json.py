@@ -42,8 +42,8 @@ def plan_data(plan: Plan) -> dict[str, Any]:
             {"severity": consequence.severity.name.lower(), "title": consequence.title, "text": consequence.text}
             for consequence in plan.consequences
         ],
-        "touches": list(plan.affected_resources),
-        "lane": plan.first_affected_resource,  # For earlier releases.
+        "touches": list(plan.locked_resources),
+        "lane": plan.first_locked_resource,  # For earlier releases.
         **_stored_attributes(plan, ("seconds", "created", "rollback", "guarded")),
     }
 
@@ -139,7 +139,7 @@ def _parse_plan(data: Mapping[str, Any]) -> Plan:
     return Plan(
         **texts,
         steps=steps,
-        affected_resources=_parse_affected_resources(data),
+        locked_resources=_parse_locked_resources(data),
         consequences=tuple(
             _parse_consequence(_as_dict(consequence)) for consequence in _typed_value(data, "meaning", list)
         ),
@@ -151,7 +151,7 @@ def _parse_plan(data: Mapping[str, Any]) -> Plan:
     )
 
 
-def _parse_affected_resources(data: Mapping[str, Any]) -> tuple[str, ...]:
+def _parse_locked_resources(data: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the plan's resource paths. Earlier releases stored a single one, as "lane"."""
     lane = _typed_value(data, "lane", str)
     if "touches" in data:

@@ -51,7 +51,7 @@ def with_steps_of_chained_plans(plan: Plan) -> Plan:
     return replace(plan, steps=tuple(steps), follow_up_recipe=None)
 
 
-def replannable(function: Callable[P, Plan]) -> Callable[P, Plan]:
+def rebuildable_from_fresh_state(function: Callable[P, Plan]) -> Callable[P, Plan]:
     """Decorate a pure planning function so that its plans carry their recipe and can be rebuilt from fresh state."""
 
     @wraps(function)

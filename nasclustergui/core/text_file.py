@@ -52,7 +52,7 @@ class LineEdits(Generic[F]):
         return self._lines.get(index, "")
 
     def replace_line(self, index: int, text: str = "") -> None:
-        """Replace a line, or delete it if `line_text` is empty."""
+        """Replace a line, or delete it if `text` is empty."""
         self._lines[index] = text
 
     def insert_after(self, index: int, *lines: str) -> None:

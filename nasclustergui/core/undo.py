@@ -42,7 +42,7 @@ def undo_plan(plan: Plan) -> Plan | None:
         consequences=_consequences(Risk.worst(*(step.risk for step in steps))),
         undo_text=undo,
         confirmation_name=plan.confirmation_name,
-        affected_resources=plan.affected_resources,
+        locked_resources=plan.locked_resources,
         estimated_seconds=plan.estimated_seconds,
         icon="undo-2",
         takes_cluster_lock=plan.takes_cluster_lock,

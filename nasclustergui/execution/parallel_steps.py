@@ -72,7 +72,7 @@ class _NodeJob(Job):
     """The job of one node. It passes on its output and results, but not its activity, which would hide the others'."""
 
     def __init__(self, parent: Job) -> None:
-        super().__init__(parent.title, parent.affected_resources, started_by=parent.started_by)
+        super().__init__(parent.title, parent.locked_resources, started_by=parent.started_by)
         self._parent = parent
 
     def write_output(self, node: str, line: str) -> None:

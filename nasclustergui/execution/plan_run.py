@@ -84,7 +84,7 @@ class PlanRunRecorder:
         remarks = "\n".join(self.job.notices)
         entry = replace(self._entry, kind=AuditKind.PLAN_START, step=1, confirmed=typed_confirmation, output=remarks)
         # `touches` are the resource paths that the plan changes, and `back` is its undo plan.
-        self._audit(replace(entry, touches=self.plan.affected_resources, back=self._undo_json))
+        self._audit(replace(entry, touches=self.plan.locked_resources, back=self._undo_json))
 
     def finish(self, outcome: str) -> None:
         """Log the end of the plan. Its steps are already logged, so a write error only appears in the output."""

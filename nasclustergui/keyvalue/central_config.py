@@ -32,11 +32,11 @@ class CentralConfig(NamedTuple):
     def write_plan_factory(self, key: str, value: str) -> DriftPlanner | None:
         """Return a function that plans to write `value` to the key, or None without a store."""
         from nasclustergui.keyvalue.keys.plans import plan_save
-        from nasclustergui.keyvalue.location import StoreLocation
+        from nasclustergui.keyvalue.location import StoreIdentity
 
         if self.store is None:
             return None
-        return partial(plan_save, key.encode(), self.entries.get(key), value.encode(), store=StoreLocation(self.store))
+        return partial(plan_save, key.encode(), self.entries.get(key), value.encode(), store=StoreIdentity(self.store))
 
 
 def read_central_config(cluster: Cluster, job: Job) -> CentralConfig:

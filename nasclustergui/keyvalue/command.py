@@ -12,7 +12,7 @@ from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.plan import Plan
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.session.session import Session
 
 T = TypeVar("T")
@@ -24,7 +24,7 @@ class KeyCommandContext:
 
     session: Session
     options: Namespace
-    location: StoreLocation
+    location: StoreIdentity
     keyspace: Callable[[], KeySpace]
 
     @property

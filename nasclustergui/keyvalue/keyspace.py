@@ -7,7 +7,7 @@ from typing import NamedTuple, Protocol
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.remote.keyvalue.store import KeyValueStore, Watch
 from nasclustergui.remote.keyvalue.types import Listing, OnEvents, OnState, prefix_end, printable
 
@@ -80,7 +80,7 @@ class KeySpace(Protocol):
     def client(self) -> KeyValueStore: ...
 
     @property
-    def location(self) -> StoreLocation: ...
+    def location(self) -> StoreIdentity: ...
 
     def readable_ranges(self, job: Job, prefix: bytes = b"") -> ReadableRanges:
         """Read which keys under the prefix may be read. Call this before `read_page` and `watch_range`."""

@@ -15,7 +15,7 @@ from nasclustergui.remote.keyvalue.types import to_bytes
 
 
 @dataclass(frozen=True)
-class StoreLocation:
+class StoreIdentity:
     """The cluster's etcd, or one Consul datacenter. A `datacenter` of "" is the cluster's own."""
 
     kind: StoreKind
@@ -78,4 +78,4 @@ class StoreLocation:
         return _("Consul keeps no history of keys. Export them to keep their current values.")
 
 
-ETCD_LOCATION = StoreLocation(StoreKind.ETCD)
+ETCD_LOCATION = StoreIdentity(StoreKind.ETCD)

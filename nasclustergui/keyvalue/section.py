@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.section import Section
@@ -29,7 +29,7 @@ class KeyReader(BackgroundReader[KeySpaceT]):
         jobs: JobRunner | None,
         keyspace: Callable[[], KeySpaceT] | None,
         *,
-        location: StoreLocation,
+        location: StoreIdentity,
         page_id: str,
     ) -> None:
         super().__init__(jobs, keyspace)
@@ -42,7 +42,7 @@ class KeyReader(BackgroundReader[KeySpaceT]):
 AnyKeyReader = KeyReader[Any]
 
 
-class KeySection(Section):
+class KeyValueSection(Section):
     """A tab of the etcd or Consul page. `query_job` is the running job of `run_query`, if any."""
 
     reader: AnyKeyReader

@@ -140,7 +140,7 @@ class AuditedChange:
         at: The Unix time when it started.
         host: The user's workstation.
         nodes: The nodes on which commands ran, without duplicates.
-        affected_resources: The resource paths that it changed.
+        locked_resources: The resource paths that it changed.
         outcome: "done", "failed", "unknown", "cancelled", "not in effect", "left running", or "" if no end is recorded.
             For a terminal: "opened" or "closed".
         ended_at: The Unix time when it ended, or None if no end is recorded.
@@ -154,7 +154,7 @@ class AuditedChange:
     user: str = ""
     host: str = ""
     nodes: tuple[str, ...] = ()
-    affected_resources: tuple[str, ...] = ()
+    locked_resources: tuple[str, ...] = ()
     outcome: str = ""
     ended_at: float | None = None
     offsets: tuple[int, ...] = ()
@@ -195,7 +195,7 @@ class _ChangeBuilder:
             user=user,
             host=host,
             nodes=tuple(self.nodes),
-            affected_resources=tuple(map(str, touches)) if isinstance(touches, list) else (),
+            locked_resources=tuple(map(str, touches)) if isinstance(touches, list) else (),
             outcome=self.outcome,
             ended_at=self.ended,
             offsets=tuple(self.offsets),

@@ -112,7 +112,7 @@ class SecretStore:
         ).format(reason=str(error) or type(error).__name__)
 
 
-class StoredCredentials(Credentials):
+class StoreOrPromptCredentials(Credentials):
     """Provides login secrets from the store, or else by prompting the user with `ask`."""
 
     def __init__(self, store: SecretStore, ask: PromptHandler | None = None) -> None:

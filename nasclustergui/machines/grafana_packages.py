@@ -12,7 +12,7 @@ from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.files import files_deleted_postcondition
-from nasclustergui.machines.packages import package_command, packages_are_installed
+from nasclustergui.machines.packages import apt_script_command, packages_are_installed
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.upload import upload_step
@@ -72,4 +72,4 @@ def _removal_step(title: str, node: str, command: Command) -> Step:
 
 
 def _script(name: str, *args: str) -> Command:
-    return package_command(load_compact_script("grafana_packages", name), *args)
+    return apt_script_command(load_compact_script("grafana_packages", name), *args)

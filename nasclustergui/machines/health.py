@@ -70,7 +70,7 @@ def _common_text(texts: Iterable[str]) -> str:
 
 def _connection_problems(node: NodeState) -> Iterator[Problem]:
     key = f"nodes/{node.name}/link"
-    if node.connection_state is LinkState.REFUSED:
+    if node.connection_state is LinkState.LOGIN_REFUSED:
         title = connection_refusal_title((node,))
         text = join_sentences(_error_text(node))
         advice = (node.hint,) if node.hint else ()

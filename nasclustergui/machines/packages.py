@@ -64,7 +64,7 @@ def read_packages(node: Node, packages: Sequence[str], job: Job | None = None) -
     )
 
 
-def package_command(script: str, *args: str, timeout: float | None = INSTALL_TIMEOUT) -> Command:
+def apt_script_command(script: str, *args: str, timeout: float | None = INSTALL_TIMEOUT) -> Command:
     """Return a command for a script that calls `apt_install`, `apt_get` or `apt_repair` (resources/packages/apt.sh).
 
     The script runs to its end even if the connection is lost, and only one runs on a node at a time.
@@ -79,7 +79,7 @@ def is_package_command(command: Command) -> bool:
 
 def install_packages(packages: Sequence[str]) -> Command:
     """Return the command that refreshes the package lists and installs the packages ("name" or "name=version")."""
-    return package_command(load_compact_script("packages", "rpm_name.sh") + _INSTALL, *packages)
+    return apt_script_command(load_compact_script("packages", "rpm_name.sh") + _INSTALL, *packages)
 
 
 def packages_are_installed(packages: Sequence[str]) -> Postcondition:

@@ -145,7 +145,8 @@ _mask_patterns_cached = lru_cache(4096)(mask_secret_patterns)  # A state's short
 
 
 def _mask_text(text: str) -> str:
-    if len(text) >= _MAX_CACHED_LENGTH or text.startswith("@"):  # "@" may begin a length prefix.
+    # The output of balancer/read.pl has headers "@NAME LENGTH", whose lengths must be updated after masking.
+    if len(text) >= _MAX_CACHED_LENGTH or text.startswith("@"):
         return transform_text(text, mask_secrets)
     return _mask_patterns_cached(hide_secrets(text))  # Known secrets come and go, and must not enter the cache.
 

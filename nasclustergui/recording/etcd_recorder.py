@@ -20,7 +20,7 @@ from nasclustergui.recording.answers import dump_masked, serialize_error
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.remote.etcd.client import EtcdClient, read_page, watch_range
 from nasclustergui.remote.etcd.users import readable_ranges
-from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState, prefix_end
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchState, WatchStateKind, prefix_end
 
 T = TypeVar("T")
 ETCD_SOURCE = "etcd"  # The source of etcd's responses, and the name of its key stream.
@@ -156,7 +156,7 @@ class EtcdRecorder:
         self._recorder.record_entry(ETCD_SOURCE, _encode(rows))
 
     def _on_state(self, state: WatchState) -> None:
-        if state.kind is WatchKind.COMPACTED:
+        if state.kind is WatchStateKind.COMPACTED:
             self._request_listing()
 
 

@@ -26,7 +26,7 @@ from nasclustergui.remote.etcd.connection import MemberConnection
 from nasclustergui.remote.etcd.endpoint import Endpoint
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT
 from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch
-from nasclustergui.remote.keyvalue.types import KeyValue, OnEvents, OnState, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import KeyValue, OnEvents, OnState, WatchState, WatchStateKind
 
 T = TypeVar("T")
 _OPEN_END = b"\0"  # As range_end, means no upper bound.
@@ -160,10 +160,10 @@ class PlaybackWatch(KeyWatch):
         begin = self._next_revision or store.first_revision + 1
         if self._store is None:
             self._store = store
-            self._notify(WatchState(WatchKind.CONNECTED, endpoint, begin))
+            self._notify(WatchState(WatchStateKind.CONNECTED, endpoint, begin))
         if store is not self._store or revision < begin - 1:
             self._store = store
-            self._notify(WatchState(WatchKind.COMPACTED, endpoint, revision))
+            self._notify(WatchState(WatchStateKind.COMPACTED, endpoint, revision))
         elif events := store.changes(*self._range, begin - 1, revision):
             self._call_safely(self._on_events, events)
         self._next_revision = revision + 1

@@ -1,6 +1,6 @@
 """The resource paths of plans about nodes, and the subsystems that a plan may have changed. No I/O.
 
-A plan lists the resources that it changes as paths in `Plan.affected_resources`. Plans whose paths overlap never run
+A plan lists the resources that it changes as paths in `Plan.locked_resources`. Plans whose paths overlap never run
 together. These are not file paths: "node/NAME/system" stands for a node's /etc/hosts and systemd units, and "node/NAME"
 for everything on that node.
 """
@@ -36,5 +36,5 @@ def subsystems_changed_by(plan: Plan, subsystems: Collection[str]) -> set[str]:
     return {
         name
         for name in subsystems
-        if affects_all or name in drivers or resources_overlap(plan.affected_resources, (name,))
+        if affects_all or name in drivers or resources_overlap(plan.locked_resources, (name,))
     }

@@ -81,8 +81,8 @@ def put_step(
 ) -> Step:
     """Return a step that writes a key, or deletes it if `value` is None. Its undo restores `before`.
 
-    Without a `store`, it is kept locally under the name `cluster`. Use this in a `replannable` function: its plan is
-    rebuilt from fresh state before it runs, which detects concurrent changes.
+    Without a `store`, it is kept locally under the name `cluster`. Use this in a `rebuildable_from_fresh_state`
+    function: its plan is rebuilt from fresh state before it runs, which detects concurrent changes.
     """
     args = {} if store else SHOW_STDIN
     undo = _command(key, before, store, cluster)

@@ -20,7 +20,7 @@ UPDATE_INTERVAL_MS = 2000
 
 
 def system_report() -> str:
-    """Return system information for a bug report. Contains no cluster or personal data."""
+    """Return system information for a bug report. It contains no cluster data."""
     screen = QGuiApplication.primaryScreen()
     width = screen.size().width()
     height = screen.size().height()

@@ -110,7 +110,7 @@ class AppFeatures(QObject):
         if settings != self.settings and not self._smoke:
             self.settings = settings
             # jobs that affect the same resource run one after the other
-            self._jobs.submit_unlisted(self, partial(update_settings, **values), affected_resources=("settings",))
+            self._jobs.submit_unlisted(self, partial(update_settings, **values), locked_resources=("settings",))
 
     def close(self) -> None:
         """Save the window geometry."""

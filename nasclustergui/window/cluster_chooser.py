@@ -130,5 +130,5 @@ class ClusterChooser(DialogFrame):
             work=partial(profiles.remove_profile, path),
             on_done=lambda _result: self.cluster_list.refresh(),
             on_failed=failed,
-            affected_resources=("profiles",),  # Runs after any other job that changes the profile files
+            locked_resources=("profiles",),  # Runs after any other job that changes the profile files
         )

@@ -19,7 +19,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.settings import START_PAGE, LaunchOptions, Settings
 from nasclustergui.local import profiles
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.recording import DEMO_RECORDING_NAME, RECORDING_SUFFIX
 from nasclustergui.recording.retention import daily_recorder
 from nasclustergui.session.session import Session
@@ -236,7 +236,7 @@ class ClusterOpener(QObject):
         self._close_cluster()
         self._profile_path = path
         self._prompts = self._prompter.for_cluster(profile)
-        session = Session(profile, StoredCredentials(self._secret_store, self._prompts))
+        session = Session(profile, StoreOrPromptCredentials(self._secret_store, self._prompts))
         session.file = path
         settings = self.app_features.settings
         if settings.keep_days and not self.launch_options.smoke:
@@ -279,7 +279,7 @@ class ClusterOpener(QObject):
 
         if self.workspace is None or self._profile_path is None or self._prompts is None:
             return
-        credentials = partial(StoredCredentials, self._secret_store, self._prompts)
+        credentials = partial(StoreOrPromptCredentials, self._secret_store, self._prompts)
         flow = AddNodeFlow(
             session=self.workspace.session,
             path=self._profile_path,

@@ -26,7 +26,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.registry import configured_subsystems, subsystems
 from nasclustergui.remote.node import run_checked
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -143,7 +143,7 @@ def connection_tester(prompter: CredentialPrompter, store: SecretStore) -> Conne
         prompts = prompter.for_cluster(profile)
         unsubscribe = job.on_cancel(prompts.close)
         try:
-            run_connection_test(profile, StoredCredentials(store, prompts), job, report)
+            run_connection_test(profile, StoreOrPromptCredentials(store, prompts), job, report)
         finally:
             unsubscribe()
             prompts.close()

@@ -398,7 +398,7 @@ class ClusterController(QObject):
         With `wait`, wait indefinitely for another administrator's cluster lock.
         """
         plan = plan.with_author(self.session.user)
-        job = Job(plan.title, plan.affected_resources, started_by=self.session.user, icon=plan.icon)
+        job = Job(plan.title, plan.locked_resources, started_by=self.session.user, icon=plan.icon)
         job.cancel_effect_text = plan.cancel_effect_text
         started = Event(wall_time(), Severity.INFO, _("Started: {title}").format(title=plan.title))
         self.event_log.add(plan_events=(started,))

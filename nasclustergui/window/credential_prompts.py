@@ -58,8 +58,8 @@ class ClusterPrompts:
 class CredentialPrompter(QObject):
     """Queues login prompts and shows them in the GUI thread.
 
-    Use it as `StoredCredentials(store, prompter.for_cluster(profile))`. A prompt blocks its worker thread until the
-    user answers or cancels, or until `close`. The waiting threads are daemons, so they never delay the exit.
+    Use it as `StoreOrPromptCredentials(store, prompter.for_cluster(profile))`. A prompt blocks its worker thread until
+    the user answers or cancels, or until `close`. The waiting threads are daemons, so they never delay the exit.
 
     Attributes:
         dialog: The open dialog, or None.

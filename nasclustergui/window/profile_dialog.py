@@ -167,7 +167,7 @@ class ProfileDialog(DialogFrame):
 
         # jobs that affect the same resource run one after the other
         self._jobs.submit_unlisted(
-            owner=self, work=save, on_done=self._on_saved, on_failed=self._on_failed, affected_resources=("profiles",)
+            owner=self, work=save, on_done=self._on_saved, on_failed=self._on_failed, locked_resources=("profiles",)
         )
 
     def _on_saved(self, outcome: tuple[Path, Profile]) -> None:

@@ -169,7 +169,7 @@ class SettingsDialog(SmallDialog):
     def _save(self) -> None:
         # jobs that affect the same resource run one after the other
         self._jobs.submit_unlisted(
-            self, partial(save_settings, self.settings), on_failed=self._on_failed, affected_resources=("settings",)
+            self, partial(save_settings, self.settings), on_failed=self._on_failed, locked_resources=("settings",)
         )
 
     def _on_failed(self, error: Exception) -> None:

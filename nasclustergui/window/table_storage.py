@@ -31,7 +31,7 @@ class FileTableStorage(TableStorage):
         self._choices: dict[str, ColumnChoices] = {}
         self._has_warned = False
         jobs.submit_unlisted(
-            self, partial(load_column_choices, self._path), on_done=self._on_loaded, affected_resources=_TOUCHES
+            self, partial(load_column_choices, self._path), on_done=self._on_loaded, locked_resources=_TOUCHES
         )
 
     def column_choices(self, table_id: str) -> ColumnChoices:
@@ -40,7 +40,7 @@ class FileTableStorage(TableStorage):
     def save_column_choices(self, table_id: str, choices: ColumnChoices) -> None:
         self._choices[table_id] = choices
         save = partial(save_column_choices, self._path, table_id, choices)
-        self._jobs.submit_unlisted(self, save, on_failed=self._on_save_failed, affected_resources=_TOUCHES)
+        self._jobs.submit_unlisted(self, save, on_failed=self._on_save_failed, locked_resources=_TOUCHES)
 
     def export(self, path: Path, build_text: Callable[[], str]) -> None:
         message = _("Table exported to {file}").format(file=path.name)

@@ -152,7 +152,7 @@ class WelcomePage(BackgroundWidget):
         """Reload the stored clusters and update the available actions."""
         self.demo_button.setVisible(bool(demo_files()))
         self.cluster_list.refresh()
-        self._jobs.submit_unlisted(self, list_drafts, on_done=self._show_drafts, affected_resources=(DRAFTS_RESOURCE,))
+        self._jobs.submit_unlisted(self, list_drafts, on_done=self._show_drafts, locked_resources=(DRAFTS_RESOURCE,))
 
     def _show_drafts(self, drafts: Mapping[str, Path]) -> None:
         clear_layout(self._drafts)

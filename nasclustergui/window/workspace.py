@@ -496,8 +496,10 @@ def _profile_summary(session: Session) -> str:
 def _staleness_notes(state: ClusterState) -> list[str]:
     """Return short descriptions of what is not up to date."""
     notes = []
-    refused = [node for node in state.nodes.nodes if node.connection_state is Link.REFUSED]
-    offline = [node.name for node in state.nodes.nodes if not node.online and node.connection_state is not Link.REFUSED]
+    refused = [node for node in state.nodes.nodes if node.connection_state is Link.LOGIN_REFUSED]
+    offline = [
+        node.name for node in state.nodes.nodes if not node.online and node.connection_state is not Link.LOGIN_REFUSED
+    ]
     if offline:
         text = ngettext("{names} is not responding", "{names} are not responding", len(offline))
         notes.append(text.format(names=", ".join(offline)))

@@ -23,7 +23,7 @@ STEP_COUNT = 8
 
 def setup_wizards(window: QWidget | None, jobs: JobRunner) -> Iterator[SetupWizard]:
     report = report_with(survey(1, cores=2, programs_by_port={2379: "web"}), survey(2, cores=2))
-    proposal = SetupProposal(report, DESCRIPTION.ssh_profile)
+    proposal = SetupProposal(report, DESCRIPTION.ssh_only_profile)
     machines = tuple(replace(machine, disks=("/dev/sdb",)) for machine in DESCRIPTION.machines)
     states = (StepState.FAILED, StepState.DONE, StepState.NOT_RUN)
     for index in range(STEP_COUNT):

@@ -156,7 +156,7 @@ def test_undo_a_change(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> N
         monkeypatch.setattr(AuditChangeReader, name, inspect.unwrap(getattr(AuditChangeReader, name)))
     session = live.workspace.session
     entry = AuditEntry(
-        "start", session.profile.name, "plan-1", SET.title, touches=SET.affected_resources, back=undo_plan_json(SET)
+        "start", session.profile.name, "plan-1", SET.title, touches=SET.locked_resources, back=undo_plan_json(SET)
     )
     session.audit.write(entry)
     session.audit.write(AuditEntry("end", session.profile.name, "plan-1", SET.title, outcome="done"))

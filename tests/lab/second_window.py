@@ -52,7 +52,7 @@ def slow_plan(title: str, cluster: str, steps: int, seconds: float, **more: Any)
     short = title.split()[0]
     script = f"echo {short} begin >> {MARKS}; sleep {seconds}; echo {short} end >> {MARKS}"
     step = Step(f"Take {seconds} s", "node1", Command(("sh", "-c", script), timeout=60.0), "nodes")
-    return Plan(title, cluster, (step,) * steps, affected_resources=("test",), **more)
+    return Plan(title, cluster, (step,) * steps, locked_resources=("test",), **more)
 
 
 def gated_plan(title: str, cluster: str, gates: int, **more: Any) -> Plan:
@@ -67,7 +67,7 @@ def gated_plan(title: str, cluster: str, gates: int, **more: Any) -> Plan:
     steps = (
         Step(f"Gate {k}", "node1", Command(("sh", "-c", script(k)), timeout=60.0), "nodes") for k in range(1, gates + 1)
     )
-    return Plan(title, cluster, tuple(steps), affected_resources=("test",), **more)
+    return Plan(title, cluster, tuple(steps), locked_resources=("test",), **more)
 
 
 class _ChildWindow:

@@ -16,7 +16,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import HostKeyChanged, LoginRefused, NasError, SudoRefused
 from nasclustergui.core.profile import NodeProfile, Profile, SshDefaults
 from nasclustergui.local import profiles
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.remote.node import run_checked
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -56,7 +56,7 @@ class SimulatedUser:
     def connect(self, profile: Profile) -> SshNodes:
         """Connect to the profile's nodes, with prompts going to this user."""
         asks = self.asker.for_cluster(profile)
-        nodes = SshNodes(profile, StoredCredentials(SecretStore(lambda: None), asks))
+        nodes = SshNodes(profile, StoreOrPromptCredentials(SecretStore(lambda: None), asks))
         self.links.append(nodes)
         self.dialogs = HostKeyPrompter(nodes, profile, self.jobs, self.window)
         self.dialogs.start()

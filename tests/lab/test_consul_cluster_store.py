@@ -146,7 +146,7 @@ def test_the_lock_avoids_the_plans_node_and_outlasts_its_own(cluster: Lab, sessi
     changed_node = client.current_agent
     job = Job("plan")
     hold = session.cluster_lock.acquire(
-        Plan("Reboot", "lab", (), affected_resources=(f"node/{changed_node}",)), job, wait=60
+        Plan("Reboot", "lab", (), locked_resources=(f"node/{changed_node}",)), job, wait=60
     )
     lost_node = session_node()
     assert lost_node not in ("", changed_node)

@@ -21,7 +21,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import NasError
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.keyvalue.types import Delete, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import Delete, WatchEvent, WatchState, WatchStateKind
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager
@@ -119,7 +119,7 @@ def test_leader_node_failure(workplace: Workplace, healthy: EtcdState, harm: Cal
     watch = client.watch_prefix(prefix, events.extend, states.append)
     told = threading.Event()
     nodes = manager.watch(told.set)
-    wait_for(lambda: states and states[-1].kind is WatchKind.CONNECTED)
+    wait_for(lambda: states and states[-1].kind is WatchStateKind.CONNECTED)
     try:
         write(client, prefix, range(20))
         harm(lab, number)

@@ -78,7 +78,7 @@ def test_opens_exactly_the_given_ports_permanently(
     assert reachable_ports(cluster, node_address(n)) == {22}
     assert read_firewall(session.nodes[f"node{n}"]).kind is kind
 
-    plan = Plan("Open", session.profile.name, needed_steps(session, n), affected_resources=(f"node/node{n}",))
+    plan = Plan("Open", session.profile.name, needed_steps(session, n), locked_resources=(f"node/node{n}",))
     session.executor.run(plan, Job("first"))
     ruleset = cluster.exec(n, "nft", "--stateless", "list", "ruleset").stdout
     session.executor.run(plan, Job("again"))

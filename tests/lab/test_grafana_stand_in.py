@@ -104,5 +104,5 @@ def test_upload_is_larger_than_the_ssh_window(cluster: Lab, session: Session, tm
     content = random.Random(1).randbytes(60 << 20)
     (tmp_path / "large").write_bytes(content)
     step = upload_step("node2", LocalFile(str(tmp_path / "large"), hashlib.sha256(content).hexdigest()), "/srv/large")
-    session.executor.run(Plan("Upload", cluster.name, (step,), affected_resources=("node",)), JOB)
+    session.executor.run(Plan("Upload", cluster.name, (step,), locked_resources=("node",)), JOB)
     assert cluster.sh(2, "stat -c %s /srv/large").stdout.strip() == str(len(content))

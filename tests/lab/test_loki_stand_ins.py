@@ -89,7 +89,7 @@ def test_stand_ins_from_the_repository_follow_the_membership(
     assert read_log_inventory(session.nodes["node1"]).loki_address == spec.address
     for event, is_member in ((LifecycleEvent.LEAVE, False), (LifecycleEvent.JOIN, True)):
         lifecycle = read_lifecycle_steps(session, "node2", event, Job("read"))
-        session.executor.run(Plan(event, cluster.name, lifecycle.steps, affected_resources=("node",)), Job(event))
+        session.executor.run(Plan(event, cluster.name, lifecycle.steps, locked_resources=("node",)), Job(event))
         connection = cluster.sh(2, f"timeout 4 bash -c ': </dev/tcp/{spec.address}/3100'", check=False)
         assert (connection.returncode == 0) is is_member
         assert bool(cluster.sh(2, LEFTOVERS).stdout) is is_member

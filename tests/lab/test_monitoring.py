@@ -119,7 +119,7 @@ def test_shared_settings_are_read_from_etcd(manager: MonitoringManager, session:
     seen = Acknowledgement("monitoring/cpu/node1", "anna", 1.0)
     key = f"{KEY_PREFIX}rules/{rule.name}"
     steps = put_step("Save the rule", key, rule), put_step("Take care", f"{KEY_PREFIX}seen/{seen.problem_key}", seen)
-    session.executor.run(Plan("Two", session.profile.name, steps, affected_resources=("monitoring",)), Job("run"))
+    session.executor.run(Plan("Two", session.profile.name, steps, locked_resources=("monitoring",)), Job("run"))
     state = read(manager)
     assert rule in state.rules
     assert (state.acknowledgements, state.uses_shared_store, state.invalid_keys) == ((seen,), True, ())

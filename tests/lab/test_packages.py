@@ -29,9 +29,7 @@ exec /usr/bin/dpkg-deb "$@"
 
 
 def install(session: Session, package: str, job: Job | None = None) -> None:
-    plan = Plan(
-        "Install", session.profile.name, (install_step("node1", [package]),), affected_resources=("node/node1",)
-    )
+    plan = Plan("Install", session.profile.name, (install_step("node1", [package]),), locked_resources=("node/node1",))
     session.executor.run(plan, job or Job("install"))
 
 

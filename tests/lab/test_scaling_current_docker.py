@@ -67,7 +67,7 @@ def test_engine_works_with_daemon_that_rejects_old_api(cluster: Lab, session: Se
 
 
 def test_heartbeat_role_permission_is_verified(session: Session) -> None:
-    users.call_auth_method(session.etcd_client(), "RoleAdd", name=plans.HEARTBEAT_ROLE)
+    users.call_auth_method(session.etcd_client(), "RoleAdd", name=plans.HEARTBEAT_ETCD_ROLE)
     grant = plans._permission_step("grant")
     revoke = plans._permission_step("revoke")
     manager = session.drivers["scaling"]

@@ -65,7 +65,7 @@ def fault(cluster: Lab, node: int, cause: str, repair: str) -> Iterator[None]:
 def check(*, confirms: bool = True, password: str = "lab-root", **changes: Any) -> CheckReport:
     description = replace(DESCRIPTION, **changes)
     credentials = SetupCredentials(TypedPasswords(password))
-    with closing(Session(description.ssh_profile, credentials)) as session:
+    with closing(Session(description.ssh_only_profile, credentials)) as session:
         errors = log_in(description, session.nodes, credentials, Job(""), lambda _key: confirms)
         return check_machines(description, session.nodes, Job(""), errors)
 
@@ -108,7 +108,7 @@ def test_key_replaces_the_passwords_and_keeps_other_keys(cluster: Lab) -> None:
     description = replace(DESCRIPTION, ssh=SshDefaults(user="admin"))
     credentials = SetupCredentials(TypedPasswords("lab-admin", "different"))
     cluster.sh(3, "echo admin:different | chpasswd")
-    with closing(Session(description.ssh_profile, credentials)) as session:
+    with closing(Session(description.ssh_only_profile, credentials)) as session:
         assert log_in(description, session.nodes, credentials, Job(""), lambda _key: True) == {}
         plan = Plan("Install keys", "office", prepare_ssh_key_steps(session, credentials))
         assert [step.command.argv[0] for step in plan.steps] == ["ssh-keygen", *["ssh-copy-id"] * 3]

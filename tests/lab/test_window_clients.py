@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.clients.model import ClientKind
 from nasclustergui.subsystems.gluster.clients.view.section import ClientsSection
 from nasclustergui.subsystems.gluster.model import VolumeStatus
-from nasclustergui.subsystems.gluster.page.section import StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection
 from nasclustergui.subsystems.gluster.performance.model import TopMetric
 from nasclustergui.subsystems.gluster.performance.view.section import PerformanceSection
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -24,7 +24,7 @@ from tests.lab.shared_window import Lend
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=4, disks=2, disk_mb=300, etcd=False, peer=False)
 
-S = TypeVar("S", bound=StorageSection)
+S = TypeVar("S", bound=GlusterSection)
 CLI = "gluster --mode=script"
 
 

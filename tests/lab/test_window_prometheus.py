@@ -93,7 +93,7 @@ def read(manager: MonitoringManager) -> MonitoringState:
 
 
 def run(session: Session, *steps: Step) -> None:
-    plan = Plan("Prometheus", session.profile.name, steps, affected_resources=("monitoring",))
+    plan = Plan("Prometheus", session.profile.name, steps, locked_resources=("monitoring",))
     session.executor.run(plan, Job("run"), typed_confirmation=session.profile.name)
 
 
@@ -151,7 +151,7 @@ def test_cancel_before_unit_is_marked_leaves_nothing(cluster: Lab, session: Sess
     cluster.sh(3, SLOW_DF)
     with ThreadPoolExecutor() as threads:
         running = threads.submit(
-            session.executor.run, Plan("Prometheus", name, (step,), affected_resources=plan.affected_resources), job
+            session.executor.run, Plan("Prometheus", name, (step,), locked_resources=plan.locked_resources), job
         )
         try:
             assert wait_until(lambda: "laid" in cluster.sh(3, "ls /run").stdout.split(), 60)

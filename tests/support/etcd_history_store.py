@@ -20,8 +20,8 @@ from nasclustergui.remote.keyvalue.types import (
     Put,
     TxnResult,
     WatchEvent,
-    WatchKind,
     WatchState,
+    WatchStateKind,
     to_bytes,
 )
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
@@ -186,5 +186,5 @@ class HistoryStore:
             raise self.down
         watch = FakeWatch(to_bytes(prefix), on_events, on_state)
         self.watches.append(watch)
-        on_state(WatchState(WatchKind.CONNECTED, "https://10.0.0.1:2379", start or self.revision + 1))
+        on_state(WatchState(WatchStateKind.CONNECTED, "https://10.0.0.1:2379", start or self.revision + 1))
         return watch

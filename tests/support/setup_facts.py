@@ -49,7 +49,7 @@ def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:
         description,
         CheckReport(machines={node.name: MachineSurvey(node.name, node.host) for node in nodes}),
         machines=tuple(_fresh_machine(node, services) for node in nodes),
-        etcd=BootstrapFacts(description.ssh_profile, etcd_nodes),
+        etcd=BootstrapFacts(description.ssh_only_profile, etcd_nodes),
         balancer=balancer if services.virtual_ip else None,
         docker=DockerState() if services.swarm else None,
         monitoring=monitoring if services.prometheus else None,

@@ -12,13 +12,13 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.packages import PackageManager, install_step
 from nasclustergui.subsystem import LifecycleSteps
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_service(facts: ServiceFacts) -> Plan:
     """Plan the steps that are still needed. Raises AlreadyInEffect if there are none, or InvalidInput."""
     installer = find_installer(facts.service)
@@ -38,9 +38,10 @@ def plan_add_service(facts: ServiceFacts) -> Plan:
         consequences=(*firewall.consequences, *_dnf_warning(facts), *setup.consequences, summary),
         undo_text=_("Remove the packages and firewall rules on the nodes, and the service from the cluster settings."),
         cancel_effect_text=_(
-            "A package installation that has started runs to its end. Add the service again to continue."
+            "Even if you cancel, a package installation that has started runs to its end. "
+            "Add the service again to continue."
         ),
-        affected_resources=(installer.subsystem, *(f"node/{name}/system" for name in changed_nodes)),
+        locked_resources=(installer.subsystem, *(f"node/{name}/system" for name in changed_nodes)),
         icon="plus",
     )
 

@@ -67,7 +67,7 @@ def group_problems(problems: Sequence[Problem], state: ClusterState) -> tuple[Al
     return tuple(groups)
 
 
-def silenced_with_nodes(problem: Problem) -> frozenset[str]:
+def nodes_explaining(problem: Problem) -> frozenset[str]:
     """Return the nodes whose joint outage would explain the problem. Empty if no outage would."""
     single_node = (problem.hidden_by_outage_of,) if problem.hidden_by_outage_of else ()
     return frozenset(problem.caused_by_nodes or problem.silenced_with_nodes or single_node)
@@ -83,7 +83,7 @@ def _group_title(cause: Problem, problems: Iterable[Problem], state: ClusterStat
     nodes = [node for node in state.nodes.nodes if node.name in names]
     if not cause.unreachable_node or len(nodes) < 2:
         return cause.title
-    if nodes[0].connection_state is LinkState.REFUSED:
+    if nodes[0].connection_state is LinkState.LOGIN_REFUSED:
         return connection_refusal_title(nodes)
     title = ngettext("{names} is not responding", "{names} are not responding", len(nodes))
     return title.format(names=summarize_names(node.name for node in nodes))
@@ -101,7 +101,9 @@ class _CauseFinder:
         )
         links = {node.name: node.connection_state for node in state.nodes.nodes}
         connection_problems = [problem for problem in problems if problem.unreachable_node]
-        self._refusals = [item for item in connection_problems if links.get(item.unreachable_node) is LinkState.REFUSED]
+        self._refusals = [
+            item for item in connection_problems if links.get(item.unreachable_node) is LinkState.LOGIN_REFUSED
+        ]
         # A node on which a service still responds is not down, so it explains no other failure.
         self._outages: Mapping[str, Problem] = {
             problem.unreachable_node: problem
@@ -156,7 +158,7 @@ class _CauseFinder:
 
     def _node_outage(self, problem: Problem) -> Problem | None:
         """If all nodes that are responsible for the problem are down, return the outage of the last one to fail."""
-        nodes = silenced_with_nodes(problem)
+        nodes = nodes_explaining(problem)
         if not nodes or not nodes <= self._outages.keys():
             return None
         outages = [outage for node, outage in self._outages.items() if node in nodes]

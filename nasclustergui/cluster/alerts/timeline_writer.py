@@ -93,7 +93,7 @@ class TimelineWriter(QObject):
             partial(_write, self._folder, segments),
             on_done=lambda _result: self._on_saved(segments),
             on_failed=self._on_failed,
-            affected_resources=(resource_path("timeline", self.window_id),),  # jobs with the same path run in order
+            locked_resources=(resource_path("timeline", self.window_id),),  # jobs with the same path run in order
         )
 
     def _on_saved(self, segments: Iterable[TimelineSegment]) -> None:

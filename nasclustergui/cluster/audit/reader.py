@@ -140,7 +140,7 @@ def outcome_label(outcome: str) -> str:
         "unknown": _("Unknown"),
         "cancelled": _("Cancelled"),
         "not in effect": _("Not in effect"),
-        "left running": _("Left running"),
+        "left running": _("Left running at exit"),
     }
     return labels.get(outcome, _("No result recorded"))
 
@@ -207,7 +207,7 @@ def _undo_plan(
     later = [
         other
         for other in changes
-        if other.at > change.at and resources_overlap(other.affected_resources, change.affected_resources)
+        if other.at > change.at and resources_overlap(other.locked_resources, change.locked_resources)
     ]
     names = _list_changes(later)
     if later and plan.risk is Risk.DESTRUCTIVE:

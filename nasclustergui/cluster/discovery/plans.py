@@ -103,7 +103,7 @@ def _dismissal_plan(
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=undo,
-        affected_resources=("discovery",),
+        locked_resources=("discovery",),
         estimated_seconds=1.0,
         icon="bell-off",
         rollback_on_failure=True,

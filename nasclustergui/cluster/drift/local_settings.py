@@ -64,14 +64,14 @@ def plan_share_local_settings(
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
-        affected_resources=("monitoring", "drift"),
+        locked_resources=("monitoring", "drift"),
     )
 
 
 def plan_discard_local_settings(local: Mapping[str, str], cluster: str) -> Plan:
     steps = tuple(replace(_delete_step(key, cluster), risk=Risk.CAUTION) for key in sorted(local))
     return Plan(
-        title=_("Discard this workstation's settings"), cluster=cluster, steps=steps, affected_resources=("drift",)
+        title=_("Discard this workstation's settings"), cluster=cluster, steps=steps, locked_resources=("drift",)
     )
 
 

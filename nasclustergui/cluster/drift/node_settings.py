@@ -164,14 +164,14 @@ def plan_set_timezone(node: str, zone: str, before: str, cluster: str) -> Plan:
     step = step.with_postconditions(_timezone_is(zone), after_undo=[_timezone_is(before)])
     consequence = Consequence(Severity.INFO, _("Running programs keep the old time zone until they are restarted"))
     undo = _("The previous time zone is restored.")
-    affected_resources = (resource_path("node", node, "system"),)
+    locked_resources = (resource_path("node", node, "system"),)
     return Plan(
         title=step.title,
         cluster=cluster,
         steps=(step,),
         consequences=(consequence,),
         undo_text=undo,
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=1.0,
         icon="clock",
     )

@@ -245,7 +245,7 @@ def _ignore_plan(
         steps=(step,),
         consequences=(consequence,),
         undo_text=undo,
-        affected_resources=("drift",),
+        locked_resources=("drift",),
         estimated_seconds=1.0,
         icon="git-compare",
     )

@@ -128,7 +128,7 @@ def plan_set_samba_name(key: str, current_names: Mapping[str, str], name: str, c
         steps=steps,
         consequences=(Consequence(Severity.INFO, reloads, _("Open files are unaffected.")),),
         undo_text=_("The previous file is kept as smb.conf.old."),
-        affected_resources=tuple(resource_path("node", node, "system") for node in current_names),
+        locked_resources=tuple(resource_path("node", node, "system") for node in current_names),
         estimated_seconds=3.0 * len(steps),
         icon="file-text",
         rollback_on_failure=True,

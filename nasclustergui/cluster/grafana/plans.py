@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.balancer import plans as balancer_plans
 from nasclustergui.subsystems.balancer.edits import read_spec
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, join_host_port
@@ -65,7 +65,7 @@ def plan_removal(facts: GrafanaFacts) -> Plan:
         return _with_confirmation(balancer_plan)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def _with_confirmation(plan: Plan) -> Plan:
     """Confirm HAProxy's configuration once all nodes run it. A later rollback would undo only half of the change."""
     title = _("Confirm the configuration")
@@ -85,7 +85,7 @@ def _preceded_by(plan: Plan, deletion: Plan | None) -> Plan:
         plan,
         steps=(*deletion.steps, *plan.steps),
         consequences=(*plan.consequences, *deletion.consequences),
-        affected_resources=(*plan.affected_resources, *deletion.affected_resources),
+        locked_resources=(*plan.locked_resources, *deletion.locked_resources),
     )
 
 

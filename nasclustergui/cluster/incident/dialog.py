@@ -252,7 +252,7 @@ class IncidentDialog(SmallDialog):
             work=lambda: draft.save(path, excluded, anonymizer),
             on_done=saved,
             on_failed=failed,
-            affected_resources=_JOB_RESOURCES,
+            locked_resources=_JOB_RESOURCES,
         )
 
     def _copy(self) -> None:
@@ -268,7 +268,7 @@ class IncidentDialog(SmallDialog):
 
     def _close_draft(self, collected: CollectedIncident) -> None:
         if self._saving:
-            self._jobs.submit_unlisted(self, collected.draft.close, affected_resources=_JOB_RESOURCES)
+            self._jobs.submit_unlisted(self, collected.draft.close, locked_resources=_JOB_RESOURCES)
         else:
             collected.draft.close()
 

@@ -4,9 +4,9 @@ A node's drain and silence last as long as its own plan, however that ends. Pend
 any administrator can resume it.
 
 In the steps, `check="go"` makes the maintenance driver wait for a GO from the reboot check before the command (the
-gate), and `follow="back"` makes it wait afterwards until the node has recovered. `replannable` lets the executor
-rebuild a plan from fresh facts, and the `Recipe` in `follow_up_recipe` is the deferred call that builds the next node's
-plan.
+gate), and `follow="back"` makes it wait afterwards until the node has recovered. `rebuildable_from_fresh_state` lets
+the executor rebuild a plan from fresh facts, and the `Recipe` in `follow_up_recipe` is the deferred call that builds
+the next node's plan.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import Harm
 from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bookkeeping
 from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.undo import cleanup_steps
@@ -97,7 +97,7 @@ def plan_maintenance(
         raise InvalidInput(_("Select at least one node."), field="names")
     if not (work.command.strip() or work.upgrade or work.reboot):
         raise InvalidInput(_("Select the work to do: a reboot, an upgrade or a command."), field="work")
-    return replannable(_plan_next_node)(facts, nodes, work, pause_after_first, _Stage.START)
+    return rebuildable_from_fresh_state(_plan_next_node)(facts, nodes, work, pause_after_first, _Stage.START)
 
 
 def plan_resume_maintenance(facts: MaintenanceFacts, pause_after_first: bool = False) -> Plan:
@@ -111,10 +111,12 @@ def plan_resume_maintenance(facts: MaintenanceFacts, pause_after_first: bool = F
         text = _("The command is not stored. Enter it again for the remaining nodes: {nodes}.")
         raise InvalidInput(text.format(nodes=", ".join(ordered)), field="names")
     same_work = tuple(name for name in ordered if records[name].work == records[ordered[0]].work)
-    return replannable(_plan_next_node)(facts, same_work, records[same_work[0]].work, pause_after_first, _Stage.RESUME)
+    return rebuildable_from_fresh_state(_plan_next_node)(
+        facts, same_work, records[same_work[0]].work, pause_after_first, _Stage.RESUME
+    )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_end_maintenance(facts: MaintenanceFacts) -> Plan:
     """Plan to discard the pending maintenance and undrain the nodes that it drained. Raises AlreadyInEffect."""
     names = tuple(facts.records or ())
@@ -128,9 +130,9 @@ def plan_end_maintenance(facts: MaintenanceFacts) -> Plan:
         Severity.INFO, _("The pending work on {nodes} is discarded").format(nodes=summarize_names(names))
     )
     title = _("End maintenance")
-    affected_resources = tuple(resource_path("node", name) for name in names)
+    locked_resources = tuple(resource_path("node", name) for name in names)
     return Plan(
-        title, facts.state.profile.name, tuple(steps), (consequence,), affected_resources=affected_resources, icon=ICON
+        title, facts.state.profile.name, tuple(steps), (consequence,), locked_resources=locked_resources, icon=ICON
     )
 
 
@@ -193,9 +195,9 @@ def _plan_node_work(
         cluster=facts.state.profile.name,
         steps=tuple(steps),
         consequences=consequences,
-        affected_resources=tuple(resource_path("node", name) for name in nodes),
+        locked_resources=tuple(resource_path("node", name) for name in nodes),
         cancel_effect_text=_(
-            "The node's drain and alert silence end. "
+            "If you cancel, the node's drain and alert silence end. "
             "Work already started on the node continues, and no further nodes are changed."
         ),
         icon=ICON,

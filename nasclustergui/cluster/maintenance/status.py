@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
-from nasclustergui.cluster.alerts.grouping import began_before, silenced_with_nodes
+from nasclustergui.cluster.alerts.grouping import began_before, nodes_explaining
 from nasclustergui.cluster.maintenance.driver import DRIVER, MaintenanceDriver
 from nasclustergui.cluster.maintenance.model import MaintenancePhase, silence_id
 from nasclustergui.cluster.verdict import MAINTENANCE_KEY_PREFIX
@@ -126,7 +126,7 @@ def _is_expected(problem: Problem, maintenance: RunningMaintenance) -> bool:
         return problem.unreachable_node == maintenance.node
     # A problem that sets `nodes` only reports lost redundancy. That may be critical, but every reboot causes it.
     is_harmless = problem.severity < Severity.CRITICAL or bool(problem.silenced_with_nodes)
-    return is_harmless and silenced_with_nodes(problem) == {maintenance.node}
+    return is_harmless and nodes_explaining(problem) == {maintenance.node}
 
 
 def _as_expected(problem: Problem, maintenance: RunningMaintenance) -> Problem:

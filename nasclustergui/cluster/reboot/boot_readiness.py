@@ -132,7 +132,7 @@ def plan_enable_unit(node: str, unit: str, cluster: str) -> Plan:
         steps=(step.with_postconditions(unit_is_enabled(unit), after_undo=[disabled]),),
         consequences=(consequence,),
         undo_text=_("Disable the unit again."),
-        affected_resources=(resource_path("node", node, "system"),),
+        locked_resources=(resource_path("node", node, "system"),),
         estimated_seconds=2.0,
         icon="power",
     )
@@ -158,6 +158,6 @@ def plan_prepare_reboot(decision: RebootDecision, cluster: str) -> Plan:
         steps=tuple(step for plan in plans for step in plan.steps),
         consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
         undo_text=" ".join(dict.fromkeys(plan.undo_text for plan in plans if plan.undo_text)),
-        affected_resources=tuple(dict.fromkeys(touched for plan in plans for touched in plan.affected_resources)),
+        locked_resources=tuple(dict.fromkeys(touched for plan in plans for touched in plan.locked_resources)),
         icon="power",
     )

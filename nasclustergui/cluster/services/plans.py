@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.services import ServiceDefinition, validate_service
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.text import printable
@@ -23,7 +23,7 @@ from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, 
 Edit = tuple[Put | Delete, EtcdInstance | None]  # A change, and the instance that it replaces
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_register(
     services: EtcdServices,
     definition: ServiceDefinition,
@@ -66,7 +66,7 @@ def plan_register(
     return _plan(_("Register {service} in etcd").format(service=definition.name), edits, note, profile)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_deregister(
     services: EtcdServices, service: str, nodes: Sequence[str], profile: Profile, instance_id: str | None = None
 ) -> Plan:
@@ -119,7 +119,7 @@ def _plan(title: str, edits: Sequence[Edit], note: Consequence, profile: Profile
         cluster=profile.name,
         steps=(store_write_step(StoreKind.ETCD, title, change, undo=undo, undo_text=_("Can be undone"), risk=risk),),
         consequences=(note,),
-        affected_resources=("etcd/keys",),
+        locked_resources=("etcd/keys",),
         estimated_seconds=1.0,
         icon="route",
     )

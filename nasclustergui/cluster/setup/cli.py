@@ -42,7 +42,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptHandler, PromptKind
 from nasclustergui.core.text import decode_text
 from nasclustergui.local.profile_toml import parse_profile
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 
 T = TypeVar("T")
 
@@ -57,7 +57,7 @@ def setup(options: Namespace) -> Exit:
         raise InvalidInput(
             _("The cluster description already sets the cluster's name. Leave out --cluster."), field="cluster"
         )
-    credentials = SetupCredentials(StoredCredentials(SecretStore(), _prompt_handler(options.password_file)))
+    credentials = SetupCredentials(StoreOrPromptCredentials(SecretStore(), _prompt_handler(options.password_file)))
     only_reads = options.check or options.dry_run or options.script
     lock = nullcontext() if only_reads else acquire_setup_lock(description.name, options.wait_lock)
     with lock, closing(SetupSession(description, credentials)) as session:

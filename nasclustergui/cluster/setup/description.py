@@ -105,7 +105,7 @@ class ClusterDescription:
         return tuple(machine for machine in self.machines if machine.role is not NodeRole.COMPUTE_ONLY)
 
     @property
-    def ssh_profile(self) -> Profile:
+    def ssh_only_profile(self) -> Profile:
         """A profile that reaches the machines over SSH and names no services."""
         nodes = tuple(machine.node_profile for machine in self.machines)
         return Profile(self.name, nodes, environment=self.environment, location=self.location, ssh=self.ssh)

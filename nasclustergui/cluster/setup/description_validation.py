@@ -47,7 +47,7 @@ def machine_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
         return
     for index, machine in enumerate(description.machines):
         yield from _check_machine(machine, f"nodes[{index}]")
-    yield from (error for error in profile_errors(description.ssh_profile) if error.field != "nodes")
+    yield from (error for error in profile_errors(description.ssh_only_profile) if error.field != "nodes")
     yield from _check_duplicates(description)
     if count < MIN_MACHINES:
         hint = _("With fewer machines, the cluster loses its quorum when one fails.")

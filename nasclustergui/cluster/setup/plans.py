@@ -83,8 +83,8 @@ def plan_setup(facts: SetupFacts) -> Plan:
         steps=steps,
         consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
         undo_text=_("The setup cannot be undone as a whole. Nodes, volumes and services can be removed one by one."),
-        affected_resources=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
-        cancel_effect_text=_("Completed steps are kept. Run the setup again to continue."),
+        locked_resources=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
+        cancel_effect_text=_("If you cancel, completed steps are kept. Run the setup again to continue."),
         icon="plus",
         takes_cluster_lock=exists,
     )

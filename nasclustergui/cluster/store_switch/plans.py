@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.core.units import format_count
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.prefixes.archive import backup_folder, suggest_file_name
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind
 from nasclustergui.keyvalue.prefixes.plans import (
@@ -32,7 +32,7 @@ from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put, printable
 from nasclustergui.session.profile_driver import with_profile_postconditions
 
-_BOTH_STORES = tuple(StoreLocation(store).keys_resource for store in StoreKind)
+_BOTH_STORES = tuple(StoreIdentity(store).keys_resource for store in StoreKind)
 
 
 def backup_path(profile: Profile, target: StoreKind) -> Path:
@@ -54,8 +54,8 @@ def plan_copy(comparison: StoreComparison, profile: Profile, backup: Path) -> Pl
         steps=tuple(_copy_steps(comparison, profile, backup, exact=False)),
         consequences=tuple(consequences),
         undo_text=_("Delete the new keys. If values are overwritten, import the backup from the first step."),
-        cancel_effect_text=_("Keys that are already copied are kept. Run the plan again to continue."),
-        affected_resources=_BOTH_STORES,
+        cancel_effect_text=_("If you cancel, keys that are already copied are kept. Run the plan again to continue."),
+        locked_resources=_BOTH_STORES,
         icon="copy",
     )
 
@@ -75,9 +75,9 @@ def plan_switch(comparison: StoreComparison, profile: Profile, backup: Path) -> 
         steps=(*_copy_steps(comparison, profile, backup, exact=True), *_switch_steps(comparison)),
         consequences=consequences,
         undo_text=_("Switch back to {source}, which keeps its keys.").format(**comparison.store_labels),
-        cancel_effect_text=_("Keys that are already copied are kept. Run the plan again to continue."),
+        cancel_effect_text=_("If you cancel, keys that are already copied are kept. Run the plan again to continue."),
         confirmation_name=profile.name,
-        affected_resources=_BOTH_STORES,
+        locked_resources=_BOTH_STORES,
         icon="copy",
     )
 

@@ -8,7 +8,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.prefixes.archive import build_archive
 from nasclustergui.keyvalue.prefixes.model import preview_import
 from nasclustergui.keyvalue.store_marker import STORE_SWITCHED_KEY, is_bookkeeping_key, other_store
@@ -29,7 +29,7 @@ def compare_stores(session: Session, target: StoreKind, job: Job) -> StoreCompar
         copied_keys, CLUSTER_PREFIX, session.profile.name, revision=original.revision, exported_at=0.0
     )
     return StoreComparison(
-        preview=preview_import(archive, existing_keys, copy.revision, StoreLocation(target)),
+        preview=preview_import(archive, existing_keys, copy.revision, StoreIdentity(target)),
         is_source_retired=any(kv.key == STORE_SWITCHED_KEY for kv in original.items),
         target_moved_marker=next((kv for kv in copy.items if kv.key == STORE_SWITCHED_KEY), None),
         is_target_locked=any(kv.key == LOCK_KEY.encode() for kv in copy.items),

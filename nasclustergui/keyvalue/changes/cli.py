@@ -19,9 +19,9 @@ from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.changes.feed import ChangeFeed, ChangeKind, KeyChange, feed_limitations_note, gap_text
 from nasclustergui.keyvalue.command import KeyCommandContext
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.prefixes.archive import encode_field
-from nasclustergui.remote.keyvalue.types import WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import WatchEvent, WatchState, WatchStateKind
 
 _POLL_INTERVAL = 0.2  # seconds
 
@@ -66,7 +66,7 @@ def _next_changes(
     feed: ChangeFeed,
     messages: queue.SimpleQueue[WatchState | tuple[WatchEvent, ...]],
     options: Namespace,
-    store: StoreLocation,
+    store: StoreIdentity,
 ) -> list[KeyChange]:
     """Wait briefly for the next message of the watch and return the changes to print."""
     try:
@@ -86,10 +86,10 @@ def _next_changes(
     return changes
 
 
-def _print_watch_state(state: WatchState, store: StoreLocation) -> None:
-    if state.kind is WatchKind.CONNECTED:
+def _print_watch_state(state: WatchState, store: StoreIdentity) -> None:
+    if state.kind is WatchStateKind.CONNECTED:
         print_stderr(_("Watching from revision {n} at {endpoint}.").format(n=state.revision, endpoint=state.endpoint))
-    elif state.kind is WatchKind.LOST:
+    elif state.kind is WatchStateKind.LOST:
         text = store.choose_text(
             etcd=_("Connection lost at {time}: {reason}. The watch will resume without a gap."),
             consul=_("{time}: {reason}. Keys that differ afterwards will be listed."),
@@ -97,7 +97,7 @@ def _print_watch_state(state: WatchState, store: StoreLocation) -> None:
         print_stderr(text.format(time=short_time(wall_time()), reason=state.error.rstrip(".")))
 
 
-def _print_change(change: KeyChange, store: StoreLocation, as_json: bool) -> None:
+def _print_change(change: KeyChange, store: StoreIdentity, as_json: bool) -> None:
     if as_json:
         print_line(json.dumps(_change_data(change)))
         return

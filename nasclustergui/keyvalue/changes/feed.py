@@ -10,8 +10,8 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from nasclustergui.core.i18n import _
-from nasclustergui.keyvalue.location import StoreLocation
-from nasclustergui.remote.keyvalue.types import EventKind, Keyed, WatchEvent, WatchKind, WatchState
+from nasclustergui.keyvalue.location import StoreIdentity
+from nasclustergui.remote.keyvalue.types import EventKind, Keyed, WatchEvent, WatchState, WatchStateKind
 
 MAX_CHANGES = 5_000
 MAX_HEARTBEATS = 500
@@ -56,7 +56,7 @@ class KeyChange(Keyed):
 class FeedStatus:
     """The connection status of the feed's watch."""
 
-    kind: WatchKind | None = None  # None until the first connection
+    kind: WatchStateKind | None = None  # None until the first connection
     endpoint: str = ""  # the current or last endpoint
     since: float = 0.0  # Unix time of the last change of `kind`
     first_connected_at: float | None = None  # Unix time of the first connection, None before
@@ -67,7 +67,7 @@ class FeedStatus:
 
     @property
     def is_live(self) -> bool:
-        return self.kind is WatchKind.CONNECTED and not self.ended
+        return self.kind is WatchStateKind.CONNECTED and not self.ended
 
 
 class ChangeFeed:
@@ -121,7 +121,7 @@ class ChangeFeed:
         now = self._clock()
         with self._lock:
             before = self.status
-            if state.kind is WatchKind.COMPACTED:
+            if state.kind is WatchStateKind.COMPACTED:
                 if self._has_history:
                     self._discard_after(state.revision)
                 if not self._has_history or 0 < before.next_revision <= state.revision:
@@ -140,7 +140,7 @@ class ChangeFeed:
                 self.status = replace(before, next_revision=state.revision + 1)
                 return
             changed = state.kind is not before.kind
-            connected = state.kind is WatchKind.CONNECTED
+            connected = state.kind is WatchStateKind.CONNECTED
             self.status = replace(
                 before,
                 kind=state.kind,
@@ -251,14 +251,14 @@ def _size_of(change: KeyChange) -> int:
     return len(change.key) + len(change.old_value or b"") + len(change.new_value or b"")
 
 
-def feed_limitations_note(store: StoreLocation) -> str:
+def feed_limitations_note(store: StoreIdentity) -> str:
     """Return which changes the feed cannot show, or "" if it shows all."""
     if store.kind.has_history:
         return ""
     return _("Consul keeps no history: quick successive writes to a key may appear as one change.")
 
 
-def gap_text(change: KeyChange, store: StoreLocation) -> str:
+def gap_text(change: KeyChange, store: StoreIdentity) -> str:
     text = store.choose_text(
         etcd=_("History was compacted: changes between revision {first} and {last} cannot be shown."),
         consul=_("Some changes cannot be shown, for example because a snapshot was restored."),

@@ -30,7 +30,7 @@ from nasclustergui.keyvalue.cluster_lock.model import (
     serialize_holder,
 )
 from nasclustergui.remote.keyvalue.store import retry_if_outcome_unknown
-from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, EventKind, Get, Put, WatchKind
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, EventKind, Get, Put, WatchStateKind
 
 if TYPE_CHECKING:
     from nasclustergui.remote.keyvalue.leases import LeaseKeeper
@@ -70,7 +70,7 @@ class ClusterLock:
 
     def acquire(self, plan: Plan, job: Job, wait: float | None) -> ClusterLockHandle:
         """Acquire the lock for a plan, waiting up to `wait` seconds (None: indefinitely) for another holder."""
-        first_resource = plan.first_affected_resource
+        first_resource = plan.first_locked_resource
         running = RunningPlan(plan.title, first_resource, plan_id(plan), wall_time())
         deadline = None if wait is None else time.monotonic() + wait
         hold = ClusterLockHandle(self, running)
@@ -443,7 +443,7 @@ class LockObserver:
             on_change()
 
         def on_state(state: WatchState) -> None:
-            if state.kind is not WatchKind.LOST:
+            if state.kind is not WatchStateKind.LOST:
                 request_refresh()
 
         return client.watch_prefix(LOCK_KEY, on_events, on_state)

@@ -20,7 +20,7 @@ from nasclustergui.keyvalue.command import KeyCommandContext
 from nasclustergui.keyvalue.keys import plans, read, schema
 from nasclustergui.keyvalue.keys.values import MAX_VALUE_BYTES
 from nasclustergui.keyvalue.keyspace import KeySpace, ReadableRanges
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.remote.keyvalue.types import KeyValue, printable, to_bytes
 
 
@@ -119,7 +119,7 @@ def find(command: KeyCommandContext, options: Namespace) -> Exit:
     return Exit.OK if result.hits else Exit.FAILED
 
 
-def key_data(kv: KeyValue, store: StoreLocation, with_value: bool) -> dict[str, Any]:
+def key_data(kv: KeyValue, store: StoreIdentity, with_value: bool) -> dict[str, Any]:
     """Return a key as JSON data. Non-UTF-8 content is base64, as indicated by `encoding` and `key_encoding`."""
     key, key_encoding = _encode_for_json(kv.key)
     data = {"key": key, "key_encoding": key_encoding, **pick_fields(kv, "create_revision mod_revision")}

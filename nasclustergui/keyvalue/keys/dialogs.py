@@ -17,7 +17,7 @@ from nasclustergui.keyvalue.changes.view.widgets import highlight_line
 from nasclustergui.keyvalue.keys import schema, values
 from nasclustergui.keyvalue.keys.drafts import EditConflict
 from nasclustergui.keyvalue.keys.values import MergeSide
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.remote.keyvalue.types import printable, to_bytes
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
@@ -56,7 +56,7 @@ class KeyNameDialog(ValidatingDialog):
         profile: Profile | None,
         with_value: bool,
         parent: QWidget,
-        store: StoreLocation,
+        store: StoreIdentity,
     ) -> None:
         """`plan_factory` is called with the key and, if requested, the value."""
         super().__init__(

@@ -13,7 +13,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.units import format_duration, format_size
 from nasclustergui.keyvalue.keys import schema
 from nasclustergui.keyvalue.keys.values import MAX_VALUE_BYTES
-from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreIdentity
 from nasclustergui.remote.keyvalue.txn import Txn, compare_mod_revision
 from nasclustergui.remote.keyvalue.types import (
     Compare,
@@ -35,7 +35,7 @@ def plan_save(
     cluster: str,
     remaining_ttl: int | None = None,
     *,
-    store: StoreLocation = ETCD_LOCATION,
+    store: StoreIdentity = ETCD_LOCATION,
     flags: int | None = None,
 ) -> Plan:
     """Plan saving a value.
@@ -74,7 +74,7 @@ def plan_save(
 
 
 def plan_create(
-    key: bytes, value: bytes, cluster: str, *, store: StoreLocation = ETCD_LOCATION, flags: int = 0
+    key: bytes, value: bytes, cluster: str, *, store: StoreIdentity = ETCD_LOCATION, flags: int = 0
 ) -> Plan:
     _require_valid_name(key, store)
     _require_valid_value(key, value, store)
@@ -100,7 +100,7 @@ def plan_create(
     )
 
 
-def plan_delete(before: KeyValue, cluster: str, *, store: StoreLocation = ETCD_LOCATION) -> Plan:
+def plan_delete(before: KeyValue, cluster: str, *, store: StoreIdentity = ETCD_LOCATION) -> Plan:
     key = before.key
     undo = Txn([compare_mod_revision(key, 0)], [Put(key, before.value, flags=before.flags)])
     main_step = _undoable_step(
@@ -136,7 +136,7 @@ def plan_delete(before: KeyValue, cluster: str, *, store: StoreLocation = ETCD_L
     )
 
 
-def plan_rename(before: KeyValue, new_key: bytes, cluster: str, *, store: StoreLocation = ETCD_LOCATION) -> Plan:
+def plan_rename(before: KeyValue, new_key: bytes, cluster: str, *, store: StoreIdentity = ETCD_LOCATION) -> Plan:
     """Plan renaming a key in one transaction, which fails if the new name exists."""
     _require_valid_name(new_key, store)
     if before.lease and store.is_consul:
@@ -180,12 +180,12 @@ def _masked(key: bytes, value: bytes) -> bytes:
     return mask_secret_patterns(value.decode("utf-8", "surrogateescape")).encode("utf-8", "surrogateescape")
 
 
-def _undoable_step(store: StoreLocation, title: str, change: Txn, undo: Txn, risk: Risk) -> Step:
+def _undoable_step(store: StoreIdentity, title: str, change: Txn, undo: Txn, risk: Risk) -> Step:
     return store.write_step(title, change, undo_text=_("Reversible"), undo=undo, risk=risk)
 
 
 def _key_plan(
-    store: StoreLocation, main_step: Step, cluster: str, consequences: Iterable[Consequence], undo_text: str, icon: str
+    store: StoreIdentity, main_step: Step, cluster: str, consequences: Iterable[Consequence], undo_text: str, icon: str
 ) -> Plan:
     text = _("If the key changes before the plan runs, nothing is written and both versions are shown.")
     guarded = Consequence(Severity.OK, _("Applied only if the key has not changed in the meantime"), text)
@@ -195,13 +195,13 @@ def _key_plan(
         steps=(main_step,),
         consequences=tuple(sorted((*consequences, guarded), key=lambda consequence: -consequence.severity)),
         undo_text=undo_text,
-        affected_resources=(store.keys_resource,),
+        locked_resources=(store.keys_resource,),
         estimated_seconds=1,
         icon=icon,
     )
 
 
-def _history_consequences(store: StoreLocation) -> tuple[Consequence, ...]:
+def _history_consequences(store: StoreIdentity) -> tuple[Consequence, ...]:
     reason = store.no_history_reason()
     return (Consequence(Severity.INFO, _("The old value is not kept"), reason),) if reason else ()
 
@@ -216,14 +216,14 @@ def _risk(key: bytes) -> Risk:
     return Risk.CAUTION if schema.definition_of(key) is not None else Risk.SAFE
 
 
-def _require_valid_name(key: bytes, store: StoreLocation) -> None:
+def _require_valid_name(key: bytes, store: StoreIdentity) -> None:
     if reason := store.rejection_reason(key, b"", is_new_name=True):
         raise InvalidInput(reason, field="key")
     if not key:
         raise InvalidInput(_("An etcd key must not be empty."), field="key")
 
 
-def _require_valid_value(key: bytes, value: bytes, store: StoreLocation) -> None:
+def _require_valid_value(key: bytes, value: bytes, store: StoreIdentity) -> None:
     if reason := store.rejection_reason(key, value):
         raise InvalidInput(reason, field="value")
     schema.require_valid_value(key, value)
@@ -256,7 +256,7 @@ def session_lock_text(kv: KeyValue) -> str:
     return _("Locked by session {id}").format(id=UUID(int=kv.lease))
 
 
-def _lease_consequences(kv: KeyValue, store: StoreLocation, seconds_left: int | None) -> tuple[Consequence, ...]:
+def _lease_consequences(kv: KeyValue, store: StoreIdentity, seconds_left: int | None) -> tuple[Consequence, ...]:
     if not kv.lease:
         return ()
     if store.is_consul:

@@ -124,7 +124,7 @@ def node_names_of(keys: Iterable[bytes]) -> list[str]:
     )
 
 
-def row_note(key: bytes) -> str:
+def written_by_node_label(key: bytes) -> str:
     """Return a short note for the key's row, or ""."""
     return _("written by the node") if is_written_by_node(key) else ""
 

@@ -9,13 +9,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
 from nasclustergui.keyvalue.keys.read import read_pages
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.remote.keyvalue.types import decode_escaping_invalid, printable
 
 _KEYS_PER_PAGE = 2000  # decoding a larger reply would hold the interpreter lock long enough to stall the window
 
 
-def key_source(location: StoreLocation, keyspace: Callable[[], KeySpace], open_action: str) -> SearchSource:
+def key_source(location: StoreIdentity, keyspace: Callable[[], KeySpace], open_action: str) -> SearchSource:
     """Return the source of the names of all keys that the user may read."""
 
     def load(job: Job) -> Iterator[SearchItem]:

@@ -20,7 +20,7 @@ def lock_plan(cluster: str, main_step: Step, *, name: str, ttl: int) -> Plan:
         Consequence(Severity.INFO, _("If the lock is already held, the job waits"), _("“Cancel” leaves the queue.")),
     )
     title = _("Acquire lock {name}").format(name=name)
-    cancel_text = _("The request is removed from the queue and nothing is held.")
+    cancel_text = _("If you cancel, the request is removed from the queue and nothing is held.")
     return _waiting_plan(
         cluster, main_step, consequences, cancel_text, icon="lock", title=title, resource=resource_path("lock", name)
     )
@@ -37,7 +37,7 @@ def election_plan(cluster: str, main_step: Step, *, name: str, value: str, ttl: 
     )
     consequences = (Consequence(Severity.WARN, warning, duration_text.format(n=ttl)), waiting)
     title = _("Campaign in election {name}").format(name=name)
-    cancel_text = _("The candidate is withdrawn.")
+    cancel_text = _("If you cancel, the candidate is withdrawn.")
     return _waiting_plan(
         cluster,
         main_step,
@@ -65,7 +65,7 @@ def _waiting_plan(
         cluster=cluster,
         steps=(main_step,),
         consequences=consequences,
-        affected_resources=(resource,),
+        locked_resources=(resource,),
         estimated_seconds=None,
         cancel_effect_text=cancel_text,
         icon=icon,

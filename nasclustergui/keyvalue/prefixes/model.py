@@ -11,7 +11,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keys.schema import validation_error
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreIdentity
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
 from nasclustergui.keyvalue.store_marker import is_bookkeeping_key
 from nasclustergui.remote.keyvalue.txn import compare_mod_revision
@@ -73,7 +73,7 @@ class ImportPreview:
     # keys of the file that have a lease in the store; a process maintains them, so the import skips them
     leased_keys: tuple[bytes, ...] = ()
     invalid_values: tuple[tuple[bytes, str], ...] = ()  # (key, reason) for values that fail the schema
-    store: StoreLocation = ETCD_LOCATION
+    store: StoreIdentity = ETCD_LOCATION
 
     def differences_of_kind(self, kind: DifferenceKind) -> tuple[KeyDifference, ...]:
         return tuple(entry for entry in self.differences if entry.kind is kind)
@@ -103,7 +103,7 @@ def read_import_preview(store: KeySpace, archive: KeyArchive, job: Job) -> Impor
 
 
 def preview_import(
-    archive: KeyArchive, current: tuple[KeyValue, ...], revision: int, store: StoreLocation
+    archive: KeyArchive, current: tuple[KeyValue, ...], revision: int, store: StoreIdentity
 ) -> ImportPreview:
     """Compare the archive with the `current` keys under its prefix.
 
@@ -141,7 +141,7 @@ def preview_import(
     )
 
 
-def _rejection_reason(kv: KeyValue, store: StoreLocation) -> str:
+def _rejection_reason(kv: KeyValue, store: StoreIdentity) -> str:
     return store.rejection_reason(kv.key, kv.value) or validation_error(kv.key, kv.value)
 
 

@@ -15,7 +15,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.keyspace import hidden_keys_warning
-from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreIdentity
 from nasclustergui.keyvalue.prefixes.archive import YAML_SUFFIXES
 from nasclustergui.keyvalue.prefixes.model import (
     DifferenceKind,
@@ -47,7 +47,7 @@ class PrefixStats:
     example_keys: tuple[str, ...] = ()
     nodes: tuple[str, ...] = ()  # registered nodes whose keys are included
     sibling_key: str = ""  # a sibling key that also matches the prefix, such as "…/smbd" for "…/smb"
-    store: StoreLocation = ETCD_LOCATION
+    store: StoreIdentity = ETCD_LOCATION
     may_be_filtered: bool = False  # as in `Listing`
 
     @property
@@ -55,7 +55,7 @@ class PrefixStats:
         return printable(self.prefix)
 
 
-def backup_step(store: StoreLocation, prefix: bytes, revision: int, key_count: int, file: Path, cluster: str) -> Step:
+def backup_step(store: StoreIdentity, prefix: bytes, revision: int, key_count: int, file: Path, cluster: str) -> Step:
     title = ngettext("Back up {n} key", "Back up {n} keys", key_count).format(n=format_count(key_count))
     arguments = ("--cluster", cluster, "--revision", str(revision), "--", _as_argument(prefix), str(file))
     command = _app_command(store, EXPORT_COMMANDS[store.kind], arguments)
@@ -78,7 +78,7 @@ def _deletion_step(title: str, stats: PrefixStats, file: Path, cluster: str) -> 
     )
 
 
-def _app_command(store: StoreLocation, subcommand: Sequence[str], arguments: Sequence[str]) -> Command:
+def _app_command(store: StoreIdentity, subcommand: Sequence[str], arguments: Sequence[str]) -> Command:
     """Build a command of this application, for operations that the store's own command line does not have."""
     datacenter = ("--datacenter", store.datacenter) if store.datacenter else ()
     return Command((PROGRAM, *subcommand, *datacenter, *arguments), timeout=None, needs_root=False)
@@ -108,7 +108,8 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
         consul=_("Import {file} to restore all keys that were not locked."),
     ).format(file=file)
     cancel_text = _(
-        "Keys that are already deleted stay deleted and the rest are kept. The job reports how many were deleted."
+        "If you cancel, keys that are already deleted stay deleted and the rest are kept. "
+        "The job reports how many were deleted."
     )
     estimated_seconds = 2.0 + n / _KEYS_PER_SECOND
     consequences = _delete_consequences(stats)
@@ -119,7 +120,7 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
         consequences=tuple(consequences),
         undo_text=plan_undo,
         cancel_effect_text=cancel_text,
-        affected_resources=(store.keys_resource,),
+        locked_resources=(store.keys_resource,),
         icon="trash-2",
         estimated_seconds=estimated_seconds,
         confirmation_name=stats.name,
@@ -210,7 +211,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
     if changed or removed:
         plan_undo = _("Import {file} with “Delete extra keys” (--delete-extra).").format(file=backup)
     title = _("Import {file}").format(file=name)
-    cancel_text = _("Keys that are already written are kept. Import the file again to see what remains.")
+    cancel_text = _("If you cancel, keys that are already written are kept. Import the file again to see what remains.")
     consequences = sorted(_import_consequences(preview, removed, extra), key=lambda consequence: -consequence.severity)
     estimated_seconds = 1.0 + len(edits) / _KEYS_PER_SECOND
     confirm = printable(prefix)
@@ -221,7 +222,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
         consequences=tuple(consequences),
         undo_text=plan_undo,
         cancel_effect_text=cancel_text,
-        affected_resources=(store.keys_resource,),
+        locked_resources=(store.keys_resource,),
         icon="upload",
         estimated_seconds=estimated_seconds,
         confirmation_name=confirm,
@@ -291,7 +292,7 @@ def edit_risk(*, deletes: bool, overwrites: bool) -> Risk:
     return Risk.CAUTION if overwrites else Risk.SAFE
 
 
-def edit_steps(edits: Sequence[KeyEdit], risk: Risk, store: StoreLocation) -> Iterator[Step]:
+def edit_steps(edits: Sequence[KeyEdit], risk: Risk, store: StoreIdentity) -> Iterator[Step]:
     last = 0
     for batch in split_into_batches(edits, store.kind):
         first = last + 1

@@ -8,7 +8,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive, build_archive
 from nasclustergui.keyvalue.prefixes.plans import MAX_EXAMPLES, PrefixStats
 from nasclustergui.remote.keyvalue.types import KeyValue, to_bytes
@@ -21,7 +21,7 @@ def read_prefix_stats(store: KeySpace, prefix: str | bytes, job: Job) -> PrefixS
     return replace(stats, may_be_filtered=listing.may_be_filtered)
 
 
-def prefix_stats(prefix: bytes, items: tuple[KeyValue, ...], revision: int, store: StoreLocation) -> PrefixStats:
+def prefix_stats(prefix: bytes, items: tuple[KeyValue, ...], revision: int, store: StoreIdentity) -> PrefixStats:
     """Compute the statistics that are shown before a prefix is deleted."""
     inside = prefix if not prefix or prefix.endswith(b"/") else prefix + b"/"
     # A key that matches the prefix but is outside its folder, such as "/smbd" for the prefix "/smb"

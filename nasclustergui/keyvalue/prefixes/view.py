@@ -17,12 +17,12 @@ from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
 from nasclustergui.keyvalue.keyspace import KeySpace, hidden_keys_warning
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.prefixes import archive as archive_files
 from nasclustergui.keyvalue.prefixes import read as prefix_queries
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind, ImportPreview, KeyDifference, read_import_preview
 from nasclustergui.keyvalue.prefixes.plans import PrefixStats, no_keys_text, plan_delete_prefix, plan_import
-from nasclustergui.keyvalue.section import AnyKeyReader, KeySection
+from nasclustergui.keyvalue.section import AnyKeyReader, KeyValueSection
 from nasclustergui.remote.keyvalue.types import KeyValue, printable
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
@@ -49,7 +49,7 @@ T = TypeVar("T")
 FILE_FILTER = "*.json *.yaml *.yml"
 
 
-class PrefixView(KeySection):
+class PrefixView(KeyValueSection):
     """Export, import and deletion of a prefix. `stats` is the latest count, or None before the first."""
 
     filter_placeholder = N_("Filter keys")
@@ -270,7 +270,7 @@ def stats_summary(stats: PrefixStats) -> str:
     return summary + ". " + _("Counted at revision {n}.").format(n=stats.revision)
 
 
-def export_summary(store: StoreLocation, keys: int, leased: int, written: int, file: str) -> str:
+def export_summary(store: StoreIdentity, keys: int, leased: int, written: int, file: str) -> str:
     text = ngettext("{n} key exported to {file}, {size}.", "{n} keys exported to {file}, {size}.", keys)
     summary = text.format(n=format_count(keys), file=file, size=format_size(written))
     if leased:
@@ -294,7 +294,7 @@ def export_summary(store: StoreLocation, keys: int, leased: int, written: int, f
 MAX_LISTED = 5_000
 
 
-class ImportPreviewView(KeySection):
+class ImportPreviewView(KeyValueSection):
     """The preview of an import. Emits `refresh_requested` to have the file and the store read again."""
 
     refresh_requested = Signal()
@@ -399,7 +399,7 @@ class ImportPreviewView(KeySection):
 
 
 def _preview_columns(
-    store: StoreLocation, delete_extra: bool = False, invalid: Mapping[bytes, str] | None = None
+    store: StoreIdentity, delete_extra: bool = False, invalid: Mapping[bytes, str] | None = None
 ) -> list[Column[KeyDifference]]:
     """Return the preview's columns. `invalid` maps keys to their validation errors."""
     labels = {

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.block_devices import commands
 from nasclustergui.machines.block_devices.model import (
@@ -30,7 +30,7 @@ from nasclustergui.machines.block_devices.text import describe_contents, describ
 from nasclustergui.machines.packages import install_step
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_prepare_disks(survey: DiskSurvey, specs: Sequence[BrickDiskSpec], cluster: str) -> Plan:
     """Plan to format and mount disks of one node, or to finish doing so. Raises InvalidInput."""
     names = {"disks": ", ".join(survey.require_device(spec.device).path for spec in specs), "node": survey.node}
@@ -44,13 +44,13 @@ def plan_prepare_disks(survey: DiskSurvey, specs: Sequence[BrickDiskSpec], clust
         consequences=brick_disk_consequences(survey, specs),
         undo_text=_("Unmount the disk, remove its line from /etc/fstab, and wipe it."),
         confirmation_name=survey.node,
-        affected_resources=(_mounts_resource(survey),),
-        cancel_effect_text=_("A disk may be left partly prepared. Prepare it again to finish."),
+        locked_resources=(_mounts_resource(survey),),
+        cancel_effect_text=_("If you cancel, a disk may be left partly prepared. Prepare it again to finish."),
         icon="hard-drive",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def with_disk_preparation(
     plan: Plan, surveys: tuple[DiskSurvey, ...], specs: Mapping[str, Sequence[BrickDiskSpec]]
 ) -> Plan:
@@ -63,13 +63,13 @@ def with_disk_preparation(
         steps=(*in_parallel(_("Prepare the disks"), steps), *plan.steps),
         consequences=tuple(sorted(dict.fromkeys((*plan.consequences, *consequences)), key=lambda item: -item.severity)),
         undo_text=join_sentences(plan.undo_text, kept),
-        affected_resources=(*plan.affected_resources, *map(_mounts_resource, surveys)),
+        locked_resources=(*plan.locked_resources, *map(_mounts_resource, surveys)),
         estimated_seconds=None,
         cancel_effect_text=join_sentences(plan.cancel_effect_text, kept),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_wipe_disk(survey: DiskSurvey, name: str, cluster: str) -> Plan:
     """Plan to make a disk blank. Raises InvalidInput if it is in use or its contents are unknown."""
     device = survey.require_device(name)
@@ -109,9 +109,9 @@ def plan_wipe_disk(survey: DiskSurvey, name: str, cluster: str) -> Plan:
         consequences=consequences,
         undo_text=_("The contents can only be restored from a backup."),
         confirmation_name=f"{survey.node}:{device.name}",
-        affected_resources=(_mounts_resource(survey),),
+        locked_resources=(_mounts_resource(survey),),
         estimated_seconds=5.0,
-        cancel_effect_text=_("The contents may already be lost."),
+        cancel_effect_text=_("Even if you cancel, the contents may already be lost."),
         icon="trash-2",
     )
 

@@ -30,7 +30,7 @@ from nasclustergui.machines.details.sections import (
     split_sections,
     text_of,
 )
-from nasclustergui.machines.details.smart import SmartData, SmartUnavailable, parse_smart
+from nasclustergui.machines.details.smart import SmartData, SmartUnavailableReason, parse_smart
 from nasclustergui.machines.fstab import unescape_mount_path
 
 T = TypeVar("T")
@@ -200,7 +200,7 @@ def parse_smart_report(node: str, result: Result) -> tuple[SmartData, ...]:
     """Parse the output of SMART_SCRIPT. Raises UnexpectedOutput if it is truncated."""
     sections = split_sections(node, result)
     if any(name == "not-installed" for name, _text in sections):
-        return (SmartData("", SmartUnavailable.NOT_INSTALLED),)
+        return (SmartData("", SmartUnavailableReason.NOT_INSTALLED),)
     outputs = ((name.removeprefix("smart "), text) for name, text in sections if name.startswith("smart "))
     return tuple(parse_smart(device, text) for device, text in outputs)
 

@@ -37,7 +37,7 @@ MAX_SECTOR_COUNT = 1 << 32  # 2 TB of bad sectors; a larger raw value is a packe
 _COUNT_PATTERN = re.compile(r"(\d+)(?: \(\d+ \d+\))?")
 
 
-class SmartUnavailable(StrEnum):
+class SmartUnavailableReason(StrEnum):
     NONE = ""
     NOT_INSTALLED = "not-installed"  # smartctl is not installed on the node
     TOO_OLD = "too-old"  # smartctl before 7.0 has no JSON output
@@ -81,7 +81,7 @@ class SmartData:
     """
 
     device: str
-    unavailable_reason: SmartUnavailable = SmartUnavailable.NONE
+    unavailable_reason: SmartUnavailableReason = SmartUnavailableReason.NONE
     model: str = ""
     serial: str = ""
     protocol: str = ""
@@ -133,13 +133,13 @@ def parse_smart(device: str, output: str) -> SmartData:
     The format follows https://www.smartmontools.org and the `smartctl --json=c` output of real disks.
     """
     if not output.strip():
-        return SmartData(device, SmartUnavailable.NO_ANSWER)
+        return SmartData(device, SmartUnavailableReason.NO_ANSWER)
     try:
         data = json.loads(output)
     except (ValueError, RecursionError):
         return _from_plain_output(device, output)
     if not isinstance(data, dict) or not isinstance(data.get("smartctl"), dict):
-        return SmartData(device, SmartUnavailable.UNREADABLE, smartctl_message=output[:300])
+        return SmartData(device, SmartUnavailableReason.UNREADABLE, smartctl_message=output[:300])
     messages = " ".join(as_text(row.get("string")) for row in as_rows(get_nested(data, "smartctl", "messages")))
     passed = get_nested(data, "smart_status", "passed")
     smart = SmartData(
@@ -163,33 +163,33 @@ def parse_smart(device: str, output: str) -> SmartData:
 
 def _from_plain_output(device: str, output: str) -> SmartData:
     lowercase = output.lower()
-    reason = SmartUnavailable.UNREADABLE
+    reason = SmartUnavailableReason.UNREADABLE
     if re.search("invalid argument|(unrecognized|unknown|invalid) option", lowercase):
-        reason = SmartUnavailable.TOO_OLD
+        reason = SmartUnavailableReason.TOO_OLD
     elif "permission denied" in lowercase:
-        reason = SmartUnavailable.NO_PERMISSION
+        reason = SmartUnavailableReason.NO_PERMISSION
     return SmartData(device, reason, smartctl_message=output[:300])
 
 
-def _unavailable_reason(smart: SmartData, data: Mapping[str, Any], messages: str) -> SmartUnavailable:
+def _unavailable_reason(smart: SmartData, data: Mapping[str, Any], messages: str) -> SmartUnavailableReason:
     """Return why the disk has no self-assessment, or NONE if it has one."""
     if smart.passed is not None:
-        return SmartUnavailable.NONE
+        return SmartUnavailableReason.NONE
     lowercase = messages.lower()
     mode = as_text(get_nested(data, "power_mode", "name")).lower()
     if any(word in lowercase or word in mode for word in ("standby", "sleep")):
-        return SmartUnavailable.ASLEEP
+        return SmartUnavailableReason.ASLEEP
     if "permission denied" in lowercase or "operation not permitted" in lowercase:
-        return SmartUnavailable.NO_PERMISSION
+        return SmartUnavailableReason.NO_PERMISSION
     if "usb bridge" in lowercase:
-        return SmartUnavailable.USB_BRIDGE
+        return SmartUnavailableReason.USB_BRIDGE
     support = data.get("smart_support")
     if isinstance(support, dict) and support.get("available") is True and support.get("enabled") is False:
-        return SmartUnavailable.OFF
+        return SmartUnavailableReason.OFF
     identity = f"{smart.model} {as_text(data.get('vendor'))} {as_text(data.get('scsi_vendor'))}".lower()
     if any(name in identity for name in ("qemu", "virtual", "vmware", "vbox", "msft")) or "/vd" in smart.device:
-        return SmartUnavailable.VIRTUAL
-    return SmartUnavailable.UNSUPPORTED
+        return SmartUnavailableReason.VIRTUAL
+    return SmartUnavailableReason.UNSUPPORTED
 
 
 def _nvme_fields(data: Mapping[str, Any]) -> dict[str, int | None]:

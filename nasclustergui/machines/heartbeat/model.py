@@ -10,7 +10,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.heartbeat.files import bundled_version
 
-HEARTBEAT_ROLE = "heartbeat"  # the etcd role of the heartbeats' users, whose logins other node services share
+HEARTBEAT_ETCD_ROLE = "heartbeat"  # the etcd role of the heartbeats' users, whose logins other node services share
 TTL = 30  # seconds until the store drops a silent node; the heartbeat renews the lease every TTL / 3
 
 

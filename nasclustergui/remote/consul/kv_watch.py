@@ -21,8 +21,8 @@ from nasclustergui.remote.keyvalue.types import (
     OnEvents,
     OnState,
     WatchEvent,
-    WatchKind,
     WatchState,
+    WatchStateKind,
 )
 
 T = TypeVar("T")
@@ -79,14 +79,14 @@ class ConsulKeyWatch:
                 try:
                     self._listen()
                 except NasError as error:
-                    self._notify(WatchKind.LOST, self._listing.revision + 1 if self._listing else 0, str(error))
+                    self._notify(WatchStateKind.LOST, self._listing.revision + 1 if self._listing else 0, str(error))
                 self._job.sleep(self._backoff)
                 self._backoff = min(_MAX_BACKOFF, self._backoff * 2)
 
     def _listen(self) -> None:
         """Deliver changes until a query fails. The first query does not block, as the index may have gone back."""
         listing = self._requests.read_prefix(self._prefix)
-        self._notify(WatchKind.CONNECTED, (self._listing or listing).revision + 1)
+        self._notify(WatchStateKind.CONNECTED, (self._listing or listing).revision + 1)
         self._deliver(listing)
         reader = FolderReader(self._requests, self._prefix)
         wait = _LONG_WAIT
@@ -111,17 +111,17 @@ class ConsulKeyWatch:
         self._listing = listing
         if previous is None:
             if self._start_revision is not None and listing.revision >= self._start_revision:
-                self._notify(WatchKind.COMPACTED, listing.revision)
+                self._notify(WatchStateKind.COMPACTED, listing.revision)
             return
         events = events_between(previous, listing)
         if any(event.kv.mod_revision <= previous.revision for event in events):
-            self._notify(WatchKind.COMPACTED, listing.revision)
+            self._notify(WatchStateKind.COMPACTED, listing.revision)
         elif events:
             self._call(
                 self._on_events, tuple(event if self._with_previous else replace(event, prev=None) for event in events)
             )
 
-    def _notify(self, kind: WatchKind, revision: int, error: str = "") -> None:
+    def _notify(self, kind: WatchStateKind, revision: int, error: str = "") -> None:
         self._call(self._on_state, WatchState(kind, self._requests.client.current_agent, revision, error))
 
     def _call(self, callback: Callable[[T], None], argument: T) -> None:

@@ -18,7 +18,7 @@ from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, managed_grpc_call
 from nasclustergui.remote.etcd.errors import RetryAction, RpcFailed, short_reason
 from nasclustergui.remote.etcd.session import Failover
-from nasclustergui.remote.keyvalue.types import OnEvents, OnState, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import OnEvents, OnState, WatchEvent, WatchState, WatchStateKind
 
 _log = logging.getLogger(__name__)
 # Seconds between rounds over all members.
@@ -137,7 +137,7 @@ class KeyWatch:
     def _on_stream_failed(self, index: int, link: MemberConnection, failure: RpcFailed) -> None:
         _log.info("watch at %s ended: %s %s", link.url, failure.code, failure.text)
         self._failover.mark_failed(index)
-        self._notify(WatchState(WatchKind.LOST, link.url, self._next_revision or 0, short_reason(failure)))
+        self._notify(WatchState(WatchStateKind.LOST, link.url, self._next_revision or 0, short_reason(failure)))
 
     def _listen(self, index: int, link: MemberConnection) -> None:
         """Deliver events until the stream fails with RpcFailed."""
@@ -155,7 +155,7 @@ class KeyWatch:
             try:
                 self._next_revision = self._current_revision() + 1
             except NasError as error:
-                self._notify(WatchState(WatchKind.LOST, endpoint="", revision=0, error=str(error)))
+                self._notify(WatchState(WatchStateKind.LOST, endpoint="", revision=0, error=str(error)))
                 if self._stop.wait(_MAX_BACKOFF):
                     raise Cancelled from error
         return self._next_revision
@@ -168,7 +168,7 @@ class KeyWatch:
         if reply.created:
             self._was_connected = True
             self._failover.mark_working(index)
-            self._notify(WatchState(WatchKind.CONNECTED, link.url, self._next_revision or 0))
+            self._notify(WatchState(WatchStateKind.CONNECTED, link.url, self._next_revision or 0))
         new = tuple(
             event for event in wire.parse_watch_events(reply) if event.kv.mod_revision >= (self._next_revision or 0)
         )
@@ -196,7 +196,7 @@ class KeyWatch:
         self._next_revision = None
         self._highest_revision = 0
         revision = self._start_revision()
-        self._notify(WatchState(WatchKind.COMPACTED, link.url, revision - 1))
+        self._notify(WatchState(WatchStateKind.COMPACTED, link.url, revision - 1))
 
     def _notify(self, state: WatchState) -> None:
         if not self._stop.is_set():

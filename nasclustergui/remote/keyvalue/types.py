@@ -66,7 +66,7 @@ class WatchEvent:
     at: float | None = None  # The Unix time of the event, if it comes from a recording.
 
 
-class WatchKind(StrEnum):
+class WatchStateKind(StrEnum):
     CONNECTED = "connected"  # Events are being delivered.
     LOST = "lost"  # The stream failed. The next endpoint is tried, and no events are lost.
     COMPACTED = "compacted"  # Events before `revision` are gone; list the keys again.
@@ -76,7 +76,7 @@ class WatchKind(StrEnum):
 class WatchState:
     """The connection state of a watch."""
 
-    kind: WatchKind
+    kind: WatchStateKind
     endpoint: str  # The URL that it is, or was, connected to.
     revision: int  # The first undelivered revision. For COMPACTED, the last one that may have been missed.
     error: str = ""  # For LOST, a short reason.

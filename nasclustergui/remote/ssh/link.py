@@ -36,7 +36,8 @@ class LinkState(StrEnum):
     ONLINE = "online"
     CONNECTING = "connecting"  # Never connected in this session.
     LOST = "lost"  # Was online before.
-    REFUSED = "refused"  # Reachable, but the login or the host key check fails.
+    LOGIN_REFUSED = "refused"  # Reachable, but the login or the host key check fails.
+    REFUSED = LOGIN_REFUSED  # The earlier name.
 
 
 @dataclass(frozen=True)
@@ -124,7 +125,7 @@ class NodeLink:
     def retry_unless_refused(self) -> None:
         """Retry ahead of schedule because the network may be back. Refused logins are not retried."""
         with self._lock:
-            if self._transport is None and self._retry_at and self.info.state is not LinkState.REFUSED:
+            if self._transport is None and self._retry_at and self.info.state is not LinkState.LOGIN_REFUSED:
                 self._failures = 0
                 self._start_attempt(callers_wait=False)
 
@@ -258,7 +259,7 @@ class NodeLink:
         """Record the error and schedule the next attempt. The lock must be held."""
         refused = isinstance(error, LoginRefused | HostKeyUnknown | HostKeyChanged)
         state = LinkState.LOST if self._was_online else LinkState.CONNECTING
-        state = LinkState.REFUSED if refused else state
+        state = LinkState.LOGIN_REFUSED if refused else state
         since = self.info.since if self.info.state is state else time.time()
         self._retry_at = 0.0 if delay is None else time.monotonic() + delay
         self.info = LinkInfo(state, error, since, None if delay is None else time.time() + delay)

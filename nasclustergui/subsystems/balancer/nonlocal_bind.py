@@ -64,6 +64,6 @@ def plan_set_at_boot(node: str, setting: str, cluster: str) -> Plan:
         (step,),
         (consequence,),
         undo_text=undo,
-        affected_resources=(resource_path(DRIVER, "address"),),
+        locked_resources=(resource_path(DRIVER, "address"),),
         icon="route",
     )

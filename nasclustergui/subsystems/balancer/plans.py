@@ -3,8 +3,6 @@
 A new configuration is checked on all HAProxy nodes before the first one loads it. The others follow if that node
 still serves clients. A failed plan leaves nothing behind: every node is told to roll back, and it also does so by
 itself unless the configuration is confirmed in time.
-
-`@replannable` lets a plan be rebuilt from fresh state just before it runs.
 """
 
 from __future__ import annotations
@@ -20,7 +18,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.units import format_count, format_duration, format_size
 from nasclustergui.subsystems.balancer import commands, consequences, edits, postconditions
@@ -65,7 +63,7 @@ def require_common_config(state: BalancerState) -> bytes:
 # ---- Configuration changes
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_deploy_config(
     state: BalancerState, new_config: bytes, title: str, cluster: str, *effects: Consequence
 ) -> Plan:
@@ -98,7 +96,7 @@ def plan_deploy_config(
         consequences=tuple(notes),
         undo_text=undo,
         confirmation_name="",
-        affected_resources=(CONFIG,),
+        locked_resources=(CONFIG,),
         estimated_seconds=10.0,
         icon=ICON,
         rollback_on_failure=True,
@@ -209,7 +207,7 @@ def _config_consequences(state: BalancerState, new: bytes) -> Iterator[Consequen
             yield Consequence(WARN, title, host.error or _("HAProxy is not installed there."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create(
     state: BalancerState, spec: BalancerSpec, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
@@ -237,7 +235,7 @@ def plan_create(
     return plan_deploy_config(state, edits.create(raw, spec), title, cluster, note, *expiry_warnings(certificates))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change(
     state: BalancerState, name: str, spec: BalancerSpec, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
@@ -249,7 +247,7 @@ def plan_change(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_replace_config(
     state: BalancerState, old: bytes, new: bytes, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
@@ -273,7 +271,7 @@ def plan_replace_config(
     return plan_deploy_config(state, new, _("Edit the HAProxy configuration"), cluster, *notes)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete(state: BalancerState, name: str, cluster: str) -> Plan:
     current = require_balancer(state, name)
     if state.service_follower_settings(name):
@@ -287,7 +285,7 @@ def plan_delete(state: BalancerState, name: str, cluster: str) -> Plan:
     return plan_deploy_config(state, new, _("Delete load balancer {name}").format(name=name), cluster, *notes)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_server(state: BalancerState, balancer: str, server: ServerSpec, cluster: str) -> Plan:
     new = edits.add_server(require_common_config(state), balancer, server)
     title = _("Add {server} to {balancer}").format(server=server.name, balancer=balancer)
@@ -295,7 +293,7 @@ def plan_add_server(state: BalancerState, balancer: str, server: ServerSpec, clu
     return plan_deploy_config(state, new, title, cluster, Consequence(INFO, note))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profile) -> Plan:
     """Plan adding a node of the profile as a server, with the port and weight of the existing servers.
 
@@ -315,7 +313,7 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
     return plan_add_server(state, balancer, spec, profile.name)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster: str) -> Plan:
     parent, current = require_server(state, balancer, server)
     if current.is_discovered and state.service_follower_settings(balancer):
@@ -332,7 +330,7 @@ def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
     """Plan copying the configuration of one node to all nodes. A manually edited file is loaded as well."""
     text = next((host.raw_config for host in state.usable_hosts if host.node == source), None)
@@ -348,7 +346,7 @@ def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
     return plan_deploy_config(state, text, title, cluster, *([overwritten] if others else []))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_confirm(state: BalancerState, cluster: str) -> Plan:
     """Plan the confirmation of the pending configuration."""
     title = _("Confirm the new configuration")
@@ -362,7 +360,7 @@ def confirm_step(title: str, node: str, text: bytes) -> Step:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_revert(state: BalancerState, cluster: str) -> Plan:
     """Plan an immediate rollback of the pending configuration."""
     title = _("Roll back to the old configuration")
@@ -381,13 +379,13 @@ def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tup
     if not pending:
         raise AlreadyInEffect(_("No configuration is pending confirmation."))
     note = Consequence(INFO, _("Pending change: {change}").format(change=", ".join(dict.fromkeys(pending.values()))))
-    return Plan(title, cluster, steps, (note,), affected_resources=(CONFIG,), estimated_seconds=2.0, icon=ICON)
+    return Plan(title, cluster, steps, (note,), locked_resources=(CONFIG,), estimated_seconds=2.0, icon=ICON)
 
 
 # ---- Runtime changes to servers
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_server_state(state: BalancerState, balancer: str, server: str, admin_state_name: str, cluster: str) -> Plan:
     """Plan setting a server to ready, drain or maint. The target is given as the value of an `AdminState`."""
     target_state = AdminState(admin_state_name)
@@ -409,7 +407,7 @@ def plan_server_state(state: BalancerState, balancer: str, server: str, admin_st
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, cluster: str) -> Plan:
     """Plan a change of a server's weight, which is its relative share of new clients. Weight 0 means none."""
     parent, current = require_server(state, balancer, server)
@@ -449,7 +447,7 @@ def _runtime_plan(
         steps=steps,
         consequences=effects,
         undo_text=undo,
-        affected_resources=(resource_path(DRIVER, "servers"),),
+        locked_resources=(resource_path(DRIVER, "servers"),),
         estimated_seconds=1.0,
         icon=ICON,
         rollback_on_failure=True,

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound, P
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.health import nodes_holding_vip, successor_if_haproxy_fails
@@ -16,12 +16,12 @@ from nasclustergui.subsystems.balancer.listeners import haproxy_listens_on_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.postconditions import ADMIN_STATES, DRIVER, haproxy_state_is
 
-AFFECTED_RESOURCES = (
+LOCKED_RESOURCES = (
     resource_path(DRIVER),
 )  # What these plans lock while they run: everything about the load balancers.
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_start(state: BalancerState, node: str, cluster: str) -> Plan:
     host = _require_host(state, node)
     if host.running:
@@ -42,7 +42,7 @@ def plan_start(state: BalancerState, node: str, cluster: str) -> Plan:
         (step,),
         consequences,
         undo_text=_("Stop it again."),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=2.0,
         icon="play",
     )
@@ -77,7 +77,7 @@ def _start_consequences(state: BalancerState, host: HaproxyNode) -> Iterator[Con
     yield Consequence(Severity.INFO, _("{node} accepts clients again").format(node=host.node))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stop(state: BalancerState, node: str, cluster: str) -> Plan:
     host = _require_host(state, node)
     if not host.running:
@@ -106,7 +106,7 @@ def plan_stop(state: BalancerState, node: str, cluster: str) -> Plan:
         (step,),
         consequences,
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=2.0,
         icon="circle-stop",
     )

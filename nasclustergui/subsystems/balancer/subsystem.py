@@ -55,7 +55,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         """Ask for confirmation after a plan that loaded a new configuration."""
         # Only plans that change the configuration lock this resource, and only steps that load one can be undone.
-        if "balancer/config" not in plan.affected_resources or not any(step.undo_command for step in plan.steps):
+        if "balancer/config" not in plan.locked_resources or not any(step.undo_command for step in plan.steps):
             return None
         from nasclustergui.subsystems.balancer.commands import confirm_config
 

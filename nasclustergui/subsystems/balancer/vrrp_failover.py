@@ -10,12 +10,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.balancer import vrrp
 from nasclustergui.subsystems.balancer.health import nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
-from nasclustergui.subsystems.balancer.vrrp_plans import AFFECTED_RESOURCES, require_vip, strip_prefix_length
+from nasclustergui.subsystems.balancer.vrrp_plans import LOCKED_RESOURCES, require_vip, strip_prefix_length
 
 # requests are also measured for this long before and after the failure
 PRE_FAILOVER_SECONDS = 2
@@ -31,7 +31,7 @@ sleep "$0"
 """
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
     """Plan a failover test.
 
@@ -101,7 +101,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
         steps=(step,),
         consequences=consequences,
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,  # Locks the virtual IPs against other plans.
+        locked_resources=LOCKED_RESOURCES,  # Locks the virtual IPs against other plans.
         estimated_seconds=total_seconds,
         icon="timer",
     )

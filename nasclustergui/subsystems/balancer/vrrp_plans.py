@@ -16,7 +16,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, FileChange, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.balancer import postconditions, vrrp, vrrp_nodes
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
@@ -26,13 +26,13 @@ from nasclustergui.subsystems.balancer.vrrp_nodes import WriteMode
 
 # A node takes over after a little more than three missed advertisements.
 WAIT_SECONDS = {WriteMode.TAKE_ADDRESS: 10, WriteMode.STAND_BY: 4}
-AFFECTED_RESOURCES = (resource_path("balancer", "address"),)  # What these plans lock while they run: the virtual IPs.
+LOCKED_RESOURCES = (resource_path("balancer", "address"),)  # What these plans lock while they run: the virtual IPs.
 # priorities of a new virtual IP: 200, 190, 180 …
 TOP_PRIORITY = 200
 PRIORITY_STEP = 10
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_vip(state: BalancerState, spec: VirtualIpSpec, cluster: str) -> Plan:
     """Plan the creation or change of a virtual IP. Raise InvalidInput whose `field` names a field of the spec."""
     steps = tuple(_change_steps(state, spec))
@@ -121,7 +121,7 @@ def _vip_consequences(spec: VirtualIpSpec) -> Iterator[Consequence]:
     yield Consequence(Severity.INFO, _("Processes on these nodes may bind non-local addresses"), text)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_vip(state: BalancerState, name: str, cluster: str) -> Plan:
     old = require_vip(state, name)
     _reject_sync_group_member(state, old)
@@ -145,7 +145,7 @@ def plan_delete_vip(state: BalancerState, name: str, cluster: str) -> Plan:
     return plan.with_postconditions(postconditions.address_is_released(old.ips, files))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> Plan:
     """Plan moving a virtual IP to another node, which becomes its preferred node."""
     old = require_vip(state, name)
@@ -216,7 +216,7 @@ def _vip_plan(
         steps=tuple(steps),
         consequences=consequences,
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         icon="route",
         rollback_on_failure=True,
     )

@@ -50,7 +50,7 @@ def _undrain(state: ConsulState, node: ConsulNode) -> LifecycleSteps:
 
 def _mode_unchanged(node: ConsulNode) -> LifecycleSteps:
     title = _("Consul's maintenance mode for {node} cannot be changed now").format(node=node.display_name)
-    text = _("Check it on the Consul page once the agent is running and there is a leader.")
+    text = _("Check the maintenance mode on the Consul page once the agent is running and there is a leader.")
     return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))
 
 

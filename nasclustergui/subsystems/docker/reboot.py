@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.docker.boot_mounts import check_boot_mounts
 from nasclustergui.subsystems.docker.daemon_config import check_daemon_config
@@ -104,7 +104,7 @@ def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: 
             )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_always_restart(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a restart policy under which every task that exits is replaced."""
     spec = require_service(state, name).spec.without_settings("restart-condition", "restart-max-attempts")

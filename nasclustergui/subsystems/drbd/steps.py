@@ -206,10 +206,10 @@ def resource_plan(
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
         undo_text=undo_text,
         confirmation_name=resource.name,
-        affected_resources=(resource_path("drbd", resource.name),),
-        cancel_effect_text=_("Completed steps are rolled back.")
+        locked_resources=(resource_path("drbd", resource.name),),
+        cancel_effect_text=_("If you cancel, completed steps are rolled back.")
         if rollback_on_failure
-        else _("Completed steps stay in effect."),
+        else _("If you cancel, completed steps stay in effect."),
         icon=icon,
         rollback_on_failure=rollback_on_failure,
     )

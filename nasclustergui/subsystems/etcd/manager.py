@@ -29,7 +29,7 @@ from nasclustergui.subsystems.etcd.commands.postconditions import lookup_by_subc
 from nasclustergui.subsystems.etcd.drivers import DRIVERS
 from nasclustergui.subsystems.etcd.members import read as member_queries
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
-from nasclustergui.subsystems.etcd.store import CommandHandler, EtcdAccess
+from nasclustergui.subsystems.etcd.store import CommandHandler, EtcdHandle
 
 _ALARM_PATTERN = re.compile(r"memberID:\s*(?P<member>\d+)\s+alarm:\s*(?P<kind>\w+)")  # the spacing varies
 _NO_LEADER = "no leader"
@@ -59,7 +59,7 @@ class EtcdManager:
             holds_cluster_keys: Returns False if Consul has replaced etcd, whose records about nodes are then obsolete.
         """
         self._client = client
-        self.store = EtcdAccess(client, nodes, lambda job: self.read(job), admin_login=admin_login or SecondaryLogin())
+        self.store = EtcdHandle(client, nodes, lambda job: self.read(job), admin_login=admin_login or SecondaryLogin())
         self._node_names = {host.lower(): name for host, name in node_names_by_host.items()}
         self._expected_nodes = tuple(dict.fromkeys(node_names_by_host.values()))
         self._certificates = get_certificate_expiries
@@ -244,7 +244,7 @@ def _merge_alarms(
     return tuple(sorted(named, key=lambda alarm: (alarm.kind, alarm.member)))
 
 
-def plan_input_readers(store: Callable[[], EtcdAccess]) -> Mapping[type, PlanInputReader]:
+def plan_input_readers(store: Callable[[], EtcdHandle]) -> Mapping[type, PlanInputReader]:
     """Return the functions that re-read a plan's inputs, by input type, so that it can be rebuilt before it runs.
 
     They run in worker threads, and `store` may raise StoreError. Plans on keys need no reader: their transactions

@@ -13,10 +13,10 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.etcd.metrics import active_peers
 from nasclustergui.subsystems.etcd.boot_readiness import check_next_start, check_peer_certificate
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 
-def check_reboot(store: EtcdAccess, state: EtcdState, nodes: frozenset[str], job: Job) -> Iterator[FailureEffect]:
+def check_reboot(store: EtcdHandle, state: EtcdState, nodes: frozenset[str], job: Job) -> Iterator[FailureEffect]:
     """Yield the reasons why rebooting the nodes would endanger etcd."""
     voters = [member for member in state.members if member.healthy and not member.is_learner]
     leaving = [member for member in voters if member.node in nodes]
@@ -35,7 +35,7 @@ def check_reboot(store: EtcdAccess, state: EtcdState, nodes: frozenset[str], job
 
 
 def _check_remaining_voter_certificates(
-    store: EtcdAccess, remaining_voters: Sequence[Member], job: Job
+    store: EtcdHandle, remaining_voters: Sequence[Member], job: Job
 ) -> Iterator[FailureEffect]:
     def check(member: Member, job: Job) -> list[FailureEffect]:
         return list(check_peer_certificate(store.nodes[member.node], member, job))
@@ -47,7 +47,7 @@ def _check_remaining_voter_certificates(
             yield from answer
 
 
-def _read_peers(store: EtcdAccess, member: Member, _job: Job) -> frozenset[int]:
+def _read_peers(store: EtcdHandle, member: Member, _job: Job) -> frozenset[int]:
     return active_peers(store.client.profile, member.endpoint)
 
 

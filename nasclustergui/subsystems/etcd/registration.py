@@ -17,21 +17,21 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.keyvalue.nodes.driver import wait_registered, wait_unregistered
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
-from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.access import commands
-from nasclustergui.subsystems.etcd.store import EtcdAccess, etcd_step
+from nasclustergui.subsystems.etcd.store import EtcdHandle, etcd_step
 
 UsersAndRoles = tuple[frozenset[str], frozenset[str]]
 
 
 def heartbeat_user(node: str) -> str:
-    return f"{HEARTBEAT_ROLE}-{node}"
+    return f"{HEARTBEAT_ETCD_ROLE}-{node}"
 
 
-def read_users_and_roles(store: EtcdAccess, job: Job) -> UsersAndRoles | None:
+def read_users_and_roles(store: EtcdHandle, job: Job) -> UsersAndRoles | None:
     """Return the existing users and roles, or None if the current login may not list, and hence not create, them."""
     try:
         return etcd_users.user_names(store.admin_client(), job), etcd_users.role_names(store.admin_client(), job)
@@ -44,16 +44,16 @@ def create_user_steps(node: str, password: Secret, existing: UsersAndRoles) -> t
     users, roles = existing
     user = heartbeat_user(node)
     steps = []
-    if HEARTBEAT_ROLE not in roles:
+    if HEARTBEAT_ETCD_ROLE not in roles:
         steps.append(
             etcd_step(
-                _("Create etcd role {role}").format(role=HEARTBEAT_ROLE),
-                commands.role_add(HEARTBEAT_ROLE),
+                _("Create etcd role {role}").format(role=HEARTBEAT_ETCD_ROLE),
+                commands.role_add(HEARTBEAT_ETCD_ROLE),
                 _("The role is kept"),
             )
         )
-    title = _("Grant role {role} write access to the nodes' keys").format(role=HEARTBEAT_ROLE)
-    steps.append(etcd_step(title, commands.role_grant_prefix(HEARTBEAT_ROLE, NODES_PREFIX), _("The role is kept")))
+    title = _("Grant role {role} write access to the nodes' keys").format(role=HEARTBEAT_ETCD_ROLE)
+    steps.append(etcd_step(title, commands.role_grant_prefix(HEARTBEAT_ETCD_ROLE, NODES_PREFIX), _("The role is kept")))
     if user in users:
         title = _("Set a new password for etcd user {user}").format(user=user)
         steps.append(etcd_step(title, commands.user_change_password(user, password), _("The new password is kept")))
@@ -61,8 +61,8 @@ def create_user_steps(node: str, password: Secret, existing: UsersAndRoles) -> t
         undo = commands.user_delete(user)
         title = _("Create etcd user {user}").format(user=user)
         steps.append(etcd_step(title, commands.user_add(user, password), _("Undo: delete the user"), undo))
-    title = _("Grant role {role} to {user}").format(user=user, role=HEARTBEAT_ROLE)
-    steps.append(etcd_step(title, commands.user_grant_role(user, HEARTBEAT_ROLE), _("Removed with the user")))
+    title = _("Grant role {role} to {user}").format(user=user, role=HEARTBEAT_ETCD_ROLE)
+    steps.append(etcd_step(title, commands.user_grant_role(user, HEARTBEAT_ETCD_ROLE), _("Removed with the user")))
     return tuple(steps)
 
 

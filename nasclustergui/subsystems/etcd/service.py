@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, ExpiryTimes
     from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeases
     from nasclustergui.subsystems.etcd.manager import EtcdManager
-    from nasclustergui.subsystems.etcd.store import EtcdAccess
+    from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 _SHOW_LOCK_ACTION = "config.coordination:operation"  # "config" is the etcd page, and "operation" the cluster lock.
 
@@ -132,7 +132,7 @@ class EtcdService(Manager[EtcdState]):
         except (OSError, ValueError):
             return ()
 
-    def store(self) -> EtcdAccess:
+    def store(self) -> EtcdHandle:
         return self.manager().store
 
     def etcd_client(self) -> EtcdClient:
@@ -292,7 +292,7 @@ class EtcdService(Manager[EtcdState]):
         threading.Thread(target=release, name="etcd-release", daemon=True).start()
 
 
-def read_tabs_for_recording(store: EtcdAccess, job: Job) -> None:
+def read_tabs_for_recording(store: EtcdHandle, job: Job) -> None:
     """Read the data that only individual tabs load, so that a recording contains it. Raises Cancelled."""
     from nasclustergui.subsystems.etcd.access import read as access
     from nasclustergui.subsystems.etcd.coordination import read as coordination

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 
 
 @dataclass(frozen=True)
-class EtcdAccess(EtcdKeySpace):
+class EtcdHandle(EtcdKeySpace):
     """Access to one cluster's etcd. Every method may block, so use it in worker threads only."""
 
     nodes: Nodes  # SSH access to the profile's nodes
@@ -39,13 +39,13 @@ class EtcdAccess(EtcdKeySpace):
 
 
 # Performs an `etcdctl …` command. Raises CommandFailed if etcd rejects it, StoreError or OutcomeUnknown.
-CommandHandler = Callable[[EtcdAccess, Command, Job], Result]
+CommandHandler = Callable[[EtcdHandle, Command, Job], Result]
 
 # Returns why the step cannot run now, or "" if it can. Raises NasError if that cannot be determined.
-Precondition = Callable[[EtcdAccess, Step, Job], str]
+Precondition = Callable[[EtcdHandle, Step, Job], str]
 
 # Waits until the operation that a step started has finished. Raises NasError if it fails.
-TaskWaiter = Callable[[EtcdAccess, Step, Job], None]
+TaskWaiter = Callable[[EtcdHandle, Step, Job], None]
 
 
 DRIVER = "etcd"  # the ID of the subsystem that runs these steps
@@ -99,7 +99,7 @@ def etcd_plan(
     title: str = "",
     *,
     icon: str,
-    affected_resources: tuple[str, ...] = (),
+    locked_resources: tuple[str, ...] = (),
     estimated_seconds: float | None = 1,
     confirmation_name: str = "",
     rollback_on_failure: bool = False,
@@ -108,7 +108,7 @@ def etcd_plan(
     """Build a plan. Its title defaults to that of the first step.
 
     `undo_text` describes how to undo the plan, and `cancel_effect_text` what cancelling it midway leaves behind.
-    `affected_resources` lists the resource paths that it locks, and `estimated_seconds` is its estimated duration.
+    `locked_resources` lists the resource paths that it locks, and `estimated_seconds` is its estimated duration.
     """
     steps = (step_or_steps,) if isinstance(step_or_steps, Step) else tuple(step_or_steps)
     name = title or steps[0].title
@@ -120,7 +120,7 @@ def etcd_plan(
         consequences=consequences,
         undo_text=undo_text,
         confirmation_name=confirmation_name,
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=estimated_seconds,
         cancel_effect_text=cancel_effect,
         icon=icon,

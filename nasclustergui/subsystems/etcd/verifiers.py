@@ -25,26 +25,26 @@ from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id
 from nasclustergui.subsystems.etcd.coordination.model import lock_or_election_name
 from nasclustergui.subsystems.etcd.coordination.read import read_lease
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
-Verifier = Callable[[EtcdAccess, Step, Job], str]
-Predicate = Callable[[EtcdAccess, Step, Job], bool]
+Verifier = Callable[[EtcdHandle, Step, Job], str]
+Predicate = Callable[[EtcdHandle, Step, Job], bool]
 
 
 # ---- Keys
 
 
-def _keys_written(store: EtcdAccess, step: Step, job: Job) -> str:
+def _keys_written(store: EtcdHandle, step: Step, job: Job) -> str:
     return verify_txn(store.client, step, job)
 
 
-def _key_updated(store: EtcdAccess, step: Step, job: Job) -> str:
+def _key_updated(store: EtcdHandle, step: Step, job: Job) -> str:
     key, value = step.command.argv[4:6]
     current = store.client.get(key, job=job)
     return "" if current is None or current.value == to_bytes(value) else overwritten_text(store.client, [key])
 
 
-def _keys_deleted(store: EtcdAccess, step: Step, job: Job) -> str:
+def _keys_deleted(store: EtcdHandle, step: Step, job: Job) -> str:
     argv = step.command.argv
     return verify_deleted(store, Path(argv[argv.index("--backed-up") + 1]), job)
 
@@ -52,7 +52,7 @@ def _keys_deleted(store: EtcdAccess, step: Step, job: Job) -> str:
 # ---- Members and maintenance
 
 
-def _find_member(store: EtcdAccess, step: Step, job: Job) -> MemberInfo | None:
+def _find_member(store: EtcdHandle, step: Step, job: Job) -> MemberInfo | None:
     """Return the member that the command identifies by ID or peer URL."""
     flag = "--peer-urls="
     argv = step.command.argv
@@ -63,16 +63,16 @@ def _find_member(store: EtcdAccess, step: Step, job: Job) -> MemberInfo | None:
     return next((member for member in members if member.id == parse_member_id(name)), None)
 
 
-def _is_member(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _is_member(store: EtcdHandle, step: Step, job: Job) -> bool:
     return _find_member(store, step, job) is not None
 
 
-def _is_voting_member(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _is_voting_member(store: EtcdHandle, step: Step, job: Job) -> bool:
     member = _find_member(store, step, job)
     return member is not None and not member.learner
 
 
-def _member_is_leader(store: EtcdAccess, step: Step, job: Job) -> str:
+def _member_is_leader(store: EtcdHandle, step: Step, job: Job) -> str:
     leader = store.read_state(job).leader
     if leader is None:
         return _("etcd currently has no leader.")
@@ -81,7 +81,7 @@ def _member_is_leader(store: EtcdAccess, step: Step, job: Job) -> str:
     return _("The leader is {node}.").format(node=leader.label)
 
 
-def _history_compacted(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _history_compacted(store: EtcdHandle, step: Step, job: Job) -> bool:
     older = int(step.command.argv[2]) - 1
     if older < 1:
         return True
@@ -94,12 +94,12 @@ def _history_compacted(store: EtcdAccess, step: Step, job: Job) -> bool:
     return False
 
 
-def _alarms_cleared(store: EtcdAccess, _step: Step, job: Job) -> str:
+def _alarms_cleared(store: EtcdHandle, _step: Step, job: Job) -> str:
     kinds = sorted({alarm.kind for alarm in store.admin_client().alarms(job=job)})
     return _("Active alarms: {alarms}.").format(alarms=", ".join(kinds)) if kinds else ""
 
 
-def _snapshot_saved(_store: EtcdAccess, step: Step, _job: Job) -> str:
+def _snapshot_saved(_store: EtcdHandle, step: Step, _job: Job) -> str:
     """Check that the file exists. The plan's next step verifies its contents."""
     path = Path(step.command.argv[-1])
     return "" if path.is_file() else _("{file} does not exist.").format(file=path)
@@ -108,11 +108,11 @@ def _snapshot_saved(_store: EtcdAccess, step: Step, _job: Job) -> str:
 # ---- Leases, locks and elections
 
 
-def _lease_alive(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _lease_alive(store: EtcdHandle, step: Step, job: Job) -> bool:
     return read_lease(store, parse_lease_id(step.command.argv[3]), job).remaining_ttl >= 0
 
 
-def _lock_held(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _lock_held(store: EtcdHandle, step: Step, job: Job) -> bool:
     """Return whether the oldest queue entry belongs to a lease of this application."""
     name = next(word for word in step.command.argv[2:] if not word.startswith("--ttl="))
     for held_lease in store.held_leases.all():
@@ -128,11 +128,11 @@ def _lock_held(store: EtcdAccess, step: Step, job: Job) -> bool:
 # ---- Users and roles
 
 
-def _user_exists(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _user_exists(store: EtcdHandle, step: Step, job: Job) -> bool:
     return step.command.argv[-1] in users.user_names(store.admin_client(), job)
 
 
-def _password_accepted(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _password_accepted(store: EtcdHandle, step: Step, job: Job) -> bool:
     if not users.auth_enabled(store.client, job):
         return _user_exists(store, step, job)
     try:
@@ -144,32 +144,32 @@ def _password_accepted(store: EtcdAccess, step: Step, job: Job) -> bool:
     return True
 
 
-def _user_has_role(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _user_has_role(store: EtcdHandle, step: Step, job: Job) -> bool:
     user, role = step.command.argv[-2:]
     return role in users.user_roles(store.admin_client(), user, job)
 
 
-def _role_exists(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _role_exists(store: EtcdHandle, step: Step, job: Job) -> bool:
     return step.command.argv[-1] in users.role_names(store.admin_client(), job)
 
 
-def _role_has_permission(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _role_has_permission(store: EtcdHandle, step: Step, job: Job) -> bool:
     role, permission = parse_permission(step.command.argv)
     return permission in users.role_permissions(store.admin_client(), role, job)
 
 
-def _role_covers_range(store: EtcdAccess, step: Step, job: Job) -> bool:
+def _role_covers_range(store: EtcdHandle, step: Step, job: Job) -> bool:
     role, permission = parse_permission(step.command.argv)
     granted = users.role_permissions(store.admin_client(), role, job)
     return any((grant.key, grant.range_end) == (permission.key, permission.range_end) for grant in granted)
 
 
-def _auth_enabled(store: EtcdAccess, _step: Step, job: Job) -> bool:
+def _auth_enabled(store: EtcdHandle, _step: Step, job: Job) -> bool:
     return users.auth_enabled(store.client, job)
 
 
 def _expect(predicate: Predicate, expected: bool) -> Verifier:
-    def verifier(store: EtcdAccess, step: Step, job: Job) -> str:
+    def verifier(store: EtcdHandle, step: Step, job: Job) -> str:
         return "" if predicate(store, step, job) == expected else _("etcd does not report the expected state.")
 
     return verifier

@@ -41,7 +41,7 @@ PROBE_COMMAND = commands.gluster("pool", "list", timeout=3)  # checks that glust
 RETRY_INTERVAL = 10.0  # seconds before a failed node is retried
 MAX_STATUS_AGE = 600.0  # seconds after which the status is read under the lock even if nothing appears to have changed
 MAX_STATUS_AGE_WITH_FAULT = 60.0  # the same while glusterd has lost track of a brick or a self-heal daemon is offline
-LOST_BRICK_DELAY = 15.0  # seconds that glusterd may need to register a brick process it has started
+UNTRACKED_BRICK_DELAY = 15.0  # seconds that glusterd may need to register a brick process it has started
 PROGRESS_RUN_TIME_FRACTION = 0.05  # poll a task's progress after this fraction of its run time
 PROGRESS_INTERVAL_RANGE = (3.0, 15.0)  # lower and upper bound of that interval, in seconds
 
@@ -213,7 +213,7 @@ class StatusReader:
         """
         now = time.monotonic()
         self._running_since = {brick: self._running_since.get(brick, now) for brick in running}
-        return frozenset(brick for brick, since in self._running_since.items() if now - since >= LOST_BRICK_DELAY)
+        return frozenset(brick for brick, since in self._running_since.items() if now - since >= UNTRACKED_BRICK_DELAY)
 
     def _sample_nodes(self, started: Sequence[Volume], before: StatusReading, job: Job) -> dict[str, BrickNodeSample]:
         """Sample the nodes with bricks and the other reachable peers. Return {} if any of them cannot be sampled."""

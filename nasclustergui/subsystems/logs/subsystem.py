@@ -23,7 +23,7 @@ class LogsSubsystem(Subsystem[Any, Any]):
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         from nasclustergui.subsystems.logs.model import LOKI_SETUP_RESOURCE
 
-        if LOKI_SETUP_RESOURCE not in plan.affected_resources:
+        if LOKI_SETUP_RESOURCE not in plan.locked_resources:
             return None
         return _("You can now search the logs in Loki."), Action("logs.loki", subject="", label=_("Show logs"))
 

@@ -17,7 +17,7 @@ from urllib.parse import quote
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.heartbeat.commands import restore_file_command, write_file_command
-from nasclustergui.machines.packages import AWAIT_INSTALL_SCRIPT, INSTALL_TIMEOUT, package_command
+from nasclustergui.machines.packages import AWAIT_INSTALL_SCRIPT, INSTALL_TIMEOUT, apt_script_command
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -146,7 +146,7 @@ def setup_marker_for(component: MonitoringComponent, settings: ComponentSettings
 
 
 def install_command(names: Iterable[str]) -> Command:
-    return package_command(resource_text("monitoring", "install.sh"), *(PACKAGES[name] for name in names))
+    return apt_script_command(resource_text("monitoring", "install.sh"), *(PACKAGES[name] for name in names))
 
 
 def configure_command(component: MonitoringComponent, settings: ComponentSettings) -> Command:

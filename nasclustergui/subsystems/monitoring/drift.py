@@ -16,7 +16,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.subsystem import Cluster, LifecycleEvent
@@ -42,7 +42,7 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringNode,
     MonitoringState,
 )
-from nasclustergui.subsystems.monitoring.plans import AFFECTED_RESOURCES, ICON, lifecycle_steps, plan_setup
+from nasclustergui.subsystems.monitoring.plans import ICON, LOCKED_RESOURCES, lifecycle_steps, plan_setup
 from nasclustergui.subsystems.monitoring.scraping.access import allowlist_drift
 
 _READ_RULES_FILE = shell('stat -c %Y "$1" && cat "$1"', RULES_FILE)
@@ -196,7 +196,7 @@ def port_filter_drift(state: MonitoringState, node: str) -> Drift:
         running_value=_("not restricted"),
         explanation=_("The nftables table for Alertmanager is missing, so other hosts may be able to silence alerts."),
         enforce_plan_factory=lambda cluster: Plan(
-            step.title, cluster, (step,), affected_resources=AFFECTED_RESOURCES, icon=ICON
+            step.title, cluster, (step,), locked_resources=LOCKED_RESOURCES, icon=ICON
         ),
     )
 
@@ -206,7 +206,7 @@ def _describe_differences(*, missing: Sequence[str], extra: Sequence[str], chang
     return "; ".join(text.format(names=summarize_names(names)) for text, names in parts.items() if names)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_sync_rules(state: MonitoringState, node: str, cluster: str) -> Plan:
     """Plan writing the configured rules to the node's Prometheus."""
     if not any(
@@ -222,7 +222,7 @@ def plan_sync_rules(state: MonitoringState, node: str, cluster: str) -> Plan:
         steps=load_rules_steps(node, state.rules),
         consequences=(),
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=2.0,
         icon=ICON,
         rollback_on_failure=True,

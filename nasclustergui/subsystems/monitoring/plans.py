@@ -3,8 +3,7 @@
 No progress is stored for an interrupted plan: the next plan is built from the current state and contains what is
 missing.
 
-Steps with the driver "nodes" are plain commands that run on a node. A `@replannable` plan can be rebuilt from fresh
-state.
+Steps with the driver "nodes" are plain commands that run on a node.
 """
 
 from __future__ import annotations
@@ -18,7 +17,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.machines.packages import packages_are_installed
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
@@ -61,13 +60,13 @@ from nasclustergui.subsystems.monitoring.scraping.access import (
 from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
 
 ICON = "activity"
-AFFECTED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
+LOCKED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
 METRIC_BYTES_PER_DAY = 9_000_000  # Per node: 1,000 series, scraped every 15 s, at 1.5 bytes per sample
 INFO = Severity.INFO
 WARN = Severity.WARN
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_setup(
     state: MonitoringState,
     central_node: str,
@@ -132,9 +131,9 @@ def plan_setup(
             allowlist_consequence(sources),
         ),
         undo_text=_("Remove Prometheus."),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=3.0 * len(steps),
-        cancel_effect_text=_("Completed nodes stay set up. Run the setup again for the others."),
+        cancel_effect_text=_("If you cancel, completed nodes stay set up. Run the setup again for the others."),
         icon=ICON,
     )
 
@@ -147,16 +146,16 @@ def parse_retention_size(text: str) -> int:
         raise InvalidInput(_("Enter a size such as 20G."), field="retention_size") from error
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_sync_targets(state: MonitoringState, cluster: str) -> Plan:
     """Plan that the central server scrapes exactly the nodes with a managed Prometheus. Raises AlreadyInEffect."""
     if not (steps := tuple(_federation_steps(state, _alerting_node_names(state), _managed_nodes(state)))):
         raise AlreadyInEffect(_("The scrape targets are already up to date."))
     title = _("Sync the scrape targets with the cluster's nodes")
-    return Plan(title, cluster, steps, affected_resources=AFFECTED_RESOURCES, estimated_seconds=1.0, icon=ICON)
+    return Plan(title, cluster, steps, locked_resources=LOCKED_RESOURCES, estimated_seconds=1.0, icon=ICON)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
     """Plan the removal of everything that `plan_setup` installed. Raises AlreadyInEffect."""
     steps = tuple(
@@ -185,7 +184,7 @@ def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
         cluster,
         steps,
         tuple(consequences),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=seconds,
         icon=ICON,
     )

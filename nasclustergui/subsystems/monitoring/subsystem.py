@@ -48,7 +48,7 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         from nasclustergui.subsystems.monitoring.grafana.model import SETUP_RESOURCE
 
-        if SETUP_RESOURCE not in plan.affected_resources:
+        if SETUP_RESOURCE not in plan.locked_resources:
             return None
         return _("Log in to Grafana as admin."), Action("grafana.open", subject="", label=_("Open in Grafana"))
 

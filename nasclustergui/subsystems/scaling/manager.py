@@ -23,7 +23,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.core.store_kind import StoreKind, require_cluster_store_kind
-from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.session.shared_settings import read as read_shared_settings
 from nasclustergui.subsystem import Cluster, Manager
@@ -122,7 +122,7 @@ class ScalingManager(Manager[ScalingState]):
         """Check that the etcd role's access to the engine's keys was granted or revoked. Return "" or what is wrong."""
         from nasclustergui.remote.etcd.users import role_permissions
 
-        permissions = role_permissions(self._cluster.etcd_client(), HEARTBEAT_ROLE, job)
+        permissions = role_permissions(self._cluster.etcd_client(), HEARTBEAT_ETCD_ROLE, job)
         is_granted = any(
             permission.key == KEY_PREFIX.encode() and permission.kind == "readwrite" for permission in permissions
         )

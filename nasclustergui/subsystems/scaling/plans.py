@@ -11,10 +11,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit_is_enabled
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat.commands import write_step
-from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.session.shared_settings import put_step as put_setting
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.scaling import commands
@@ -22,7 +22,7 @@ from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, Sc
 from nasclustergui.subsystems.scaling.rules import METRIC_NAMES, clamp_to_limits
 
 ICON = "trending-up"
-AFFECTED_RESOURCES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
+LOCKED_RESOURCES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
 ROLE_PERMISSION = "role-permission"  # Name of the verifier in `ScalingManager`
 INFO = Severity.INFO
 WARN = Severity.WARN
@@ -32,7 +32,7 @@ OK = Severity.OK
 # ---- Policies
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_save_policy(state: ScalingState, policy: ScalingPolicy, cluster: str) -> Plan:
     """Plan saving a new or changed policy. Raises AlreadyInEffect, or InvalidInput with the field."""
     before = state.policy(policy.service)
@@ -77,7 +77,7 @@ def _policy_consequences(state: ScalingState, policy: ScalingPolicy) -> Iterator
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_policy(state: ScalingState, service: str, cluster: str) -> Plan:
     """Plan deleting a policy, even one that cannot be parsed. Raises NotFound."""
     before = state.policy(service)
@@ -111,10 +111,10 @@ def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
         put_setting(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}, store=state.store),
         consequence,
     )
-    return replace(plan, affected_resources=(), takes_cluster_lock=False)
+    return replace(plan, locked_resources=(), takes_cluster_lock=False)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resume_scaling(state: ScalingState, cluster: str) -> Plan:
     if not state.pause:
         raise AlreadyInEffect(_("Scaling is not paused."))
@@ -160,7 +160,7 @@ def _single_step_plan(title: str, cluster: str, step: Step, *consequences: Conse
         steps=(step,),
         consequences=consequences,
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=1.0,
         icon=ICON,
     )
@@ -169,7 +169,7 @@ def _single_step_plan(title: str, cluster: str, step: Step, *consequences: Conse
 # ---- The engine
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str) -> Plan:
     """Plan installing or updating the engine on `nodes`, or on all eligible nodes if none are given.
 
@@ -216,7 +216,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=3.0 * len(selected),
         icon=ICON,
     )
@@ -246,7 +246,7 @@ def _start_consequences(state: ScalingState) -> Iterator[Consequence]:
         yield Consequence(INFO, _("Scaling starts for: {services}").format(services=summarize_names(scaled)))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) -> Plan:
     """Plan removing the engine from `nodes`, or from all nodes if none are given. Raises InvalidInput."""
     requested = [engine for engine in state.engines if not nodes or engine.node in nodes]
@@ -295,7 +295,7 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=2.0 * len(selected),
         icon=ICON,
     )
@@ -365,7 +365,7 @@ def _permission_step(verb: str) -> Step:
     args = (
         f"{verb}-permission",
         "--prefix=true",
-        HEARTBEAT_ROLE,
+        HEARTBEAT_ETCD_ROLE,
         *(("readwrite",) if verb == "grant" else ()),
         KEY_PREFIX,
     )
@@ -375,7 +375,7 @@ def _permission_step(verb: str) -> Step:
         else _("Revoke the access of role {role} to the scaling engine's keys")
     )
     step = Step(
-        title=title.format(role=HEARTBEAT_ROLE),
+        title=title.format(role=HEARTBEAT_ETCD_ROLE),
         node="",
         command=Command(("etcdctl", "role", *args), needs_root=False),
         driver="etcd",
@@ -386,5 +386,5 @@ def _permission_step(verb: str) -> Step:
         if verb == "grant"
         else _("The role {role} has no write access to {keys}")
     )
-    description = expected.format(role=HEARTBEAT_ROLE, keys=KEY_PREFIX)
+    description = expected.format(role=HEARTBEAT_ETCD_ROLE, keys=KEY_PREFIX)
     return step.with_postconditions(Postcondition(description, ROLE_PERMISSION, {"verb": verb}, driver="scaling"))

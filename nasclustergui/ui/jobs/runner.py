@@ -111,7 +111,7 @@ class JobRunner(QObject):
     sets a job's state, times, result and error before any callback runs. An exception in a callback goes to
     `sys.excepthook` and does not affect other jobs.
 
-    A job's `affected_resources` are resource paths such as "gluster/data". Jobs with overlapping paths run
+    A job's `locked_resources` are resource paths such as "gluster/data". Jobs with overlapping paths run
     one after the other.
 
     Attributes:
@@ -132,7 +132,7 @@ class JobRunner(QObject):
         super().__init__(parent)
         self.listed_jobs: list[Job] = []
         self._workers = WorkerPool()
-        self._queued: list[_Task] = []  # Unfinished tasks whose job has `affected_resources`, in submission order
+        self._queued: list[_Task] = []  # Unfinished tasks whose job has `locked_resources`, in submission order
         self._tasks: dict[Job, _Task] = {}
         self._outcomes: deque[Job] = deque()
         self._signal_pending = threading.Event()  # Set while a `_job_ended` signal is pending
@@ -164,7 +164,7 @@ class JobRunner(QObject):
         self._tasks[job] = task
         if not job.unlisted:
             self._add_to_list(job)
-        if job.affected_resources:
+        if job.locked_resources:
             self._enqueue(task)
         else:
             self._start(task)
@@ -176,10 +176,10 @@ class JobRunner(QObject):
         work: Callable[[], Any],
         on_done: DoneCallback = _ignore,
         on_failed: FailedCallback = _ignore,
-        affected_resources: tuple[str, ...] = (),
+        locked_resources: tuple[str, ...] = (),
     ) -> None:
         """Like `submit`, for short work that cannot be cancelled and is not listed."""
-        self.submit(owner, Job("", affected_resources, unlisted=True), lambda _job: work(), on_done, on_failed)
+        self.submit(owner, Job("", locked_resources, unlisted=True), lambda _job: work(), on_done, on_failed)
 
     def running(self) -> list[Job]:
         """Return the listed jobs that are waiting or running, newest first."""
@@ -224,7 +224,7 @@ class JobRunner(QObject):
             blockers = (
                 earlier.job
                 for earlier in self._queued[:position]
-                if resources_overlap(earlier.job.affected_resources, task.job.affected_resources)
+                if resources_overlap(earlier.job.locked_resources, task.job.locked_resources)
             )
             first = next(blockers, None)
             if first is None:
@@ -266,7 +266,7 @@ class JobRunner(QObject):
         task = self._tasks.get(job)
         if task is None:
             return
-        if job.affected_resources and not self._dequeue(task):
+        if job.locked_resources and not self._dequeue(task):
             return
         del self._tasks[job]
         try:

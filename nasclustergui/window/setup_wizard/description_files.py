@@ -32,7 +32,7 @@ class DescriptionFiles(QObject):
 
     def _submit(self, work: Callable[[], object], done: Callable[[object], object] = lambda _result: None) -> None:
         self._jobs.submit_unlisted(
-            self, work, on_done=done, on_failed=partial(show_error, self._dialog), affected_resources=(DRAFTS_RESOURCE,)
+            self, work, on_done=done, on_failed=partial(show_error, self._dialog), locked_resources=(DRAFTS_RESOURCE,)
         )
 
     def choose_and_load(self) -> None:

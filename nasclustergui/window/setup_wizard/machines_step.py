@@ -56,15 +56,15 @@ class MachinesStep(WizardStep):
         self.name.setText(description.name)
         self.user.setText(description.ssh.user)
         self.environment.setCurrentIndex(self.environment.findData(description.environment))
-        self.ssh.set_profile(description.ssh_profile)
-        self.nodes_form.model.set_nodes(description.ssh_profile.nodes or [EMPTY_NODE] * MIN_MACHINES)
+        self.ssh.set_profile(description.ssh_only_profile)
+        self.nodes_form.model.set_nodes(description.ssh_only_profile.nodes or [EMPTY_NODE] * MIN_MACHINES)
 
     def apply_to(self, description: ClusterDescription) -> ClusterDescription:
         return replace(
             description,
             name=self.name.text().strip(),
             environment=Environment(self.environment.currentData()),
-            ssh=self.ssh.apply_to(description.ssh_profile).ssh,
+            ssh=self.ssh.apply_to(description.ssh_only_profile).ssh,
             machines=tuple(self._machines(description)),
         )
 

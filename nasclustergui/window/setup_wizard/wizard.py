@@ -19,7 +19,7 @@ from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.local.files import save_text
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog, DialogFrame
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.plans.dialog import PlanDialog
@@ -63,8 +63,8 @@ class SetupWizard(DialogFrame):
         self.job: Job | None = None
         self._is_resuming = False
         self._prompter = CredentialPrompter(self)
-        self._prompts = self._prompter.for_cluster(self.description.ssh_profile)
-        self._credentials = SetupCredentials(StoredCredentials(secrets, self._prompts))
+        self._prompts = self._prompter.for_cluster(self.description.ssh_only_profile)
+        self._credentials = SetupCredentials(StoreOrPromptCredentials(secrets, self._prompts))
         self.workflow = SetupWorkflow(self._credentials)
         self.files = DescriptionFiles(jobs, self)
         self.files.loaded.connect(self._on_loaded)
@@ -232,7 +232,7 @@ class SetupWizard(DialogFrame):
 
     def _check(self) -> None:
         # Without nodes, the prompt does not offer to share the password, which the setup does anyway.
-        self._prompts.profile = replace(self.description.ssh_profile, nodes=())
+        self._prompts.profile = replace(self.description.ssh_only_profile, nodes=())
         job = Job("", unlisted=True)
         if self.step is self.checks_step:
             self.checks_step.report = CheckReport()
@@ -256,7 +256,7 @@ class SetupWizard(DialogFrame):
             self.show_step(self.plan_step)
 
     def _review_host_keys(self, report: CheckReport) -> None:
-        profile = self.description.ssh_profile
+        profile = self.description.ssh_only_profile
         check_again = partial(self.show_step, self.checks_step)
         errors = [finding.error for finding in report.findings]
         if unknown := [error for error in errors if isinstance(error, HostKeyUnknown)]:
@@ -310,7 +310,7 @@ class SetupWizard(DialogFrame):
                 text=_("Completed steps are kept. You can continue here, or later from the start page."),
                 confirm_button=button(_("Stop"), "caution"),
                 on_confirm=self.job.cancel,
-                profile=self.description.ssh_profile,
+                profile=self.description.ssh_only_profile,
                 parent=self,
             ).open()
             return

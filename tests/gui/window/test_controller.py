@@ -219,7 +219,7 @@ PLAN = Plan(
     "Stop volume data",
     "fra-storage",
     (Step("Stop", "node1", Command(("true",)), "gluster"),),
-    affected_resources=("gluster",),
+    locked_resources=("gluster",),
 )
 
 

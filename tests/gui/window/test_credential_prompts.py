@@ -12,7 +12,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.command import Secret
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptKind
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window.credential_prompts import CredentialDialog, CredentialPrompter
 
@@ -175,7 +175,7 @@ def test_prompt_from_gui_thread_raises(asker: CredentialPrompter) -> None:
 
 
 def test_remember_option_is_disabled_without_a_keyring(qtbot: QtBot, asker: CredentialPrompter) -> None:
-    credentials = StoredCredentials(SecretStore(lambda: None), asker.for_cluster(PROFILE))
+    credentials = StoreOrPromptCredentials(SecretStore(lambda: None), asker.for_cluster(PROFILE))
     worker = Worker(lambda: credentials.password("admin", "10.0.0.1"))
     dialog = wait_for_dialog(qtbot, asker)
     assert not dialog.remember_check.isEnabled()

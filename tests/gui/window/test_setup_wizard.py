@@ -47,7 +47,7 @@ def jobs() -> Iterator[JobRunner]:
 def workflow() -> Mock:
     fake = Mock(SetupWorkflow, profile_file=Path("web.toml"))
     fake.inspect.return_value = inspection_of(report_with())
-    fake.propose.return_value = SetupProposal(report_with(), DESCRIPTION.ssh_profile, PLAN)
+    fake.propose.return_value = SetupProposal(report_with(), DESCRIPTION.ssh_only_profile, PLAN)
     return fake
 
 
@@ -127,7 +127,7 @@ def test_unreachable_machine_blocks_until_it_is_checked_again(
 
 def test_obstacle_prevents_the_plan(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
     workflow.propose.return_value = SetupProposal(
-        report_with(survey(1, free_bytes_by_mount={"/": 0})), DESCRIPTION.ssh_profile
+        report_with(survey(1, free_bytes_by_mount={"/": 0})), DESCRIPTION.ssh_only_profile
     )
     go_to(qtbot, wizard, wizard.plan_step)
     assert wizard.plan_step.findings.banner.title() == "The setup cannot start yet"

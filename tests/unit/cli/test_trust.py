@@ -22,7 +22,7 @@ def servers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Servers
     """A jump host, and a profile with two nodes behind it."""
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setattr("nasclustergui.remote.ssh.host_keys.config_dir", lambda: tmp_path)
-    monkeypatch.setattr(ssh, "StoredCredentials", lambda *_: FakeCredentials(password="right"))
+    monkeypatch.setattr(ssh, "StoreOrPromptCredentials", lambda *_: FakeCredentials(password="right"))
     jump, one, two = found = FakeSshd(), FakeSshd(host_key="other"), FakeSshd()
     nodes = "".join(
         f'[[nodes]]\nname = "node{n}"\nhost = "127.0.0.1"\nport = {each.port}\njump = "ops@127.0.0.1:{jump.port}"\n'

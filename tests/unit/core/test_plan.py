@@ -51,7 +51,7 @@ plans = st.builds(
     consequences=st.lists(st.builds(Consequence, st.sampled_from(Severity), texts, texts), max_size=2).map(tuple),
     undo_text=texts,
     confirmation_name=texts,
-    affected_resources=st.lists(texts, max_size=2).map(tuple),
+    locked_resources=st.lists(texts, max_size=2).map(tuple),
     estimated_seconds=seconds,
     cancel_effect_text=texts,
     created_at=st.floats(0, 1e12),
@@ -84,14 +84,14 @@ def test_json_round_trip(plan: Plan) -> None:
 
 def test_plans_from_earlier_releases_load_and_keep_their_id() -> None:
     """They stored a single resource path as "lane", and no "touches"."""
-    plan = replace(plan_with(Risk.SAFE), affected_resources=("gluster/data",))
+    plan = replace(plan_with(Risk.SAFE), locked_resources=("gluster/data",))
     data = json.loads(to_json(plan))
     assert data.pop("touches") == [data["lane"]] == ["gluster/data"]
     read = from_json(json.dumps(data))
     assert read == plan
     digest = hashlib.sha256(json.dumps(data, ensure_ascii=True, sort_keys=True).encode()).hexdigest()
     assert plan_id(read) == digest[:12]
-    assert from_json(json.dumps({**data, "lane": ""})).affected_resources == ()
+    assert from_json(json.dumps({**data, "lane": ""})).locked_resources == ()
 
 
 @given(plans, st.data())

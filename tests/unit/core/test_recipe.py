@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.plan_changes import PlanChanged, describe_changes
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
-from nasclustergui.core.recipe import Replanner, plan_time, replannable
+from nasclustergui.core.recipe import Replanner, plan_time, rebuildable_from_fresh_state
 from nasclustergui.execution.executor import Executor
 from nasclustergui.execution.guard import NullLockHandle
 from nasclustergui.local.audit import AuditEntry
@@ -36,7 +36,7 @@ def step(word: str = "stop", **more: object) -> Step:
     return Step(f"Do {word}", "node1", Command(("gluster", word)), "gluster", **more)  # type: ignore[arg-type]
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stop(seen: Usage, name: str = "data") -> Plan:
     """Plan a stop that is destructive, with a warning, if users are connected."""
     if seen.users < 0:
@@ -47,7 +47,7 @@ def plan_stop(seen: Usage, name: str = "data") -> Plan:
     return Plan(f"Stop {name}", "lab", (step(risk=risk), aside), (used,) if seen.users else (), confirmation_name=name)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def with_more(plan: Plan) -> Plan:
     return replace(plan, steps=(*plan.steps, step("more")))
 

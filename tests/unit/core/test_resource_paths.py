@@ -34,6 +34,6 @@ def test_every_plan_declares_its_affected_resources() -> None:
     for path, name, call in calls():
         if name != "Plan" or path.as_posix().endswith(EXEMPT_FILES):
             continue
-        if len(call.args) < 7 and "affected_resources" not in {keyword.arg for keyword in call.keywords}:
+        if len(call.args) < 7 and "locked_resources" not in {keyword.arg for keyword in call.keywords}:
             missing.append(f"{path.relative_to(PACKAGE)}:{call.lineno}")
     assert not missing

@@ -18,7 +18,7 @@ def step(title: str, command: str, undo: str = "", **more: object) -> Step:
 
 
 def plan(*steps: Step) -> Plan:
-    return Plan("Change things", "lab", steps, affected_resources=("gluster/data/settings",), confirmation_name="data")
+    return Plan("Change things", "lab", steps, locked_resources=("gluster/data/settings",), confirmation_name="data")
 
 
 CREATE = step("Create volume x", "gluster volume create x", "gluster volume delete x")
@@ -41,7 +41,7 @@ def test_undo_reverses_steps_and_rates_deletion_as_destructive() -> None:
         "gluster volume delete x",
     ]
     assert [undo_step.risk for undo_step in reverse.steps] == [Risk.CAUTION, Risk.DESTRUCTIVE]
-    assert (reverse.title, reverse.confirmation_name, reverse.affected_resources) == (
+    assert (reverse.title, reverse.confirmation_name, reverse.locked_resources) == (
         "Undo: Change things",
         "data",
         ("gluster/data/settings",),

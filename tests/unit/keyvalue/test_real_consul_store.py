@@ -38,7 +38,7 @@ from tests.support.etcd_cluster import wait_for
 from tests.support.real_stores import PATIENCE, ConsulServers
 
 PROFILE = Profile("lab", (NodeProfile("node1", "127.0.0.1"),), consul=ConsulProfile(nodes=("node1",)), gluster=False)
-PLAN = Plan("Heal volume data", "lab", (), affected_resources=("gluster",))
+PLAN = Plan("Heal volume data", "lab", (), locked_resources=("gluster",))
 
 
 @pytest.fixture(scope="module")

@@ -27,13 +27,13 @@ from nasclustergui.remote.keyvalue.types import (
     Get,
     Put,
     WatchEvent,
-    WatchKind,
     WatchState,
+    WatchStateKind,
 )
 from tests.support.etcd_cluster import wait_for
 from tests.support.real_stores import PATIENCE, Servers, put_patiently, running_servers
 
-PLAN = Plan("Heal volume data", "lab", (), affected_resources=("gluster",))
+PLAN = Plan("Heal volume data", "lab", (), locked_resources=("gluster",))
 
 
 @pytest.fixture(scope="module", params=list(StoreKind))
@@ -70,12 +70,12 @@ class Mirror:
         self._is_outdated = False
         self.values = {item.name: item.text for item in self._listing.items}
         self.events: list[WatchEvent] = []
-        self.states: list[WatchKind] = []
+        self.states: list[WatchStateKind] = []
 
     def start(self) -> None:
         start = self._listing.revision + 1
         self.watch = self._store.watch_prefix(self._prefix, self._apply, self._on_state, start, with_previous=True)
-        wait_for(lambda: WatchKind.CONNECTED in self.states, PATIENCE)
+        wait_for(lambda: WatchStateKind.CONNECTED in self.states, PATIENCE)
 
     def _apply(self, events: tuple[WatchEvent, ...]) -> None:
         self.events += events
@@ -86,7 +86,7 @@ class Mirror:
                 self.values.pop(event.kv.name, None)
 
     def _on_state(self, state: WatchState) -> None:
-        self._is_outdated |= state.kind is WatchKind.COMPACTED
+        self._is_outdated |= state.kind is WatchStateKind.COMPACTED
         self.states.append(state.kind)
 
     def wait_for(self, expected: dict[str, str]) -> None:

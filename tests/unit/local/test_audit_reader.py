@@ -61,7 +61,7 @@ def test_each_run_is_one_change_newest_first_per_cluster(log: AuditLog) -> None:
         ("Set b", "failed"),
         ("Set a", "done"),
     ]
-    assert (found[2].nodes, found[2].affected_resources) == (("node1",), ("gluster/data/settings",))
+    assert (found[2].nodes, found[2].locked_resources) == (("node1",), ("gluster/data/settings",))
     assert "volume set data" in found[2].search_text
     assert [entry["kind"] for entry in read_entries_at(log.path, found[2].offsets)] == [
         "start",

@@ -10,13 +10,13 @@ from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.prompts import PromptAnswer
 from nasclustergui.local import certificates
 from nasclustergui.local.authority import PASSPHRASE_VARIABLE, StoredAuthority, local_certificate_dir, with_client_files
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from tests.support.authority import DAY, PASSPHRASE, example_authority, with_expiry
 
 
-def typing(*answers: str) -> StoredCredentials:
+def typing(*answers: str) -> StoreOrPromptCredentials:
     remaining = (PromptAnswer(Secret(answer)) for answer in answers)
-    return StoredCredentials(SecretStore(lambda: None), lambda _prompt: next(remaining, None))
+    return StoreOrPromptCredentials(SecretStore(lambda: None), lambda _prompt: next(remaining, None))
 
 
 @pytest.fixture

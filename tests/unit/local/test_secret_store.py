@@ -16,7 +16,13 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptKind
 from nasclustergui.core.settings import THEMES, Settings, settings_from
-from nasclustergui.local.secret_store import SERVICE, SecretStore, StoredCredentials, keyring_entry_name, system_keyring
+from nasclustergui.local.secret_store import (
+    SERVICE,
+    SecretStore,
+    StoreOrPromptCredentials,
+    keyring_entry_name,
+    system_keyring,
+)
 from nasclustergui.local.settings_store import load_settings, save_settings
 
 
@@ -147,7 +153,7 @@ class FakePrompt:
 
 def test_user_is_prompted_once(store: SecretStore, keyring: FakeKeyring) -> None:
     prompt = FakePrompt([PromptAnswer(Secret("pw"), remember=True)])
-    credentials = StoredCredentials(store, prompt)
+    credentials = StoreOrPromptCredentials(store, prompt)
     assert [revealed(credentials.password("admin", "node1")) for _time in range(2)] == ["pw", "pw"]
     (question,) = prompt.questions
     assert (question.text, question.subject) == ("Password for admin on node1", "admin@node1")
@@ -157,7 +163,7 @@ def test_user_is_prompted_once(store: SecretStore, keyring: FakeKeyring) -> None
 
 def test_prompt_after_wrong_password_is_marked_as_retry(store: SecretStore, keyring: FakeKeyring) -> None:
     prompt = FakePrompt([PromptAnswer(Secret("bad"), remember=True), PromptAnswer(Secret("good"))])
-    credentials = StoredCredentials(store, prompt)
+    credentials = StoreOrPromptCredentials(store, prompt)
     credentials.sudo_password("admin", "node1")
     credentials.forget_rejected("sudo_password", "admin", "node1")
     assert keyring.stored == {}
@@ -173,7 +179,7 @@ def test_each_secret_kind_has_own_keyring_key(store: SecretStore) -> None:
         (PromptKind.ETCD_PASSWORD, ("root", "lab")),
     ):
         store.put(keyring_entry_name(kind, *who), Secret(kind), remember=False)
-    credentials = StoredCredentials(store)
+    credentials = StoreOrPromptCredentials(store)
     assert revealed(credentials.passphrase("/home/a/.ssh/id")) == "passphrase"
     assert revealed(credentials.password("a", "h")) == "password"
     assert revealed(credentials.sudo_password("a", "h")) == "sudo_password"
@@ -181,16 +187,16 @@ def test_each_secret_kind_has_own_keyring_key(store: SecretStore) -> None:
 
 
 def test_returns_none_without_prompt_or_answer(store: SecretStore) -> None:
-    assert StoredCredentials(store).password("a", "b") is None
-    assert StoredCredentials(store).answer("a", "b", "Code:") is None
+    assert StoreOrPromptCredentials(store).password("a", "b") is None
+    assert StoreOrPromptCredentials(store).answer("a", "b", "Code:") is None
     prompt = FakePrompt([None, None])
-    assert StoredCredentials(store, prompt).password("a", "b") is None
-    assert StoredCredentials(store, prompt).answer("a", "b", "Code:") is None
+    assert StoreOrPromptCredentials(store, prompt).password("a", "b") is None
+    assert StoreOrPromptCredentials(store, prompt).answer("a", "b", "Code:") is None
 
 
 def test_one_time_codes_are_never_stored(store: SecretStore, keyring: FakeKeyring) -> None:
     prompt = FakePrompt([PromptAnswer(Secret("123"), remember=True), PromptAnswer(Secret("456"), remember=True)])
-    credentials = StoredCredentials(store, prompt)
+    credentials = StoreOrPromptCredentials(store, prompt)
     assert [revealed(credentials.answer("a", "h", "Code:\x1b[2J")) for _time in range(2)] == ["123", "456"]
     assert keyring.stored == {}
     assert prompt.questions[0].text == "h asks a: Code:[2J"

@@ -71,7 +71,7 @@ def causes(asked: str, **changes_on_a) -> list[str]:
         for node in NODES
     }
     stores["a"] = replace(stores["a"], **changes_on_a)
-    return [text for text, _todo in store_faults(asked, stores, POOL)]
+    return [text for text, _advice_labels in store_faults(asked, stores, POOL)]
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,7 @@ def test_monitoring_and_logs_use_the_package_helper() -> None:
     logs = plan_collect(LogCollectionState(machines), "a", "10.0.0.1", 30, "lab").steps[0].command
     for command in (logs, commands.install_command([PROMETHEUS_SERVER])):
         assert is_package_command(command)
-        assert str(command).count("apt-get") == str(packages.package_command("")).count("apt-get")
+        assert str(command).count("apt-get") == str(packages.apt_script_command("")).count("apt-get")
 
 
 @pytest.mark.parametrize(

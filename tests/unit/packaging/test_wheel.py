@@ -10,9 +10,9 @@ import pytest
 
 ROOT = Path(__file__).parents[3]
 INSPECT_SCRIPT = """
-from nasclustergui.core.resources import resource
+from nasclustergui.core.resources import bundled_path
 from nasclustergui.registry import subsystems
-print(resource(), len(list(resource("icons").glob("*.svg"))), *(each.id for each in subsystems()))
+print(bundled_path(), len(list(bundled_path("icons").glob("*.svg"))), *(each.id for each in subsystems()))
 """
 
 

@@ -23,7 +23,7 @@ from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.playback_etcd import PlaybackEtcdClient
 from nasclustergui.remote.etcd.client import read_page
 from nasclustergui.remote.etcd.users import user_names
-from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchState, WatchStateKind
 
 PROFILE = Profile("lab", (NodeProfile("nas1", "10.0.0.1"),), etcd=EtcdProfile(("https://10.0.0.1:2379",), ca="/gone"))
 WHOLE = [["", None]]
@@ -125,7 +125,7 @@ def test_watch_delivers_changes_as_playback_advances(
     ]
     playback.clock.seek(101.0)
     wait_for(lambda: len(told) == 4)
-    assert told[3] == WatchState(WatchKind.COMPACTED, "https://10.0.0.1:2379", 13)
+    assert told[3] == WatchState(WatchStateKind.COMPACTED, "https://10.0.0.1:2379", 13)
     client.close()
     wait_for(lambda: watch.ended)
 

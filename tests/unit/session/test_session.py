@@ -54,7 +54,7 @@ def test_plan_expires_only_affected_managers(driver, touches, expired, monkeypat
     for name, manager in session.managers().items():
         monkeypatch.setattr(manager, "invalidate_cache", partial(asked.add, name))
     session.invalidate_cache(
-        Plan("Change", "lab", (Step("Change", "node1", Command(("true",)), driver),), affected_resources=touches)
+        Plan("Change", "lab", (Step("Change", "node1", Command(("true",)), driver),), locked_resources=touches)
     )
     assert asked == expired
     session.invalidate_cache()

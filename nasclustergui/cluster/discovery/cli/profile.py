@@ -29,7 +29,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile, with_node
 from nasclustergui.local import profile_edit, profiles
 from nasclustergui.local.profile_toml import format_profile
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.route import parse_destination
 
@@ -93,7 +93,7 @@ def _absolute(path: str) -> str:
 
 def _crawl_with_host_keys(profile: Profile, fingerprints: Sequence[str]) -> tuple[DiscoveredMachine, ...]:
     """Repeat the crawl as long as the user accepts new host keys, since each machine may lead to more."""
-    credentials = StoredCredentials(SecretStore(), ask_secret)
+    credentials = StoreOrPromptCredentials(SecretStore(), ask_secret)
     already_prompted: set[str] = set()
     while True:
         nodes = SshNodes(profile, credentials)

@@ -41,7 +41,7 @@ from nasclustergui.core.store_kind import StoreKind, require_cluster_store_kind
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.keyvalue.nodes.model import NodeRecords, Registration
 from nasclustergui.local.profile_edit import edit_profile_file
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.machines.heartbeat.commands import read_heartbeats
 from nasclustergui.machines.heartbeat.files import bundled_version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
@@ -164,7 +164,7 @@ def _node_from_options(options: Namespace, name: str) -> NodeProfile:
 
 
 def _inspect_candidate(session: Session, node: NodeProfile, options: Namespace) -> JoinReport:
-    credentials = StoredCredentials(SecretStore(), ask_secret)
+    credentials = StoreOrPromptCredentials(SecretStore(), ask_secret)
     inspect = partial(preflight.inspect_candidate, session, node, credentials)
     return _with_host_keys(session, node, options, lambda: run_without_progress("preflight", inspect))
 

@@ -117,9 +117,11 @@ def plan_join(
             "Use “Undo join…” in the node's menu, as long as it has no bricks. "
             "Renamed directories are not renamed back."
         ),
-        affected_resources=(*membership_resource_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
+        locked_resources=(*membership_resource_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
         estimated_seconds=10.0 + 2.0 * len(steps),
-        cancel_effect_text=_("The current step is rolled back and earlier steps are kept. The join can be resumed."),
+        cancel_effect_text=_(
+            "If you cancel, the current step is rolled back and earlier steps are kept. The join can be resumed."
+        ),
         icon="plus",
     )
 
@@ -404,9 +406,9 @@ def plan_heartbeat(
             *_heartbeat_consequences(facts, installed, login),
         ),
         undo_text=_("Remove it with “Heartbeat service…” in the node's menu."),
-        affected_resources=(*system_resource_paths(facts.name, ()), ACCESS_RESOURCE),
+        locked_resources=(*system_resource_paths(facts.name, ()), ACCESS_RESOURCE),
         estimated_seconds=8.0,
-        cancel_effect_text=_("The current step is rolled back and earlier steps are kept."),
+        cancel_effect_text=_("If you cancel, the current step is rolled back and earlier steps are kept."),
         icon="heart-pulse",
     )
 
@@ -479,9 +481,9 @@ def plan_remove_heartbeat(facts: JoinFacts, cluster: str) -> Plan:
             *consul_heartbeat.unrevoked_token_warnings(facts),
         ),
         undo_text=undo,
-        affected_resources=(*system_resource_paths(facts.name, ()), ACCESS_RESOURCE),
+        locked_resources=(*system_resource_paths(facts.name, ()), ACCESS_RESOURCE),
         estimated_seconds=5.0,
-        cancel_effect_text=_("The current step is rolled back."),
+        cancel_effect_text=_("If you cancel, the current step is rolled back."),
         icon="trash-2",
     )
 
@@ -522,9 +524,9 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
         ),
         undo_text=_("Join it again."),
         confirmation_name=facts.name,
-        affected_resources=(*membership_resource_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
+        locked_resources=(*membership_resource_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
         estimated_seconds=4.0 * len(steps),
-        cancel_effect_text=_("The current step is rolled back and earlier steps are kept."),
+        cancel_effect_text=_("If you cancel, the current step is rolled back and earlier steps are kept."),
         icon="undo-2",
     )
 

@@ -3,7 +3,7 @@
 A plan contains only the remaining steps, in an order that keeps etcd and the pool safe wherever it is interrupted.
 
 "Demotion" is the removal of the node's etcd member. `lifecycle_steps` are what subsystems other than GlusterFS and etcd
-add to a plan, and a plan's `affected_resources` are the resources that it locks.
+add to a plan, and a plan's `locked_resources` are the resources that it locks.
 """
 
 from __future__ import annotations
@@ -81,9 +81,9 @@ def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profi
             "moved. After that, add it again as an empty node."
         ),
         confirmation_name=facts.node,
-        affected_resources=tuple(_touched_resources(facts, selected, removal.steps)),
+        locked_resources=tuple(_touched_resources(facts, selected, removal.steps)),
         cancel_effect_text=_(
-            "The cluster is consistent after every step, and completed steps are kept. "
+            "The cluster is consistent after every step. If you cancel, completed steps are kept. "
             "Use “Remove from cluster…” to resume, or “Undrain…” to keep the node."
         ),
         icon="circle-minus",
@@ -292,9 +292,9 @@ def plan_drain(facts: DrainFacts, reason: str, user: str, cluster: str) -> Plan:
         tuple(sorted(_drain_consequences(facts), key=lambda line: -line.severity)),
         undo_text=_("Use “Undrain…” in the node's menu."),
         confirmation_name=facts.node,
-        affected_resources=(*system_resource_paths(facts.node, ()), MEMBERS_RESOURCE),
+        locked_resources=(*system_resource_paths(facts.node, ()), MEMBERS_RESOURCE),
         estimated_seconds=2.0,
-        cancel_effect_text=_("The current step is rolled back and earlier steps are kept."),
+        cancel_effect_text=_("If you cancel, the current step is rolled back and earlier steps are kept."),
         icon="log-out",
     )
 
@@ -317,9 +317,9 @@ def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
         ),
         undo_text=_("Drain the node again."),
         confirmation_name=facts.node,
-        affected_resources=system_resource_paths(facts.node, ()),
+        locked_resources=system_resource_paths(facts.node, ()),
         estimated_seconds=1.0,
-        cancel_effect_text=_("The node stays drained."),
+        cancel_effect_text=_("If you cancel, the node stays drained."),
         icon="undo-2",
     )
 

@@ -18,7 +18,7 @@ from nasclustergui.core.units import (
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.text import describe_contents, state_label
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MachineFacts, MountedFileSystem, RaidArray
-from nasclustergui.machines.details.smart import SmartData, SmartUnavailable
+from nasclustergui.machines.details.smart import SmartData, SmartUnavailableReason
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
@@ -84,8 +84,8 @@ def _with_contents(row: Row, survey: DiskSurvey) -> Row:
 
 
 def _general_note(facts: MachineFacts, smart: tuple[SmartData, ...] | None) -> tuple[str, str]:
-    if smart is not None and any(item.unavailable_reason is SmartUnavailable.NOT_INSTALLED for item in smart):
-        text = smart_unavailable_text(SmartUnavailable.NOT_INSTALLED)
+    if smart is not None and any(item.unavailable_reason is SmartUnavailableReason.NOT_INSTALLED for item in smart):
+        text = smart_unavailable_text(SmartUnavailableReason.NOT_INSTALLED)
         return text + " " + _("Install the smartmontools package to see disk health."), "warn"
     if "lsblk" in facts.unreadable_sections or "df" in facts.unreadable_sections:
         return _("Some disks or file systems could not be listed."), "warn"
@@ -158,7 +158,7 @@ def _health_cell(smart: SmartData | None) -> Cell:
     state, status_label = health_label(smart)
     symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
     # already stated in the note above the table
-    secondary_text = "" if smart.unavailable_reason is SmartUnavailable.NOT_INSTALLED else symptoms
+    secondary_text = "" if smart.unavailable_reason is SmartUnavailableReason.NOT_INSTALLED else symptoms
     return Cell(
         status_label,
         CellKind.STATE,

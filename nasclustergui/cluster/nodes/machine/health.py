@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.details.compare import WORKSTATION, ClockSkew, clock_skews
 from nasclustergui.machines.details.model import MachineDetails, MachineFacts, RaidArray
-from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailable
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailableReason
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
@@ -61,7 +61,7 @@ def components_on_disk(
 
 def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: SmartData) -> Iterator[Problem]:
     failing = smart.health is DiskHealth.FAILING
-    if not failing and not smart.has_io_errors and smart.unavailable_reason is not SmartUnavailable.NO_ANSWER:
+    if not failing and not smart.has_io_errors and smart.unavailable_reason is not SmartUnavailableReason.NO_ANSWER:
         return
     components = components_on_disk(state, node, reading.facts, smart.device)
     placeholders = {"disk": smart.device.removeprefix("/dev/"), "node": node}

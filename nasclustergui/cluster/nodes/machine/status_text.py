@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, format_count, format_decimal, format_duration
 from nasclustergui.machines.details.compare import KERNEL, SYSTEM, ClockSkew, newer_kernel
 from nasclustergui.machines.details.model import AvailableUpdates, Hardware, MachineFacts, TimeSync
-from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailable
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailableReason
 from nasclustergui.machines.joining.model import ClockOffset
 
 MAX_PACKAGE_LIST_AGE = 3 * 86400.0  # seconds; with older package lists, "no updates" is not reliable
@@ -23,7 +23,7 @@ class HealthLabel(NamedTuple):
 
 
 def health_label(smart: SmartData) -> HealthLabel:
-    if smart.unavailable_reason is SmartUnavailable.NO_ANSWER:
+    if smart.unavailable_reason is SmartUnavailableReason.NO_ANSWER:
         return HealthLabel("warn", _("Not responding"))
     return {
         DiskHealth.GOOD: HealthLabel("ok", _("Healthy")),
@@ -33,20 +33,22 @@ def health_label(smart: SmartData) -> HealthLabel:
     }[smart.health]
 
 
-def smart_unavailable_text(reason: SmartUnavailable) -> str:
+def smart_unavailable_text(reason: SmartUnavailableReason) -> str:
     """Return why there is no SMART data, or "" if there is."""
     return {
-        SmartUnavailable.NONE: "",
-        SmartUnavailable.NOT_INSTALLED: _("smartctl is not installed on this node, so its disks are not monitored."),
-        SmartUnavailable.TOO_OLD: _("smartctl is too old. Version 7.0 or later is required."),
-        SmartUnavailable.NO_PERMISSION: _("Reading SMART data requires root access."),
-        SmartUnavailable.VIRTUAL: _("Virtual disks have no SMART data. Check the host's disks instead."),
-        SmartUnavailable.USB_BRIDGE: _("The USB adapter does not pass SMART data through."),
-        SmartUnavailable.UNSUPPORTED: _("The disk does not report its health."),
-        SmartUnavailable.OFF: _("SMART is disabled on this disk."),
-        SmartUnavailable.ASLEEP: _("The disk is in standby and was not woken up."),
-        SmartUnavailable.NO_ANSWER: _("The disk did not respond within 10 s and may be failing."),
-        SmartUnavailable.UNREADABLE: _("The output of smartctl could not be parsed."),
+        SmartUnavailableReason.NONE: "",
+        SmartUnavailableReason.NOT_INSTALLED: _(
+            "smartctl is not installed on this node, so its disks are not monitored."
+        ),
+        SmartUnavailableReason.TOO_OLD: _("smartctl is too old. Version 7.0 or later is required."),
+        SmartUnavailableReason.NO_PERMISSION: _("Reading SMART data requires root access."),
+        SmartUnavailableReason.VIRTUAL: _("Virtual disks have no SMART data. Check the host's disks instead."),
+        SmartUnavailableReason.USB_BRIDGE: _("The USB adapter does not pass SMART data through."),
+        SmartUnavailableReason.UNSUPPORTED: _("The disk does not report its health."),
+        SmartUnavailableReason.OFF: _("SMART is disabled on this disk."),
+        SmartUnavailableReason.ASLEEP: _("The disk is in standby and was not woken up."),
+        SmartUnavailableReason.NO_ANSWER: _("The disk did not respond within 10 s and may be failing."),
+        SmartUnavailableReason.UNREADABLE: _("The output of smartctl could not be parsed."),
     }[reason]
 
 

@@ -106,7 +106,7 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
             free_bytes_by_mount={path: int(kib) * 1024 for kib, _space, path in free_space},
             interfaces=tuple(_parse_address(line) for line in tags.get("address", ())),
             programs_by_port={int(port): program for port, _space, program in listeners},
-            owner=ClusterOwner(tags["owner"][0], tags["owner"][-1]) if "owner" in tags else None,
+            owner=ClusterOwner(cluster=tags["owner"][0], node=tags["owner"][-1]) if "owner" in tags else None,
             is_set_up="set-up" in tags,
             cloud_init_manages_hosts="generated-hosts" in tags,
             masked_units=frozenset(unit.removesuffix(".service") for unit in tags.get("masked", ())),

@@ -21,7 +21,7 @@ from nasclustergui.keyvalue.changes.view import widgets
 from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
 from nasclustergui.keyvalue.keys.plans import plan_save
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.section import AnyKeyReader, KeySection
+from nasclustergui.keyvalue.section import AnyKeyReader, KeyValueSection
 from nasclustergui.remote.keyvalue.store import Watch
 from nasclustergui.remote.keyvalue.types import to_bytes
 from nasclustergui.ui.pages.action_bar import ActionBar
@@ -47,7 +47,7 @@ UPDATE_INTERVAL_MS = 250  # while the view is visible
 HIDDEN_INTERVAL_MS = 2_000  # while it is hidden; only checks that the watch is still running
 
 
-class LiveFeedView(KeySection):
+class LiveFeedView(KeyValueSection):
     """The live feed. Its watch starts when the view is first shown and runs until `shut_down`, even while hidden.
 
     Signals:

@@ -20,8 +20,8 @@ from nasclustergui.keyvalue.changes.feed import (
     KeyChange,
     gap_text,
 )
-from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreLocation
-from nasclustergui.remote.keyvalue.types import WatchKind
+from nasclustergui.keyvalue.location import ETCD_LOCATION, StoreIdentity
+from nasclustergui.remote.keyvalue.types import WatchStateKind
 from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme import manager as theme
@@ -151,7 +151,7 @@ def without_scheme(endpoint: str) -> str:
     return endpoint.partition("://")[2] or endpoint
 
 
-def feed_status_texts(status: FeedStatus, store: StoreLocation = ETCD_LOCATION) -> tuple[str, str, str]:
+def feed_status_texts(status: FeedStatus, store: StoreIdentity = ETCD_LOCATION) -> tuple[str, str, str]:
     """Return (state, badge label, description) for the feed's connection."""
     if is_playback() and status.is_live:
         return "info", live_label(), ""
@@ -165,7 +165,7 @@ def feed_status_texts(status: FeedStatus, store: StoreLocation = ETCD_LOCATION) 
         )
     if status.kind is None:
         return DisplayState.BUSY, _("Connecting"), _("Waiting for {store}.").format(store=store.label)
-    if status.kind is WatchKind.LOST:
+    if status.kind is WatchStateKind.LOST:
         if status.first_connected_at is None:
             return DisplayState.WARNING, _("No connection"), _("{reason}. Retrying.").format(reason=error)
         text = store.choose_text(
@@ -202,7 +202,7 @@ def feed_summary(feed: ChangeFeed) -> str:
     return " · ".join([*parts, limit.format(n=format_count(MAX_CHANGES), size=format_size(MAX_TOTAL_BYTES))])
 
 
-def change_columns(store: StoreLocation) -> list[Column[KeyChange]]:
+def change_columns(store: StoreIdentity) -> list[Column[KeyChange]]:
     def key(change: KeyChange) -> Cell:
         gap = change.kind is ChangeKind.GAP
         return Cell(_("Gap in the history"), color_role="text_secondary") if gap else Cell(change.name, CellKind.MONO)

@@ -24,7 +24,7 @@ from nasclustergui.keyvalue.keys.drafts import EditConflict, ValueDraft, start_d
 from nasclustergui.keyvalue.keys.read import read_value_file, require_key, write_value_file
 from nasclustergui.keyvalue.keys.view.editor import KeyEditor
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.section import KeySection
+from nasclustergui.keyvalue.section import KeyValueSection
 from nasclustergui.remote.keyvalue.types import KeyValue, decode_escaping_invalid, printable
 from nasclustergui.ui.pages.menus import MenuEntry
 from nasclustergui.ui.theme.states import DisplayState
@@ -57,7 +57,7 @@ def key_actions() -> tuple[KeyAction, ...]:
 class KeyMenus:
     """Describes the menus of the Keys tab and opens the dialogs of their entries."""
 
-    def __init__(self, section: KeySection, editor: KeyEditor, reload_folder: Callable[[bytes], object]) -> None:
+    def __init__(self, section: KeyValueSection, editor: KeyEditor, reload_folder: Callable[[bytes], object]) -> None:
         self._section = section
         self._editor = editor
         self._reload_folder = reload_folder

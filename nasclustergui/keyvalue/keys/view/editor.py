@@ -13,7 +13,7 @@ from nasclustergui.keyvalue.keys import plans, values
 from nasclustergui.keyvalue.keys.drafts import EditConflict, ValueDraft, build_conflict, start_draft
 from nasclustergui.keyvalue.keys.read import KeyDetails, read_key, require_key
 from nasclustergui.keyvalue.keyspace import KeySpace
-from nasclustergui.keyvalue.section import KeySection
+from nasclustergui.keyvalue.section import KeyValueSection
 from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.ui.timers import single_shot_timer
 
@@ -29,7 +29,7 @@ class KeyEditor(QObject):
     changed = Signal()
     conflict_found = Signal(object)
 
-    def __init__(self, section: KeySection) -> None:
+    def __init__(self, section: KeyValueSection) -> None:
         super().__init__(section)
         self._section = section
         self._reader = section.reader

@@ -22,7 +22,7 @@ from nasclustergui.keyvalue.keys.view.tree import KeyTree
 from nasclustergui.keyvalue.keyspace import KeyRange, KeySpace, ReadableRanges
 from nasclustergui.keyvalue.section import AnyKeyReader
 from nasclustergui.remote.keyvalue.store import Watch
-from nasclustergui.remote.keyvalue.types import WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import WatchEvent, WatchState, WatchStateKind
 from nasclustergui.ui.timers import single_shot_timer
 
 _DEBOUNCE_MS = 60  # debounce after scrolling
@@ -267,7 +267,7 @@ class KeyWatcher(QObject):
             if generation != self._generation:
                 self._messages.popleft()
                 continue
-            if not isinstance(message, WatchState) or message.kind is not WatchKind.LOST:
+            if not isinstance(message, WatchState) or message.kind is not WatchStateKind.LOST:
                 self.last_contact = wall_time()
             if isinstance(message, WatchState):
                 self._messages.popleft()
@@ -292,11 +292,11 @@ class KeyWatcher(QObject):
         return len(batch)
 
     def _handle_state(self, range_index: int, state: WatchState) -> None:
-        if state.kind is WatchKind.LOST:
+        if state.kind is WatchStateKind.LOST:
             self._disconnected[range_index] = state.error
             self._mark_disconnected(state.error)
             return
-        if state.kind is WatchKind.COMPACTED:
+        if state.kind is WatchStateKind.COMPACTED:
             self._next_revisions[range_index] = state.revision + 1
             self.events_missed.emit(state.revision)
             return

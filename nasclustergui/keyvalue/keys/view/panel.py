@@ -19,7 +19,7 @@ from nasclustergui.keyvalue.keys.plans import session_lock_text
 from nasclustergui.keyvalue.keys.values import ValueFormat
 from nasclustergui.keyvalue.keys.view.editor import KeyEditor
 from nasclustergui.keyvalue.keys.view.items import TreeItem
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.remote.keyvalue.types import KeyValue, printable
 from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.pages.section import tool_button
@@ -196,7 +196,7 @@ class KeyPanel(QWidget):
             self._show_buttons()
 
 
-def _key_facts(kv: KeyValue, store: StoreLocation) -> list[str]:
+def _key_facts(kv: KeyValue, store: StoreIdentity) -> list[str]:
     facts = [format_size(len(kv.value))]
     if kv.flags:
         facts.append(_("flags {n}").format(n=kv.flags))

@@ -15,7 +15,7 @@ from nasclustergui.core.units import format_count, format_size
 from nasclustergui.keyvalue.keys.read import MAX_SEARCH_BYTES, MAX_SEARCH_HITS, SearchHit, SearchProgress, search_keys
 from nasclustergui.keyvalue.keys.view.preview_cache import PreviewCache
 from nasclustergui.keyvalue.keyspace import KeyRange, KeySpace
-from nasclustergui.keyvalue.section import AnyKeyReader, KeySection
+from nasclustergui.keyvalue.section import AnyKeyReader, KeyValueSection
 from nasclustergui.remote.keyvalue.types import printable
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.tables.cell import CellKind
@@ -30,7 +30,7 @@ _PROGRESS_INTERVAL_MS = 120
 _PREVIEW_DELAY_MS = 60  # delay after scrolling
 
 
-class KeySearchView(KeySection):
+class KeySearchView(KeyValueSection):
     """Searches as soon as a text is set. `key_selected` and `key_activated` carry the row's key as bytes."""
 
     key_selected = Signal(object)

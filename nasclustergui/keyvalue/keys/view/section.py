@@ -18,7 +18,7 @@ from nasclustergui.keyvalue.keys.view.preview_cache import PreviewCache
 from nasclustergui.keyvalue.keys.view.search import KeySearchView
 from nasclustergui.keyvalue.keys.view.table import KeyTable
 from nasclustergui.keyvalue.keys.view.table_model import KeyTableModel
-from nasclustergui.keyvalue.section import AnyKeyReader, KeySection
+from nasclustergui.keyvalue.section import AnyKeyReader, KeyValueSection
 from nasclustergui.remote.keyvalue.types import WatchEvent
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.menus import MenuEntry, build_menu
@@ -32,7 +32,7 @@ _MAX_EXPANDED_SECTIONS = 8
 _INITIALLY_EXPANDED = (b"/cluster/", _CONFIG_PREFIX)  # the cluster's own keys are expanded initially
 
 
-class KeysSection(KeySection):
+class KeysSection(KeyValueSection):
     filter_placeholder = N_("Search keys")
 
     def __init__(self, reader: AnyKeyReader, parent: QWidget | None = None) -> None:

@@ -8,10 +8,10 @@ from PySide6.QtCore import QAbstractTableModel, QModelIndex, QObject, QPersisten
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import format_count
-from nasclustergui.keyvalue.keys.schema import row_note
+from nasclustergui.keyvalue.keys.schema import written_by_node_label
 from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.tree import KeyTree
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.remote.keyvalue.types import KeyValue, printable
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row, cell_text
 from nasclustergui.ui.theme.states import DisplayState
@@ -29,7 +29,7 @@ _NO_PARENT = QModelIndex()
 class KeyTableModel(QAbstractTableModel):
     """Presents a KeyTree as a table and listens to it. Make changes through the tree only."""
 
-    def __init__(self, store: StoreLocation, parent: QObject | None = None) -> None:
+    def __init__(self, store: StoreIdentity, parent: QObject | None = None) -> None:
         super().__init__(parent)
         self.store = store
         self.tree = KeyTree(self)
@@ -127,7 +127,7 @@ def column_titles() -> tuple[str, str, str]:
     return _("Key"), _("Value"), _("Revision")
 
 
-def item_cell(entry: TreeItem, column: int, store: StoreLocation, unsaved: bool = False) -> Cell:
+def item_cell(entry: TreeItem, column: int, store: StoreIdentity, unsaved: bool = False) -> Cell:
     """Return the cell of an item's column, except for a key's value. `unsaved` marks a key with a draft."""
     if column == NAME_COLUMN:
         return _name_cell(entry, store, unsaved)
@@ -143,7 +143,7 @@ def item_cell(entry: TreeItem, column: int, store: StoreLocation, unsaved: bool 
     return Cell()
 
 
-def _name_cell(entry: TreeItem, store: StoreLocation, unsaved: bool = False) -> Cell:
+def _name_cell(entry: TreeItem, store: StoreIdentity, unsaved: bool = False) -> Cell:
     if entry.kind is ItemKind.PLACEHOLDER:
         return _placeholder_cell(entry)
     mark_texts = ("", _("just added"), _("just changed"), _("just deleted"))
@@ -152,7 +152,7 @@ def _name_cell(entry: TreeItem, store: StoreLocation, unsaved: bool = False) -> 
         leased = (
             store.choose_text(etcd=_("leased"), consul=_("locked")) if entry.kv is not None and entry.kv.lease else ""
         )
-        notes += [_("unsaved") if unsaved else "", row_note(entry.path) or leased]
+        notes += [_("unsaved") if unsaved else "", written_by_node_label(entry.path) or leased]
     secondary_text = " · ".join(filter(None, notes))
     if entry.kind is ItemKind.KEY and not entry.name:
         return Cell(
@@ -180,7 +180,7 @@ def _placeholder_cell(entry: TreeItem) -> Cell:
     return Cell(_("Reading…"), CellKind.NAME, "loader", color_role="text_muted")
 
 
-def accessible_text(entry: TreeItem, store: StoreLocation) -> str:
+def accessible_text(entry: TreeItem, store: StoreIdentity) -> str:
     """Describe the row for screen readers."""
     name_cell = _name_cell(entry, store)
     parts = [name_cell.text, name_cell.secondary_text]

@@ -11,10 +11,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeeping, in_parallel
 from nasclustergui.core.postcondition import Postcondition, unit_is_enabled
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat.commands import write_step
-from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystems.balancer import plans, postconditions
 from nasclustergui.subsystems.balancer.following import commands
@@ -23,11 +23,11 @@ from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisi
 from nasclustergui.subsystems.balancer.following.server_template import added_server_options, runtime_add_refusal_reason
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 
-_AFFECTED_RESOURCES = ("balancer",)  # A follower depends on the configuration and changes the servers.
+_LOCKED_RESOURCES = ("balancer",)  # A follower depends on the configuration and changes the servers.
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,127}")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_follow_service(
     state: BalancerState,
     prerequisites: FollowerPrerequisites,
@@ -69,7 +69,7 @@ def plan_follow_service(
         consequences=tuple(_follow_consequences(state, balancer, service)),
         undo_text=_("Use “Stop following…”."),
         confirmation_name=balancer,
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         estimated_seconds=10.0,
         icon=plans.ICON,
         rollback_on_failure=True,
@@ -95,9 +95,17 @@ def _prerequisite_steps(prerequisites: FollowerPrerequisites, store: StoreKind) 
     for node in prerequisites.nodes_without_python:
         yield install_step(node, ["python3"])
     if is_etcd and prerequisites.uses_heartbeat_role:
-        grant = ("etcdctl", "role", "grant-permission", "--prefix=true", HEARTBEAT_ROLE, "read", "/cluster/services/")
+        grant = (
+            "etcdctl",
+            "role",
+            "grant-permission",
+            "--prefix=true",
+            HEARTBEAT_ETCD_ROLE,
+            "read",
+            "/cluster/services/",
+        )
         yield Step(
-            title=_("Let role {role} read the registered services").format(role=HEARTBEAT_ROLE),
+            title=_("Let role {role} read the registered services").format(role=HEARTBEAT_ETCD_ROLE),
             node="",
             command=Command(grant, needs_root=False),
             driver="etcd",
@@ -151,7 +159,7 @@ def _follow_consequences(state: BalancerState, balancer: str, service: str) -> I
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_unfollow_service(state: BalancerState, balancer: str, cluster: str) -> Plan:
     if unreadable := next((host for host in state.hosts if host.error), None):
         raise InvalidInput(unreadable.error)
@@ -180,7 +188,7 @@ def plan_unfollow_service(state: BalancerState, balancer: str, cluster: str) -> 
         consequences=(*plans.last_server_warnings(added), restored),
         undo_text=_("Let the load balancer follow the service again."),
         confirmation_name=balancer,
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         estimated_seconds=3.0,
         icon=plans.ICON,
     )

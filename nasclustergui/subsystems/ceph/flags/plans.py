@@ -9,7 +9,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.ceph.flags.model import FLAG_EFFECTS, is_flag_set
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.steps import ceph_step
@@ -19,7 +19,7 @@ _FLAGS_THAT_STOP_IO = ("pause", "nodown", "noup")
 _MAX_MUTE_SECONDS = 365 * 86400
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change_flags(state: CephState, flags: Mapping[str, bool], cluster: str) -> Plan:
     """Plan to set the flags that map to True and to unset those that map to False."""
     for flag in flags:
@@ -49,7 +49,7 @@ def plan_change_flags(state: CephState, flags: Mapping[str, bool], cluster: str)
         steps=steps,
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
         undo_text=_("Set the previous values again."),
-        affected_resources=("ceph/flags",),
+        locked_resources=("ceph/flags",),
         icon="sliders-horizontal",
     )
 
@@ -87,7 +87,7 @@ def _flag_step(state: CephState, flag: str, *, enable: bool) -> Step:
     return step.with_postconditions(is_unset, after_undo=[is_set])
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_mute_check(state: CephState, code: str, cluster: str, *, seconds: float | None = None) -> Plan:
     check = next((check for check in state.checks if check.code == code), None)
     if check is None:
@@ -106,12 +106,12 @@ def plan_mute_check(state: CephState, code: str, cluster: str, *, seconds: float
         steps=(step.with_postconditions(_is_muted(code), after_undo=[_is_unmuted(code)]),),
         consequences=(Consequence(Severity.INFO, _("The check no longer affects Ceph's health status"), text),),
         undo_text=_("Unmute the check."),
-        affected_resources=("ceph/health",),
+        locked_resources=("ceph/health",),
         icon="bell-off",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_unmute_check(state: CephState, code: str, cluster: str) -> Plan:
     if not any(check.code == code and check.muted for check in state.checks):
         raise AlreadyInEffect(_("The health check {code} is not muted or is not failing.").format(code=code))
@@ -121,7 +121,7 @@ def plan_unmute_check(state: CephState, code: str, cluster: str) -> Plan:
         cluster=cluster,
         steps=(step.with_postconditions(_is_unmuted(code)),),
         undo_text=_("Mute the check again."),
-        affected_resources=("ceph/health",),
+        locked_resources=("ceph/health",),
         icon="bell",
     )
 

@@ -15,7 +15,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_enabled
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph.images.steps import single_image_plan
@@ -27,7 +27,7 @@ _RBDMAP = "/etc/ceph/rbdmap"
 _RBDMAP_SPEC = re.compile(r"[\w.:+=-]+/[\w.:+=-]+")  # The rbdmap script does not quote its entries.
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_map_image(
     state: CephState, spec: str, node: str, cluster: str, *, at_boot: bool = False, allow_other_clients: bool = False
 ) -> Plan:
@@ -55,11 +55,11 @@ def plan_map_image(
     return replace(
         plan,
         title=_("Map {image} on {node}").format(image=spec, node=node),
-        affected_resources=(*plan.affected_resources, f"node/{node}/system"),
+        locked_resources=(*plan.locked_resources, f"node/{node}/system"),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_unmap_image(state: CephState, spec: str, node: str, cluster: str) -> Plan:
     """Plan to remove all of a node's mappings of an image and its snapshots, also for later boots."""
     host = _require_host(state, node)
@@ -81,7 +81,7 @@ def plan_unmap_image(state: CephState, spec: str, node: str, cluster: str) -> Pl
     return replace(
         plan,
         title=_("Unmap {image} on {node}").format(image=spec, node=node),
-        affected_resources=(*plan.affected_resources, f"node/{node}/system"),
+        locked_resources=(*plan.locked_resources, f"node/{node}/system"),
     )
 
 

@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.ceph.images.steps import (
     WHOLE_IMAGE_TIMEOUT,
     image_exists,
@@ -33,7 +33,7 @@ from nasclustergui.subsystems.ceph.steps import rbd_step
 from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_full, format_exact_size, require_pool
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_image(state: CephState, spec: str, size: int, cluster: str, *, data_pool: str = "") -> Plan:
     pool, name = split_image_spec(state, spec)
     check_new_name(name)
@@ -79,7 +79,7 @@ def _overcommit_warning(state: CephState, pool: Pool, additional: int) -> Iterat
         )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, allow_shrink: bool = False) -> Plan:
     image = require_image(state, spec)
     growth = size - (image.size or 0)
@@ -113,7 +113,7 @@ def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, a
     return single_image_plan(spec, [step], cluster, icon="maximize", undo=undo, consequences=consequences)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_trash_image(state: CephState, spec: str, cluster: str) -> Plan:
     image = require_image(state, spec)
     check_not_mapped(state, spec)
@@ -134,7 +134,7 @@ def plan_trash_image(state: CephState, spec: str, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_image(state: CephState, spec: str, cluster: str) -> Plan:
     """Plan to delete an image and its snapshots without using the trash."""
     image = require_image(state, spec, may_be_unreadable=True)
@@ -148,7 +148,7 @@ def plan_delete_image(state: CephState, spec: str, cluster: str) -> Plan:
     return single_image_plan(spec, steps, cluster, icon="trash-2", consequences=[_data_loss_warning()])
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restore_image(state: CephState, spec: str, cluster: str, *, new_name: str = "") -> Plan:
     """Plan to restore "POOL/ID" or "POOL/NAME" from the trash."""
     try:
@@ -171,7 +171,7 @@ def plan_restore_image(state: CephState, spec: str, cluster: str, *, new_name: s
     return single_image_plan(target, [step], cluster, icon="undo-2", undo=_("Move the image to the trash again."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_trashed_image(state: CephState, spec: str, cluster: str) -> Plan:
     """Plan to delete "POOL/ID" or "POOL/NAME" from the trash."""
     image = require_trashed_image(state, spec)

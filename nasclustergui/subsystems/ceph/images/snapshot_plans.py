@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.ceph.images.steps import (
     WHOLE_IMAGE_TIMEOUT,
     image_exists,
@@ -34,7 +34,7 @@ from nasclustergui.subsystems.ceph.steps import rbd_step
 from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_full, require_pool
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
     image, name = split_snapshot_spec(state, spec)
     check_new_name(name)
@@ -52,7 +52,7 @@ def plan_create_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
     image, snapshot = require_snapshot(state, spec)
     check_not_mapped(state, image.spec)
@@ -72,10 +72,12 @@ def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
         _("To keep it, create another snapshot first."),
     )
     plan = single_image_plan(image.spec, [step], cluster, icon="history", consequences=[loss])
-    return replace(plan, cancel_effect_text=_("A partly rolled back image is inconsistent. Roll it back again."))
+    return replace(
+        plan, cancel_effect_text=_("If you cancel, a partly rolled back image is inconsistent. Roll it back again.")
+    )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
     image, snapshot = require_snapshot(state, spec)
     if mappings := [mapping for mapping in state.mappings_of(image.spec) if mapping.snapshot == snapshot.name]:
@@ -90,7 +92,7 @@ def plan_delete_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
     return single_image_plan(spec, steps, cluster, icon="trash-2", consequences=[loss])
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_clone(state: CephState, spec: str, target: str, cluster: str) -> Plan:
     _image, snapshot = require_snapshot(state, spec)
     pool, name = split_image_spec(state, target)
@@ -110,11 +112,11 @@ def plan_clone(state: CephState, spec: str, target: str, cluster: str) -> Plan:
     return replace(
         plan,
         rollback_on_failure=True,
-        affected_resources=(*plan.affected_resources, f"ceph/pools/{spec.partition('@')[0]}"),
+        locked_resources=(*plan.locked_resources, f"ceph/pools/{spec.partition('@')[0]}"),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_flatten(state: CephState, spec: str, cluster: str) -> Plan:
     """Plan to make the clone "POOL/IMAGE" independent of its parent."""
     image = require_image(state, spec)

@@ -34,7 +34,7 @@ def single_image_plan(
         consequences=tuple(consequences),
         undo_text=undo or _("The data can only be restored from a backup."),
         confirmation_name=name,
-        affected_resources=(f"ceph/pools/{image_spec}",),
+        locked_resources=(f"ceph/pools/{image_spec}",),
         icon=icon,
     )
 

@@ -7,7 +7,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.dashboards import METRICS_PORT
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState
@@ -15,7 +15,7 @@ from nasclustergui.subsystems.ceph.model import DRIVER, CephState
 MANAGER_RESTART_TIMEOUT = 180.0  # Seconds
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_metrics(state: CephState, cluster: str) -> Plan:
     if state.serves_metrics:
         raise AlreadyInEffect(_("The manager already serves metrics."))
@@ -27,7 +27,7 @@ def plan_enable_metrics(state: CephState, cluster: str) -> Plan:
         title=title,
         cluster=cluster,
         steps=(Step(title, state.admin_node, command, DRIVER).with_postconditions(served),),
-        affected_resources=("ceph/manager",),
+        locked_resources=("ceph/manager",),
         consequences=(Consequence(Severity.INFO, access, _("The managers restart. Clients are not affected.")),),
         undo_text=_("Run “ceph mgr module disable prometheus”."),
     )

@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.block_devices.commands import guarded_disk_command
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
@@ -45,7 +45,7 @@ def check_can_add_osds(state: CephState) -> None:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_osds(
     state: CephState, surveys: tuple[DiskSurvey, ...], disks: Mapping[str, Sequence[str]], cluster: str
 ) -> Plan:
@@ -72,8 +72,8 @@ def plan_add_osds(
         steps=in_parallel(title, steps),
         consequences=tuple(consequences),
         undo_text=_("Remove the OSDs and wipe their disks."),
-        cancel_effect_text=_("An OSD whose creation has started may still be completed."),
-        affected_resources=("ceph/osds", *(f"node/{survey.node}/system" for survey in surveys)),
+        cancel_effect_text=_("Even if you cancel, an OSD whose creation has started may still be completed."),
+        locked_resources=("ceph/osds", *(f"node/{survey.node}/system" for survey in surveys)),
         icon="plus",
     )
 
@@ -114,7 +114,7 @@ def _create_step(state: CephState, survey: DiskSurvey, device: SurveyedDevice) -
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     """Plan to empty an OSD, and to stop and purge it once Ceph reports that it is safe to destroy."""
     osd = require_osd(state, name)
@@ -154,9 +154,9 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=_("Wipe the disk and add it as a new OSD."),
-        cancel_effect_text=_("While its data is still moving, the OSD returns to its previous state."),
+        cancel_effect_text=_("If you cancel while its data is still moving, the OSD returns to its previous state."),
         confirmation_name=osd.name,
-        affected_resources=("ceph/osds",),
+        locked_resources=("ceph/osds",),
         icon="trash-2",
     )
 

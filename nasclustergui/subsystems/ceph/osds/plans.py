@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_active
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, Osd
@@ -39,7 +39,7 @@ def _osd_plan(osd: Osd, step: Step, cluster: str, *, icon: str, undo: str, conse
         consequences=tuple(consequences),
         undo_text=undo,
         confirmation_name=osd.name,
-        affected_resources=("ceph/osds",),
+        locked_resources=("ceph/osds",),
         icon=icon,
     )
 
@@ -75,7 +75,7 @@ def data_movement_notice(state: CephState) -> Consequence:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_mark_out(state: CephState, name: str, cluster: str) -> Plan:
     osd = require_osd(state, name)
     if not osd.is_in:
@@ -90,7 +90,7 @@ def plan_mark_out(state: CephState, name: str, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_mark_in(state: CephState, name: str, cluster: str) -> Plan:
     osd = require_osd(state, name)
     if osd.is_in:
@@ -106,7 +106,7 @@ def plan_mark_in(state: CephState, name: str, cluster: str) -> Plan:
     return _osd_plan(osd, step, cluster, icon="log-in", undo=_("Mark the OSD out."), consequences=consequences)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_reweight(state: CephState, name: str, weight: float, cluster: str) -> Plan:
     """Plan to set the override weight, rounded to two decimals."""
     osd = require_osd(state, name)
@@ -135,7 +135,7 @@ def plan_reweight(state: CephState, name: str, weight: float, cluster: str) -> P
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool = False) -> Plan:
     osd = require_osd(state, name)
     check_not_orchestrated(
@@ -188,7 +188,7 @@ def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool =
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_scrub(state: CephState, name: str, cluster: str, *, deep: bool = False) -> Plan:
     osd = require_osd(state, name)
     if not osd.is_up:

@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.undo import cleanup_steps
 from nasclustergui.subsystems.ceph.images.validation import check_not_mapped, dependent_clones_error
 from nasclustergui.subsystems.ceph.model import CephState, Pool
@@ -39,7 +39,7 @@ class _PlanPart(NamedTuple):
     consequences: tuple[Consequence, ...] = ()
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
     """Plan a new pool, or the remaining steps if its creation was interrupted."""
     _check_spec(spec)
@@ -61,8 +61,8 @@ def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
         steps=(*creation_steps, *_application_steps(state, spec)),
         consequences=(*_autoscaler_warning(state, spec), *consequences),
         undo_text=_("Delete the pool."),
-        cancel_effect_text=_("Create the pool again to finish the remaining steps."),
-        affected_resources=(f"ceph/pools/{spec.name}",),
+        cancel_effect_text=_("If you cancel, create the pool again to finish the remaining steps."),
+        locked_resources=(f"ceph/pools/{spec.name}",),
         icon="plus",
     )
     if state.statistics_error:  # Only the manager knows the placement groups.
@@ -200,7 +200,7 @@ def _set_step(state: CephState, pool: str, key: str, value: object, risk: Risk =
     return step.with_postconditions(_settings_condition(pool, {key: value}))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change_pool(state: CephState, name: str, changes: PoolChanges, cluster: str) -> Plan:
     pool = require_pool(state, name)
     parts = (
@@ -219,7 +219,7 @@ def plan_change_pool(state: CephState, name: str, changes: PoolChanges, cluster:
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
         undo_text=_("Set the previous values again."),
         confirmation_name=name,
-        affected_resources=(f"ceph/pools/{name}",),
+        locked_resources=(f"ceph/pools/{name}",),
         icon="pencil",
     )
 
@@ -294,7 +294,7 @@ def _change_quota(state: CephState, pool: str, key: str, *, old: int, new: int |
     return _PlanPart((step,), tuple(warnings))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_pool(state: CephState, name: str, cluster: str) -> Plan:
     pool = require_pool(state, name)
     _check_deletable(state, pool)
@@ -325,7 +325,7 @@ def plan_delete_pool(state: CephState, name: str, cluster: str) -> Plan:
         consequences=tuple(consequences),
         undo_text=_("The data can only be restored from a backup."),
         confirmation_name=name,
-        affected_resources=("ceph/pools",),
+        locked_resources=("ceph/pools",),
         icon="trash-2",
     )
 

@@ -11,7 +11,7 @@ from nasclustergui.console.terminal import ask_secret, print_json, print_line, p
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.remote.consul.token import TOKEN_VARIABLE, normalize_token
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.model import AclResource
@@ -24,7 +24,7 @@ def log_in(session: Session, options: Namespace) -> Exit:
     manager = session.require_manager(CONSUL)
     store = SecretStore()
     _require_keyring(store)
-    credentials = StoredCredentials(store, partial(_ask_for_token, options.token_file))
+    credentials = StoreOrPromptCredentials(store, partial(_ask_for_token, options.token_file))
     access = run_query(session, _("Log in to Consul"), partial(manager.log_in, credentials))
     _require_keyring(store)
     if missing_rights := missing_rights_text(access, AclResource):

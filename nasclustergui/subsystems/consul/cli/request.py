@@ -48,6 +48,6 @@ def plan_request(change: ApiWriteRequest, cluster: str) -> Plan:
         title=step.title,
         cluster=cluster,
         steps=(replace(step, unverified_reason=_("The request is sent as it is given.")),),
-        affected_resources=("consul",),
+        locked_resources=("consul",),
         takes_cluster_lock=not change.path.startswith(_DESTROY_SESSION),
     )

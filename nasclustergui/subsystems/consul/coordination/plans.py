@@ -45,7 +45,7 @@ def plan_transaction(cluster: str, transaction: Txn, datacenter: str = "") -> Pl
         title=title,
         cluster=cluster,
         steps=(step,),
-        affected_resources=("consul/keys",),
+        locked_resources=("consul/keys",),
         icon="key-round",
         takes_cluster_lock=False,
     )
@@ -111,7 +111,7 @@ def plan_release(state: ConsulState, session: str, cluster: str) -> Plan:
         title=title,
         cluster=cluster,
         steps=(step,),
-        affected_resources=("consul/sessions",),
+        locked_resources=("consul/sessions",),
         icon="lock-open",
         takes_cluster_lock=False,
     )

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keyspace import KeyRange, ReadableRanges, prefix_range
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.store_marker import is_bookkeeping_key
 from nasclustergui.remote.consul.kv import ConsulStore
 from nasclustergui.remote.consul.kv_access import KeyVisibility
@@ -23,8 +23,8 @@ from nasclustergui.remote.keyvalue.types import (
     OnEvents,
     OnState,
     WatchEvent,
-    WatchKind,
     WatchState,
+    WatchStateKind,
     printable,
 )
 from nasclustergui.subsystems.consul.manager import ConsulManager
@@ -40,7 +40,7 @@ class ConsulKeySpace:
 
     def __init__(self, manager: ConsulManager, datacenter: str = "") -> None:
         self._manager = manager
-        self.location = StoreLocation(StoreKind.CONSUL, datacenter)
+        self.location = StoreIdentity(StoreKind.CONSUL, datacenter)
         self._mutex = threading.Lock()
         self._prefix = b"/"
         self._listing: Listing | None = None
@@ -94,13 +94,13 @@ class ConsulKeySpace:
             on_events(events)
 
         def apply_state(state: WatchState) -> None:
-            if state.kind is WatchKind.COMPACTED:
+            if state.kind is WatchStateKind.COMPACTED:
                 with self._mutex:
                     self._listing = None
                     self._gap_revision = state.revision
             on_state(state)
-            if state.kind is WatchKind.CONNECTED and state.revision < start_revision:  # restored while not watched
-                apply_state(replace(state, kind=WatchKind.COMPACTED, revision=state.revision - 1))
+            if state.kind is WatchStateKind.CONNECTED and state.revision < start_revision:  # restored while not watched
+                apply_state(replace(state, kind=WatchStateKind.COMPACTED, revision=state.revision - 1))
 
         return self.client.watch_prefix(span.start, apply_events, apply_state, start_revision)
 

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keys.search import key_source
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.subsystems.consul.keys.keyspace import ConsulKeySpace
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import ConsulState
@@ -44,4 +44,4 @@ def key_search_items() -> Iterator[SearchItem]:
 
 def search_sources(state: ConsulState, manager: ConsulManager) -> Iterator[SearchSource]:
     if not is_playback():
-        yield key_source(StoreLocation(StoreKind.CONSUL), lambda: ConsulKeySpace(manager), open_action="consul.key")
+        yield key_source(StoreIdentity(StoreKind.CONSUL), lambda: ConsulKeySpace(manager), open_action="consul.key")

@@ -7,7 +7,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.consul import planning
 from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.model import (
@@ -18,12 +18,12 @@ from nasclustergui.subsystems.consul.model import (
     find_maintenance_check,
 )
 
-AFFECTED_RESOURCES = ("consul/catalog",)
+LOCKED_RESOURCES = ("consul/catalog",)
 SYNC_TIMEOUT = 130.0  # After a failed attempt, an agent updates the catalog again within two minutes.
 MAX_REASON_LENGTH = 500
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_maintenance(state: ConsulState, name: str, instance_id: str, reason: str, cluster: str) -> Plan:
     """Plan maintenance mode for one instance on the node `name`, or for the whole node if `instance_id` is empty."""
     planning.require_own_datacenter(state)
@@ -44,12 +44,12 @@ def plan_enable_maintenance(state: ConsulState, name: str, instance_id: str, rea
         consequences=(*planning.instance_loss_consequences(state, withdrawn), lasting),
         undo_text=_("End maintenance mode."),
         confirmation_name=node.display_name,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         icon="wrench",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disable_maintenance(state: ConsulState, name: str, instance_id: str, cluster: str) -> Plan:
     planning.require_own_datacenter(state)
     node = planning.require_node(state, name)
@@ -67,7 +67,7 @@ def plan_disable_maintenance(state: ConsulState, name: str, instance_id: str, cl
         steps=(step,),
         consequences=(consequence,),
         undo_text=_("Start maintenance mode again."),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         icon="play",
     )
 

@@ -9,7 +9,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.consul import planning
 from nasclustergui.subsystems.consul.commands import ApiWriteRequest
 from nasclustergui.subsystems.consul.model import ConsulNode, ConsulServer, ConsulState, MemberStatus
@@ -17,7 +17,7 @@ from nasclustergui.subsystems.consul.model import ConsulNode, ConsulServer, Cons
 RECONCILE_TIMEOUT = 90.0  # The leader compares the gossip pool with the catalog every minute.
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_force_leave(state: ConsulState, name: str, cluster: str) -> Plan:
     planning.require_own_datacenter(state)
     server = next((server for server in state.servers if server.name == name), None)
@@ -34,7 +34,7 @@ def plan_force_leave(state: ConsulState, name: str, cluster: str) -> Plan:
         consequences=tuple(_consequences(state, name)),
         undo_text=_("Start its agent. With retry_join in its configuration, it joins again by itself."),
         confirmation_name=state.display_name(name),
-        affected_resources=("consul/catalog", "consul/members"),
+        locked_resources=("consul/catalog", "consul/members"),
         icon="log-out",
     )
 

@@ -10,9 +10,9 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.changes.view.live import LiveFeedView
 from nasclustergui.keyvalue.keys.drafts import ValueDraft
 from nasclustergui.keyvalue.keys.view.section import KeysSection
-from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.location import StoreIdentity
 from nasclustergui.keyvalue.prefixes.view import PrefixView
-from nasclustergui.keyvalue.section import KeyReader, KeySection
+from nasclustergui.keyvalue.section import KeyReader, KeyValueSection
 from nasclustergui.subsystems.consul.keys.keyspace import ConsulKeySpace
 from nasclustergui.subsystems.consul.keys.search import key_tab_titles
 from nasclustergui.subsystems.consul.manager import ConsulManager
@@ -20,7 +20,11 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 
-_SECTION_CLASSES: dict[str, type[KeySection]] = {"keys": KeysSection, "changes": LiveFeedView, "prefixes": PrefixView}
+_SECTION_CLASSES: dict[str, type[KeyValueSection]] = {
+    "keys": KeysSection,
+    "changes": LiveFeedView,
+    "prefixes": PrefixView,
+}
 
 
 class KeyTabs:
@@ -32,7 +36,7 @@ class KeyTabs:
         self._tabs = page.page_layout.tabs
         self._manager_reader = reader
         self._datacenter = ""
-        self._sections: list[KeySection] = []
+        self._sections: list[KeyValueSection] = []
         self._drafts: dict[str, dict[bytes, ValueDraft]] = {}  # unsaved edits, by datacenter
         for tab_id, title in key_tab_titles().items():
             self._tabs.add_tab(Tab(tab_id, title, partial(self._create_section, tab_id)))
@@ -62,7 +66,7 @@ class KeyTabs:
             self._tabs.show_tab("prefixes")
             cast(PrefixView, self._tabs.current_content()).start_action(prefix, verb)
 
-    def _create_section(self, tab_id: str) -> KeySection:
+    def _create_section(self, tab_id: str) -> KeyValueSection:
         section = _SECTION_CLASSES[tab_id](self._create_reader())
         section.reader.setParent(section)
         section.plan_proposed.connect(self._page.plan_proposed)
@@ -77,7 +81,7 @@ class KeyTabs:
         return section
 
     def _create_reader(self) -> KeyReader[ConsulKeySpace]:
-        location = StoreLocation(StoreKind.CONSUL, self._datacenter)
+        location = StoreIdentity(StoreKind.CONSUL, self._datacenter)
         jobs, manager = self._manager_reader.jobs_and_handle_getter
         keyspace = cache(lambda: ConsulKeySpace(manager(), location.datacenter)) if manager else None
         reader = KeyReader(self._profile, jobs, keyspace, location=location, page_id=self._page.page_id)

@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Recipe, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.machines.files import file_content_postcondition, files_deleted_postcondition
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
@@ -20,14 +20,14 @@ from nasclustergui.subsystems.consul.commands import DRIVER
 from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT, AgentHost, QuorumSurvey
 
 ICON = "life-buoy"
-AFFECTED_RESOURCES = ("consul",)
+LOCKED_RESOURCES = ("consul",)
 ELECTION_TIMEOUT = 120.0
 # Neither leaves a part behind if the disk is full.
 _COPY_DIRECTORY = 'mkdir -m 700 -- "$2" && { cp -aT -- "$1" "$2" || { rm -rf -- "$2"; exit 1; }; }'
 _WRITE_FILE = 'cat >"$1" && chown -- "$2" "$1" || { rm -f -- "$1"; exit 1; }'
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_start_servers(survey: QuorumSurvey, cluster: str) -> Plan:
     _require_no_leader(survey)
     if not survey.stopped_hosts:
@@ -44,12 +44,12 @@ def plan_start_servers(survey: QuorumSurvey, cluster: str) -> Plan:
         steps=tuple(map(_start_step, survey.stopped_hosts)),
         consequences=tuple(consequences),
         undo_text=_("Stop them again."),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         icon=ICON,
     ).with_postconditions(_has_leader(survey.stopped_hosts))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rebuild_quorum(survey: QuorumSurvey, cluster: str) -> Plan:
     """Plan to make the running servers the only ones. Their start is a follow-up plan, as it cannot be rolled back."""
     survivors = _require_rebuildable(survey)
@@ -66,8 +66,10 @@ def plan_rebuild_quorum(survey: QuorumSurvey, cluster: str) -> Plan:
         steps=steps,
         consequences=tuple(_rebuild_consequences(survey)),
         undo_text=_("Stop the servers, replace each raft directory with its copy, and start them."),
-        cancel_effect_text=_("Until peers.json has been written everywhere, the servers are started again unchanged."),
-        affected_resources=AFFECTED_RESOURCES,
+        cancel_effect_text=_(
+            "If you cancel before peers.json has been written everywhere, the servers are started again unchanged."
+        ),
+        locked_resources=LOCKED_RESOURCES,
         icon=ICON,
         rollback_on_failure=True,
         follow_up_recipe=Recipe(_plan_start_rebuilt, (survivors, cluster), {}, plan_time()),
@@ -76,7 +78,7 @@ def plan_rebuild_quorum(survey: QuorumSurvey, cluster: str) -> Plan:
 
 def _plan_start_rebuilt(survivors: Sequence[AgentHost], cluster: str) -> Plan:
     steps = tuple(map(_start_step, survivors))
-    plan = Plan(_("Start the stopped Consul servers"), cluster, steps, affected_resources=AFFECTED_RESOURCES, icon=ICON)
+    plan = Plan(_("Start the stopped Consul servers"), cluster, steps, locked_resources=LOCKED_RESOURCES, icon=ICON)
     return plan.with_postconditions(_has_leader(survivors))
 
 

@@ -10,11 +10,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.services import ServiceDefinition, validate_service
 from nasclustergui.subsystems.consul import planning
 from nasclustergui.subsystems.consul.commands import ApiWriteRequest
-from nasclustergui.subsystems.consul.maintenance.plans import AFFECTED_RESOURCES, SYNC_TIMEOUT, maintenance_step
+from nasclustergui.subsystems.consul.maintenance.plans import LOCKED_RESOURCES, SYNC_TIMEOUT, maintenance_step
 from nasclustergui.subsystems.consul.model import ConsulInstance, ConsulNode, ConsulState, find_maintenance_check
 from nasclustergui.subsystems.consul.services.registration import (
     definition_fingerprint,
@@ -28,7 +28,7 @@ def reachable_agents(state: ConsulState) -> tuple[str, ...]:
     return tuple(node.profile_node for node in state.nodes if node.profile_node and node.is_alive)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_register(
     state: ConsulState, service: ServiceDefinition, nodes: Sequence[str], cluster: str, replace_existing: bool = False
 ) -> Plan:
@@ -60,7 +60,7 @@ def plan_register(
         consequences=tuple(_registration_consequences(service, replaced)),
         undo_text=_("Register it again with its earlier settings.") if replaced else _("Deregister the service."),
         confirmation_name=service.name,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         icon="plus",
         rollback_on_failure=True,
     )
@@ -98,7 +98,7 @@ def _registration_consequences(service: ServiceDefinition, replaced: Sequence[st
         yield Consequence(Severity.INFO, _("A new instance is critical until its first check passes"))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_deregister(state: ConsulState, service: str, nodes: Sequence[str], cluster: str) -> Plan:
     """Plan the removal of a service, given by name or instance ID, from the profile's `nodes` or from all."""
     planning.require_own_datacenter(state)
@@ -106,7 +106,7 @@ def plan_deregister(state: ConsulState, service: str, nodes: Sequence[str], clus
     return _deregistration_plan(state, service, planning.require_instances(state, service, names), cluster)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_deregister_instance(state: ConsulState, node: str, instance_id: str, cluster: str) -> Plan:
     planning.require_own_datacenter(state)
     return _deregistration_plan(state, instance_id, [planning.require_instance(state, node, instance_id)], cluster)
@@ -128,7 +128,7 @@ def _deregistration_plan(state: ConsulState, name: str, instances: Sequence[Cons
         consequences=tuple(consequences),
         undo_text=_("Register it again with its earlier settings."),
         confirmation_name=name,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         icon="trash-2",
     )
 

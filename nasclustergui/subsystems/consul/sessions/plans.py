@@ -9,7 +9,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.consul import planning
 from nasclustergui.subsystems.consul.commands import ApiWriteRequest
@@ -18,7 +18,7 @@ from nasclustergui.subsystems.consul.model import AclResource, ConsulSession, Co
 SHORT_ID_LENGTH = 8
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_destroy_session(state: ConsulState, id_prefix: str, cluster: str) -> Plan:
     planning.require_leader(state)
     session = _require_session(state, id_prefix.strip().lower())
@@ -37,7 +37,7 @@ def plan_destroy_session(state: ConsulState, id_prefix: str, cluster: str) -> Pl
         consequences=tuple(_consequences(state, session)),
         undo_text=_("Only its owner can create a new session and acquire the locks again."),
         confirmation_name=short_id,
-        affected_resources=("consul/sessions",),
+        locked_resources=("consul/sessions",),
         icon="lock-open",
         takes_cluster_lock=False,  # The session may be the one that holds it.
     )

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.units import format_day_and_time
 from nasclustergui.subsystems.consul.commands import DRIVER, ApiWriteRequest, app_cli_command
 from nasclustergui.subsystems.consul.model import ConsulState
@@ -22,7 +22,7 @@ RESTORE_ARGV = ("nasclustergui", "consul", "snapshot", "restore")
 RESTORE_MARKER_PREFIX = "/v1/kv/cluster/restore-marker/"
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_save_snapshot(state: ConsulState, path: str, cluster: str) -> Plan:
     title = _("The file contains every key and every ACL token")
     consequences = [Consequence(Severity.WARN, title, _("Store it where only administrators can access it."))]
@@ -35,7 +35,7 @@ def plan_save_snapshot(state: ConsulState, path: str, cluster: str) -> Plan:
         consequences=tuple(consequences),
         undo_text=_("Delete the file."),
         cancel_effect_text=_("Cancelling leaves no file behind."),
-        affected_resources=("consul/snapshot",),
+        locked_resources=("consul/snapshot",),
         icon="download",
         takes_cluster_lock=False,  # The snapshot would contain the lock.
     )
@@ -55,7 +55,7 @@ def _save_step(state: ConsulState, path: str) -> Step:
     return step.with_postconditions(Postcondition(description, "snapshots.saved", {"path": path}, timeout=0.0))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restore_snapshot(state: ConsulState, snapshot: SnapshotFile, backup_path: str | None, cluster: str) -> Plan:
     """Plan a restore, after saving the current state to `backup_path` unless that is None."""
     require_leader(state)
@@ -68,9 +68,9 @@ def plan_restore_snapshot(state: ConsulState, snapshot: SnapshotFile, backup_pat
         undo_text=_("Restore {file}.").format(file=backup_path)
         if backup_path
         else _("The current state is not saved."),
-        cancel_effect_text=_("Consul restores either the whole snapshot or nothing."),
+        cancel_effect_text=_("Even if you cancel, Consul restores either the whole snapshot or nothing."),
         confirmation_name=state.datacenter,
-        affected_resources=("consul",),
+        locked_resources=("consul",),
         icon="upload",
         rollback_on_failure=True,
     )

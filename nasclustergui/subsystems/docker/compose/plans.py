@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.yaml_lines import yaml_error
 from nasclustergui.machines.scripts import shell
@@ -68,7 +68,7 @@ def _format_changes(changes: Iterable[SettingChange]) -> str:
     return "\n".join(lines)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_deploy(state: DockerState, stack: ComposeStack, cluster: str, prune: bool = False, pull: bool = False) -> Plan:
     """Plan the deployment of new and changed services.
 
@@ -110,7 +110,7 @@ def plan_deploy(state: DockerState, stack: ComposeStack, cluster: str, prune: bo
     return docker_plan(
         title=_("Deploy stack {name}").format(name=stack.name),
         cluster=cluster,
-        affected_resource=("service",),
+        locked_resource=("service",),
         steps=steps,
         consequences=consequences,
         undo=undo,
@@ -359,7 +359,7 @@ def _state_after_deploy(state: DockerState, stack: ComposeStack, changed: Collec
 # ---- Whole stacks
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a rollback of each service's last change, newest first."""
     steps = []
@@ -383,14 +383,14 @@ def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     return docker_plan(
         title=_("Roll back stack {name}").format(name=name),
         cluster=cluster,
-        affected_resource=("service",),
+        locked_resource=("service",),
         steps=steps,
         consequences=consequences,
         undo=undo,
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
     names = ", ".join(service.name for service in _require_stack(state, name))
     deleted = ", ".join(
@@ -419,7 +419,7 @@ def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
     plan = docker_plan(
         title,
         cluster,
-        affected_resource=("service",),
+        locked_resource=("service",),
         steps=steps,
         consequences=consequences,
         undo=_("Deploy it again from its file."),

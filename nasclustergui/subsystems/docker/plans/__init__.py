@@ -63,20 +63,20 @@ def docker_step(
 def docker_plan(
     title: str,
     cluster: str,
-    affected_resource: Iterable[str],
+    locked_resource: Iterable[str],
     steps: Iterable[Step],
     consequences: Iterable[Consequence],
     undo: str = "",
 ) -> Plan:
     """Build a Docker plan.
 
-    `affected_resource` identifies what it changes, such as ("service", "web"). Its last part is the
+    `locked_resource` identifies what it changes, such as ("service", "web"). Its last part is the
     name to type if confirmation is required.
     """
-    names = tuple(affected_resource)
+    names = tuple(locked_resource)
     ordered = tuple(sorted(consequences, key=lambda consequence: -consequence.severity))
     undo = undo or _("Make the reverse change.")
-    cancel_effect = _("Docker continues what it has already started.")
+    cancel_effect = _("Even if you cancel, Docker continues what it has already started.")
     name = names[-1] if len(names) > 1 else ""
     return Plan(
         title=title,
@@ -85,7 +85,7 @@ def docker_plan(
         consequences=ordered,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=(resource_path(DRIVER, *names),),
+        locked_resources=(resource_path(DRIVER, *names),),
         cancel_effect_text=cancel_effect,
         icon="container",
     )

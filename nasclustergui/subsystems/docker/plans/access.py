@@ -11,7 +11,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import DockerState
@@ -35,7 +35,7 @@ def default_login_nodes(state: DockerState) -> list[str]:
     return [engine.node for engine in state.engines if engine.is_usable and (engine.is_manager or not state.swarm_id)]
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_login(
     state: DockerState, registry: str, username: str, password: Secret, nodes: Collection[str], cluster: str
 ) -> Plan:
@@ -78,11 +78,11 @@ def plan_login(
     title = _("Log in to {registry}").format(registry=registry)
     undo = _("Run “docker logout {registry}” on these nodes.").format(registry=registry)
     return docker_plan(
-        title, cluster, affected_resource=("registry", registry), steps=steps, consequences=consequences, undo=undo
+        title, cluster, locked_resource=("registry", registry), steps=steps, consequences=consequences, undo=undo
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_unlock(state: DockerState, nodes: Collection[str], key: Secret, cluster: str) -> Plan:
     """Plan unlocking these managers, or all locked ones. The key is passed on standard input."""
     for node in nodes:
@@ -113,14 +113,14 @@ def plan_unlock(state: DockerState, nodes: Collection[str], key: Secret, cluster
     return docker_plan(
         title,
         cluster,
-        affected_resource=("swarm",),
+        locked_resource=("swarm",),
         steps=steps,
         consequences=consequences,
         undo=_("Restart Docker on the node to lock it again."),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disable_autolock(state: DockerState, cluster: str) -> Plan:
     """Plan disabling autolock, so that managers restart without the unlock key."""
     node = require_manager_node(state)
@@ -134,5 +134,5 @@ def plan_disable_autolock(state: DockerState, cluster: str) -> Plan:
     consequences = [warning_consequence(_("Managers store their keys unencrypted"), text)]
     undo = _("Run “docker swarm update --autolock=true” on a manager, and keep the new key that it prints.")
     return docker_plan(
-        title, cluster, affected_resource=("swarm",), steps=[disable], consequences=consequences, undo=undo
+        title, cluster, locked_resource=("swarm",), steps=[disable], consequences=consequences, undo=undo
     )

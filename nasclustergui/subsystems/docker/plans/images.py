@@ -8,7 +8,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import DockerState
@@ -25,7 +25,7 @@ from nasclustergui.subsystems.docker.plans.services import replacement_consequen
 PULL_TIMEOUT = 1800.0  # seconds
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_pull(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan updating a service to the image that its tag currently points to in the registry.
 
@@ -55,14 +55,14 @@ def plan_pull(state: DockerState, name: str, cluster: str) -> Plan:
     return docker_plan(
         title,
         cluster,
-        affected_resource=("service", name),
+        locked_resource=("service", name),
         steps=steps,
         consequences=consequences,
         undo=_("Roll back the service."),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_prefetch(state: DockerState, image: str, nodes: Collection[str], cluster: str) -> Plan:
     """Plan pulling an image on nodes that may have to take over a task."""
     steps = [_pull_step(require_engine(state, node).node, image) for node in nodes]
@@ -71,7 +71,7 @@ def plan_prefetch(state: DockerState, image: str, nodes: Collection[str], cluste
     return docker_plan(
         title,
         cluster,
-        affected_resource=("image",),
+        locked_resource=("image",),
         steps=steps,
         consequences=consequences,
         undo=_("Remove the image with “docker image rm”."),

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
@@ -39,7 +39,7 @@ def require_container(state: DockerState, node: str, name: str) -> Container:
     raise NotFound(_("There is no container “{name}” on {node}.").format(name=name, node=node), field="name")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_container_action(state: DockerState, node: str, name: str, action: str, cluster: str) -> Plan:
     """Plan an action on a container: "start", "stop", "restart" or "remove"."""
     container = require_container(state, node, name)
@@ -65,7 +65,7 @@ def plan_container_action(state: DockerState, node: str, name: str, action: str,
     return docker_plan(
         change.title,
         cluster,
-        affected_resource=("container", node, name),
+        locked_resource=("container", node, name),
         steps=[change],
         consequences=consequences,
         undo=undo,
@@ -148,7 +148,7 @@ def _remove_step(node: str, container: Container) -> Step:
     return change.with_postconditions(postconditions.container_removed(node, name))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_start_at_boot(state: DockerState, node: str, name: str, cluster: str) -> Plan:
     """Plan a restart policy under which the container starts again after a reboot."""
     require_container(state, node, name)
@@ -162,14 +162,14 @@ def plan_start_at_boot(state: DockerState, node: str, name: str, cluster: str) -
     return docker_plan(
         title,
         cluster,
-        affected_resource=("container", node, name),
+        locked_resource=("container", node, name),
         steps=[change],
         consequences=consequences,
         undo=undo,
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_object(
     state: DockerState, kind: str, name: str, content: bytes | Secret, cluster: str, options: Collection[str] = ()
 ) -> Plan:
@@ -207,14 +207,14 @@ def plan_create_object(
     return docker_plan(
         steps[0].title,
         cluster,
-        affected_resource=(kind, name),
+        locked_resource=(kind, name),
         steps=steps,
         consequences=[info_consequence(text)],
         undo=_("Remove it again."),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_object(state: DockerState, kind: str, name: str, node: str, cluster: str) -> Plan:
     """Plan the removal of an object. `node` is given for a volume, and is "" for a swarm object."""
     if not any(
@@ -249,7 +249,7 @@ def plan_remove_object(state: DockerState, kind: str, name: str, node: str, clus
     return docker_plan(
         steps[0].title,
         cluster,
-        affected_resource=(kind, name),
+        locked_resource=(kind, name),
         steps=steps,
         consequences=[warning_consequence(text)],
         undo=_("Create it again."),

@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
@@ -37,7 +37,7 @@ _SWARM_OBJECT_KINDS = ("network", "secret", "config")
 _IN_PLACE_SETTINGS = re.compile(r"replicas|label|update-.*|rollback-.*")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create(state: DockerState, spec: ServiceSpec, cluster: str) -> Plan:
     if existing := state.services_by_name.get(spec.name):
         error_class = NameTaken if differences(existing.spec, spec) else AlreadyInEffect
@@ -59,14 +59,14 @@ def plan_create(state: DockerState, spec: ServiceSpec, cluster: str) -> Plan:
     return docker_plan(
         title,
         cluster,
-        affected_resource=("service", spec.name),
+        locked_resource=("service", spec.name),
         steps=[create],
         consequences=spec_warnings(state, spec),
         undo=_("Remove the service."),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change(state: DockerState, name: str, spec: ServiceSpec, cluster: str) -> Plan:
     service = require_service(state, name)
     old_spec = service.spec
@@ -97,14 +97,14 @@ def plan_change(state: DockerState, name: str, spec: ServiceSpec, cluster: str) 
     return docker_plan(
         title,
         cluster,
-        affected_resource=("service", name),
+        locked_resource=("service", name),
         steps=[change],
         consequences=all_consequences,
         undo=_("Roll back the service."),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Plan:
     service = require_service(state, name)
     old_spec = service.spec
@@ -126,13 +126,13 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
     return docker_plan(
         title,
         cluster,
-        affected_resource=("service", name),
+        locked_resource=("service", name),
         steps=[_with_settings_verified(scale, service, scaled)],
         consequences=all_consequences,
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restart(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan replacing all tasks of a service, with unchanged settings and image."""
     service = require_service(state, name)
@@ -144,11 +144,11 @@ def plan_restart(state: DockerState, name: str, cluster: str) -> Plan:
     restart = replace(restart, risk=Risk.CAUTION).with_postconditions(postconditions.tasks_replaced(service))
     undo = _("There is nothing to undo: the service settings do not change.")
     return docker_plan(
-        title, cluster, affected_resource=("service", name), steps=[restart], consequences=consequences, undo=undo
+        title, cluster, locked_resource=("service", name), steps=[restart], consequences=consequences, undo=undo
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a rollback of the service's last change."""
     rollback = rollback_step(state, name)
@@ -159,7 +159,7 @@ def plan_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     return docker_plan(
         rollback.title,
         cluster,
-        affected_resource=("service", name),
+        locked_resource=("service", name),
         steps=[rollback],
         consequences=all_consequences,
         undo=undo,
@@ -186,7 +186,7 @@ def rollback_step(state: DockerState, name: str) -> Step:
     return _with_settings_verified(rollback, service, service.previous_spec)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove(state: DockerState, name: str, cluster: str) -> Plan:
     service = require_service(state, name)
     spec = service.spec
@@ -208,11 +208,11 @@ def plan_remove(state: DockerState, name: str, cluster: str) -> Plan:
         remove = remove.with_postconditions(removed, after_undo=_restored_conditions(service, changed_to=None))
     undo = _("Create the service again with the same settings.")
     return docker_plan(
-        title, cluster, affected_resource=("service", name), steps=[remove], consequences=all_consequences, undo=undo
+        title, cluster, locked_resource=("service", name), steps=[remove], consequences=all_consequences, undo=undo
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> Plan:
     """Plan rebalancing the tasks of these services across the nodes; of all services if none is named."""
     selected = [require_service(state, name) for name in names] or state.services
@@ -236,7 +236,7 @@ def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> 
     return docker_plan(
         title=_("Rebalance tasks"),
         cluster=cluster,
-        affected_resource=("service",),
+        locked_resource=("service",),
         steps=steps,
         consequences=all_consequences,
         undo=undo,
@@ -255,7 +255,7 @@ def is_unbalanced(state: DockerState, service: SwarmService) -> bool:
     return max(tasks_per_node.values(), default=0) - min(eligible_counts) > 1
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_convert_container(
     state: DockerState,
     node: str,
@@ -309,7 +309,7 @@ def plan_convert_container(
     plan = docker_plan(
         title=title.format(name=container),
         cluster=cluster,
-        affected_resource=("service", spec.name),
+        locked_resource=("service", spec.name),
         steps=steps,
         consequences=[*all_consequences, *create_plan.consequences],
         undo=undo,

@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, verified_by_task_waiter
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.docker import postconditions
@@ -37,7 +37,7 @@ _FORCE_LEAVE = docker("swarm", "leave", "--force")
 _SWARM_RESOURCE = ("swarm",)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan:
     """Plan a new swarm. `address` is where the other nodes reach its first manager."""
     if state.swarm_id or require_engine(state, node).local_node_state != "inactive":
@@ -76,7 +76,7 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, cluster: str) -> Plan:
     """Plan joining nodes as managers or workers. A node that is still in another swarm leaves it first."""
     address = join_address(state)
@@ -127,7 +127,7 @@ def join_step(node: str, address: str, *, as_manager: bool) -> Step:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_leave(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan the removal of a node from the swarm.
 
@@ -194,7 +194,7 @@ def _plan_destroy(state: DockerState, last: SwarmNode, cluster: str) -> Plan:
         docker_plan(
             title=_("Destroy the swarm"),
             cluster=cluster,
-            affected_resource=_SWARM_RESOURCE,
+            locked_resource=_SWARM_RESOURCE,
             steps=steps,
             consequences=consequences,
             undo=undo,
@@ -203,7 +203,7 @@ def _plan_destroy(state: DockerState, last: SwarmNode, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_role(state: DockerState, name: str, as_manager: bool, cluster: str) -> Plan:
     target = require_member(state, name)
     if target.is_manager == as_manager:
@@ -221,7 +221,7 @@ def plan_role(state: DockerState, name: str, as_manager: bool, cluster: str) -> 
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_availability(state: DockerState, name: str, availability: str, cluster: str) -> Plan:
     """Plan setting a node's availability to one of the values of `Availability`."""
     target = require_member(state, name)
@@ -237,7 +237,7 @@ def plan_availability(state: DockerState, name: str, availability: str, cluster:
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_labels(state: DockerState, name: str, labels: Mapping[str, str], cluster: str) -> Plan:
     """Plan replacing all labels of a node."""
     target = require_member(state, name)
@@ -275,7 +275,7 @@ def _label_command(target: SwarmNode, old_labels: Mapping[str, str], new_labels:
     return docker("node", "update", *removals, *additions, target.id)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rotate_tokens(state: DockerState, cluster: str) -> Plan:
     """Plan the rotation of both join tokens."""
     titles = {"worker": _("Rotate the worker join token"), "manager": _("Rotate the manager join token")}
@@ -302,14 +302,14 @@ def plan_rotate_tokens(state: DockerState, cluster: str) -> Plan:
     return docker_plan(
         title=_("Rotate the join tokens"),
         cluster=cluster,
-        affected_resource=_SWARM_RESOURCE,
+        locked_resource=_SWARM_RESOURCE,
         steps=steps,
         consequences=consequences,
         undo=_("This cannot be undone."),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     """Plan recovery from a permanent loss of quorum: this manager forces a new cluster from its own copy of
     the state.

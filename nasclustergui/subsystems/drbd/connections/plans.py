@@ -11,14 +11,14 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.drbd import guards
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource
 from nasclustergui.subsystems.drbd.postconditions import ReplicaPostconditions
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, external_metadata_warnings, resource_plan
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     resource = state.resource(name)
     nodes = [replica.node for replica in guards.select_replicas(resource, node) if not replica.is_up]
@@ -40,7 +40,7 @@ def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     return _with_connection_postcondition(plan, resource)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     resource = state.resource(name)
     replicas = [replica for replica in guards.select_replicas(resource, node) if replica.is_up]
@@ -65,7 +65,7 @@ def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_connect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     resource = state.resource(name)
     guards.refuse_unrelated_data(resource)
@@ -95,7 +95,7 @@ def plan_connect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     return _with_connection_postcondition(plan, resource)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disconnect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     resource = state.resource(name)
     nodes = [

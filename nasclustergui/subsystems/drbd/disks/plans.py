@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.scripts import shell
@@ -25,7 +25,7 @@ _MIN_GROWTH = 1.001  # A smaller difference can be metadata for peers that do no
 _FILE_SYSTEM_IS_LARGER = '[ "$(findmnt -fnb -o SIZE --source "$1")" -gt "$2" ]'
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
     """Plan to grow each volume to the size of its smallest backing disk, with a mounted ext4 or XFS on it."""
     resource = inspected.resource
@@ -94,7 +94,7 @@ def _grow_file_system(resource: Resource, volume: Volume, disk: BackingDisk) -> 
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_attach(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to attach the detached disks of `node`, or of all nodes if it is empty, with the data that they have."""
     resource = state.resource(name)
@@ -121,7 +121,7 @@ def plan_attach(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_replace_disk(
     state: DrbdState,
     survey: DiskSurvey,

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.drbd import guards
 from nasclustergui.subsystems.drbd.disks.model import InspectedResource
 from nasclustergui.subsystems.drbd.model import CLUSTER_FILE_SYSTEMS, DrbdState, Resource
@@ -34,7 +34,7 @@ def dual_primary_warning() -> Consequence:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan:
     resource = inspected.resource
     replicas = guards.require_synced_replicas(resource)
@@ -88,7 +88,7 @@ def is_dual_primary_enabled(resource: Resource) -> bool:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disable_dual_primary(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to allow only one primary. If there are two, `node` stays primary."""
     resource = state.resource(name)

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
@@ -35,7 +35,7 @@ _WIPE_METADATA = '[ ! -e "$1" ] || wipefs --all --types drbd "$1"'
 _FIND_METADATA = '[ ! -e "$1" ] || wipefs --no-act --noheadings --types drbd "$1"'
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create(
     state: DrbdState, candidates: Mapping[str, CandidateNode], spec: ResourceSpec, profile: Profile
 ) -> Plan:
@@ -80,7 +80,7 @@ def plan_create(
         icon="plus",
         rollback_on_failure=True,
     )
-    return replace(plan, affected_resources=("drbd",))  # Two new resources must not choose the same port.
+    return replace(plan, locked_resources=("drbd",))  # Two new resources must not choose the same port.
 
 
 def _check_spec(state: DrbdState, candidates: Mapping[str, CandidateNode], spec: ResourceSpec) -> list[NewDisk]:
@@ -196,7 +196,7 @@ def _disable_step(on_node: ReplicaSteps) -> Step:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete(state: DrbdState, name: str, cluster: str) -> Plan:
     """Plan to take a resource down, erase its internal metadata and remove it from the files. It can be repeated."""
     unread = [node for node in state.nodes if node.error or node.config_errors]

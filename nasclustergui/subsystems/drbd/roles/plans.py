@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.steps import check_mount_point
 from nasclustergui.subsystems.drbd import guards
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.drbd.steps import (
 )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_promote(
     state: DrbdState, name: str, node: str, cluster: str, *, force: bool = False, mount_point: str = ""
 ) -> Plan:
@@ -139,7 +139,7 @@ def _mount_steps(resource: Resource, replica: Replica, path: str) -> list[Step]:
     return [ReplicaSteps(resource, replica.node).mount(replica.volumes[0].number, Mount(path, file_system="auto"))]
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_demote(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to unmount and demote a node, or the only primary if `node` is empty. Raises InvalidInput."""
     resource = state.resource(name)
@@ -173,7 +173,7 @@ def demotion_warning(replica: Replica) -> Consequence:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to move the primary role and the mounts to `node`, and back if a step fails. Raises InvalidInput."""
     resource = state.resource(name)

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.drbd import guards
 from nasclustergui.subsystems.drbd.generations import DataRelation
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource
@@ -26,7 +26,7 @@ def require_comparable_replicas(resource: Resource) -> None:
             guards.require_up(resource, replica.node)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resolve_split_brain(state: DrbdState, name: str, surviving_node: str, cluster: str) -> Plan:
     """Plan to overwrite the nodes that have diverged from the node `surviving_node`. Raises InvalidInput."""
     resource = state.resource(name)

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.subsystems.drbd import commands, guards
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource
@@ -23,7 +23,7 @@ _MIN_RATE_KIB = 250
 _MAX_RATE_KIB = 4 << 20
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_verify(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to start an online verification from `node`, or from the first node if it is empty."""
     resource = state.resource(name)
@@ -68,7 +68,7 @@ def _require_copy(resource: Resource, node: str) -> Replica:
     return replica
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to overwrite the blocks that differ with those of `node`, or of the primary if it is empty."""
     resource = state.resource(name)
@@ -138,7 +138,7 @@ def pausing_nodes(resource: Resource) -> list[str]:
     ]
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_pause_sync(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to pause the resync on `node`, or on the first node that takes part in it."""
     resource = state.resource(name)
@@ -162,7 +162,7 @@ def plan_pause_sync(state: DrbdState, name: str, node: str, cluster: str) -> Pla
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resume_sync(state: DrbdState, name: str, cluster: str) -> Plan:
     """Plan to resume the resync on every node that has paused it."""
     resource = state.resource(name)
@@ -188,7 +188,7 @@ def _parse_rate_kib(text: str) -> int:
     return 0
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_limit_sync(state: DrbdState, name: str, rate: str, cluster: str) -> Plan:
     resource = state.resource(name)
     kib = _parse_rate_kib(rate)

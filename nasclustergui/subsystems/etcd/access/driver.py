@@ -15,7 +15,7 @@ from nasclustergui.remote.etcd.users import SecondaryLogin, call_auth_method, ro
 from nasclustergui.subsystems.etcd.access.commands import parse_permission
 from nasclustergui.subsystems.etcd.access.model import ROOT
 from nasclustergui.subsystems.etcd.access.read import read_access
-from nasclustergui.subsystems.etcd.store import CommandHandler, EtcdAccess
+from nasclustergui.subsystems.etcd.store import CommandHandler, EtcdHandle
 
 TEST_PREFIX = "/cluster/"  # the profile's user must be able to read this once authentication is enabled
 # right after enabling, a member may still reject older tokens
@@ -26,7 +26,7 @@ _RETRY_INTERVAL = 0.5
 def _as_admin(action: Callable[[EtcdClient, Command, Job], object], output: str = "") -> CommandHandler:
     """Return a handler that runs `action` with the admin client and reports `output`."""
 
-    def run(store: EtcdAccess, command: Command, job: Job) -> Result:
+    def run(store: EtcdHandle, command: Command, job: Job) -> Result:
         action(store.admin_client(), command, job)
         return Result(0, output)
 
@@ -48,7 +48,7 @@ def _user_add(admin: EtcdClient, command: Command, job: Job) -> None:
     user_add(admin, command.argv[-1], password, job)
 
 
-def _user_password(store: EtcdAccess, command: Command, job: Job) -> Result:
+def _user_password(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Change the password. The application's own logins as that user switch to the new one."""
     user = command.argv[-1]
     password = command.stdin_secret or Secret()
@@ -62,7 +62,7 @@ def _user_password(store: EtcdAccess, command: Command, job: Job) -> Result:
 # ---- Authentication
 
 
-def _auth_enable(store: EtcdAccess, command: Command, job: Job) -> Result:
+def _auth_enable(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Enable authentication and verify that root and the profile's user can log in. Disable it again if not."""
     password = command.stdin_secret or Secret()
     call_auth_method(store.admin_client(), "Enable", job)
@@ -83,7 +83,7 @@ def _auth_enable(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, "Authentication Enabled\n")
 
 
-def _log_in(root: SecondaryLogin, store: EtcdAccess, password: Secret, job: Job) -> None:
+def _log_in(root: SecondaryLogin, store: EtcdHandle, password: Secret, job: Job) -> None:
     for attempts_left in range(_LOGIN_ATTEMPTS - 1, -1, -1):
         try:
             return root.log_in(store.client.profile, ROOT, password, job)
@@ -94,7 +94,7 @@ def _log_in(root: SecondaryLogin, store: EtcdAccess, password: Secret, job: Job)
     return None
 
 
-def _verify_profile_login(store: EtcdAccess, job: Job) -> None:
+def _verify_profile_login(store: EtcdHandle, job: Job) -> None:
     """Verify the profile's login. Its earlier tokens are invalid, so it logs in again."""
     deadline = time.monotonic() + _LOGIN_ATTEMPTS * _RETRY_INTERVAL
     store.client.discard_auth_tokens()
@@ -109,7 +109,7 @@ def _verify_profile_login(store: EtcdAccess, job: Job) -> None:
         job.sleep(_RETRY_INTERVAL)
 
 
-def _check_no_lockout(store: EtcdAccess, step: Step, job: Job) -> str:
+def _check_no_lockout(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that root and the profile's user could still log in after the step."""
     access = read_access(store, job)
     user = step.driver_args.get("user", "")
@@ -125,7 +125,7 @@ def _check_no_lockout(store: EtcdAccess, step: Step, job: Job) -> str:
     return ""
 
 
-def _check_ready_for_auth(store: EtcdAccess, step: Step, job: Job) -> str:
+def _check_ready_for_auth(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that root exists, as etcd requires, and that the profile's user exists and has a role."""
     access = read_access(store, job)
     if access.error is not None:

@@ -13,17 +13,17 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.subsystems.etcd.access import commands, model
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
-# A plan's `affected_resources` are locked against other plans; "etcd" covers all below it.
+# A plan's `locked_resources` are locked against other plans; "etcd" covers all below it.
 ACCESS_RESOURCE = "etcd/access"
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_user(
     access: AccessState, cluster: str, user: str, password: Secret | None, roles: tuple[str, ...] = ()
 ) -> Plan:
@@ -56,7 +56,7 @@ def plan_add_user(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change_password(access: AccessState, cluster: str, user: str, password: Secret) -> Plan:
     _require_user(access, user)
     title = _("Change the password of {user}").format(user=user)
@@ -86,7 +86,7 @@ def plan_change_password(access: AccessState, cluster: str, user: str, password:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
     account = _require_user(access, user)
     if access.auth_enabled and user == ROOT:
@@ -117,7 +117,7 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> Plan:
     account = _require_user(access, user)
     _require_role(access, role)
@@ -137,7 +137,7 @@ def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> 
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) -> Plan:
     account = _require_user(access, user)
     if role not in account.roles:
@@ -170,7 +170,7 @@ def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) ->
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tuple[Permission, ...] = ()) -> Plan:
     _validate_name(role)
     if (existing := access.role(role)) is not None:
@@ -190,7 +190,7 @@ def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tup
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_grant_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
     permissions = _require_role(access, role)
     before = next(
@@ -217,7 +217,7 @@ def plan_grant_permission(access: AccessState, cluster: str, role: str, permissi
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_revoke_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
     """Plan revoking the role's permission for exactly this key range."""
     permissions = _require_role(access, role)
@@ -249,7 +249,7 @@ def plan_revoke_permission(access: AccessState, cluster: str, role: str, permiss
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_role(access: AccessState, cluster: str, role: str) -> Plan:
     permissions = _require_role(access, role)
     if access.auth_enabled and role == ROOT:
@@ -286,11 +286,13 @@ def _access_plan(
 ) -> Plan:
     """Build an access plan. With `rollback_on_failure`, it is applied completely or not at all."""
     cancel_effect = (
-        _("Completed steps are rolled back.") if rollback_on_failure else _("The change may already have been applied.")
+        _("If you cancel, completed steps are rolled back.")
+        if rollback_on_failure
+        else _("Even if you cancel, the change may already have been applied.")
     )
     estimated_seconds = 1.0 if isinstance(steps, Step) else 1.0 * len(steps)
     consequences = sort_by_severity(consequences)
-    affected_resources = (ACCESS_RESOURCE,)
+    locked_resources = (ACCESS_RESOURCE,)
     return etcd_plan(
         cluster,
         steps,
@@ -298,7 +300,7 @@ def _access_plan(
         undo_text,
         cancel_effect=cancel_effect,
         icon=icon,
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=estimated_seconds,
         rollback_on_failure=rollback_on_failure,
     )
@@ -404,7 +406,7 @@ class AuthPasswords:
     profile_password: Secret | None = None
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_auth(access: AccessState, cluster: str, passwords: AuthPasswords) -> Plan:
     """Plan creating the missing users and roles, enabling authentication and verifying the logins."""
     if access.auth_enabled:
@@ -433,7 +435,9 @@ def plan_enable_auth(access: AccessState, cluster: str, passwords: AuthPasswords
     steps = (*_root_steps(access, passwords), *_profile_user_steps(access, passwords), enable_step)
     title = _("Enable etcd authentication")
     plan_undo_text = _("Disable authentication. Users and roles are kept.")
-    cancel_effect = _("Users and roles that were created are kept. Authentication may already be enabled.")
+    cancel_effect = _(
+        "If you cancel, users and roles that were created are kept. Authentication may already be enabled."
+    )
     consequences = sort_by_severity(_enable_consequences(access, passwords))
     return etcd_plan(
         cluster,
@@ -443,7 +447,7 @@ def plan_enable_auth(access: AccessState, cluster: str, passwords: AuthPasswords
         cancel_effect=cancel_effect,
         title=title,
         icon="shield",
-        affected_resources=("etcd",),
+        locked_resources=("etcd",),
         estimated_seconds=6.0,
     )
 
@@ -515,7 +519,7 @@ def _enable_consequences(access: AccessState, passwords: AuthPasswords) -> Itera
     yield password_consequence(passwords.root_password)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disable_auth(access: AccessState, cluster: str, *, requires_client_cert: bool | None = None) -> Plan:
     """Plan disabling authentication. `requires_client_cert` is None if it is unknown."""
     if not access.auth_enabled:
@@ -533,8 +537,8 @@ def plan_disable_auth(access: AccessState, cluster: str, *, requires_client_cert
     consequences = (Consequence(Severity.CRITICAL, warning, all_keys), Consequence(Severity.INFO, kept_text))
     title = _("Disable etcd authentication")
     undo_text = _("Enable authentication again.")
-    cancel_effect = _("Authentication may already be disabled.")
-    affected_resources = ("etcd",)
+    cancel_effect = _("Even if you cancel, authentication may already be disabled.")
+    locked_resources = ("etcd",)
     return etcd_plan(
         cluster,
         main_step,
@@ -543,7 +547,7 @@ def plan_disable_auth(access: AccessState, cluster: str, *, requires_client_cert
         cancel_effect=cancel_effect,
         title=title,
         icon="lock-open",
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=2.0,
         confirmation_name=cluster,
     )

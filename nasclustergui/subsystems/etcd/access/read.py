@@ -26,7 +26,7 @@ from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.certificates.model import CertificateInventory, CertificateUse
 from nasclustergui.subsystems.etcd.certificates.read import read_node_files
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class TlsState:
     read_at: float
 
 
-def read_access(store: EtcdAccess, job: Job) -> AccessState:
+def read_access(store: EtcdHandle, job: Job) -> AccessState:
     """Read the users and roles that the admin login may see. Raises StoreError if etcd is unreachable."""
     profile_user = etcd_users.own_name(store.client)
     by_certificate = etcd_users.by_certificate(store.client)
@@ -68,19 +68,19 @@ def read_access(store: EtcdAccess, job: Job) -> AccessState:
     )
 
 
-def _read_users(store: EtcdAccess, job: Job) -> tuple[EtcdUser, ...]:
+def _read_users(store: EtcdHandle, job: Job) -> tuple[EtcdUser, ...]:
     admin = store.admin_client()
     names = sorted(etcd_users.user_names(admin, job))
     return tuple(EtcdUser(name, tuple(sorted(etcd_users.user_roles(admin, name, job)))) for name in names)
 
 
-def _read_roles(store: EtcdAccess, job: Job) -> tuple[EtcdRole, ...]:
+def _read_roles(store: EtcdHandle, job: Job) -> tuple[EtcdRole, ...]:
     admin = store.admin_client()
     names = sorted(etcd_users.role_names(admin, job))
     return tuple(EtcdRole(name, etcd_users.role_permissions(admin, name, job)) for name in names)
 
 
-def read_tls_state(store: EtcdAccess, job: Job) -> TlsState:
+def read_tls_state(store: EtcdHandle, job: Job) -> TlsState:
     """Read the certificate of each endpoint and the profile's own certificates."""
     job.raise_if_cancelled()
     with collect_response_timestamps():

@@ -28,7 +28,7 @@ def plan_single_step(profile: Profile, step: Step, consequences: Iterable[Conseq
         step,
         consequences,
         icon="key-round",
-        affected_resources=(CERTIFICATES_RESOURCE,),
+        locked_resources=(CERTIFICATES_RESOURCE,),
         takes_cluster_lock=False,
     )
 

@@ -82,10 +82,10 @@ def plan_renew(
         plan_steps,
         sort_by_severity(consequences),
         undo_text=_("Replaced files are kept with the suffix {suffix}.").format(suffix=".old"),
-        cancel_effect=_("Old and new certificates work together. Renew again to finish."),
+        cancel_effect=_("If you cancel, old and new certificates keep working together. Renew again to finish."),
         title=_("Renew certificates"),
         icon="key-round",
-        affected_resources=(CERTIFICATES_RESOURCE, MEMBERS_RESOURCE),
+        locked_resources=(CERTIFICATES_RESOURCE, MEMBERS_RESOURCE),
         estimated_seconds=float(len(plan_steps)),
     )
 

@@ -9,10 +9,10 @@ from nasclustergui.keyvalue.prefixes.driver import (
     run_delete,
     run_export,
 )
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 
-def run_txn(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_txn(store: EtcdHandle, command: Command, job: Job) -> Result:
     return transactions.run_txn(store.client, command, job)
 
 

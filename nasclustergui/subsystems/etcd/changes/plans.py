@@ -29,7 +29,7 @@ from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, 
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
 
-_keys_plan = partial(etcd_plan, affected_resources=(ETCD_LOCATION.keys_resource,))  # locks the keys against other plans
+_keys_plan = partial(etcd_plan, locked_resources=(ETCD_LOCATION.keys_resource,))  # locks the keys against other plans
 
 
 def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan:
@@ -62,7 +62,7 @@ def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan
             undo_command=undo_command,
             risk=Risk.CAUTION,
         )
-    cancel_effect = _("The value from before this change is restored.")
+    cancel_effect = _("If you cancel, the value from before this change is restored.")
     consequences = _restore_consequences(history, version, value)
     title = _("Restore {key}").format(key=name)
     return _keys_plan(
@@ -129,7 +129,7 @@ def plan_restore_keys(comparison: PrefixComparison, selected: Sequence[KeyDiffer
     steps = edit_steps(edits, risk, ETCD_LOCATION)
     consequences = _restore_keys_consequences(writes, removed, len(selected) - n)
     plan_undo_text = _("Compare with revision {n} and restore the same keys.").format(n=comparison.to_revision)
-    cancel_effect = _("Keys that are already restored stay restored. Compare again to see what remains.")
+    cancel_effect = _("If you cancel, keys that are already restored stay restored. Compare again to see what remains.")
     estimated_seconds = max(1.0, n / 2000)  # estimated duration
     return _keys_plan(
         cluster,

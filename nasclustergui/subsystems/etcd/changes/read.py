@@ -12,12 +12,12 @@ from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, to_bytes
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.keyspace import was_compacted
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 DEFAULT_VERSION_LIMIT = 200  # each version costs one request (about 2 ms)
 
 
-def read_history(store: EtcdAccess, key: str | bytes, job: Job, limit: int = DEFAULT_VERSION_LIMIT) -> KeyHistory:
+def read_history(store: EtcdHandle, key: str | bytes, job: Job, limit: int = DEFAULT_VERSION_LIMIT) -> KeyHistory:
     """Read the newest `limit` versions of a key, including deletions and earlier generations.
 
     The current generation is read backwards, one revision at a time. Range reads do not show deletions, so anything
@@ -112,7 +112,7 @@ def _versions_from_events(events: list[WatchEvent], first_generation: int) -> It
         )
 
 
-def read_comparison(store: EtcdAccess, prefix: str | bytes, first: int, last: int, job: Job) -> PrefixComparison:
+def read_comparison(store: EtcdHandle, prefix: str | bytes, first: int, last: int, job: Job) -> PrefixComparison:
     """Compare the keys under a prefix at revisions `first` and `last` (0: current).
 
     Raises StoreError or InvalidInput.

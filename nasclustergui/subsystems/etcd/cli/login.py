@@ -11,13 +11,13 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
-from nasclustergui.local.secret_store import StoredCredentials
+from nasclustergui.local.secret_store import StoreOrPromptCredentials
 
 
-class ExplicitPasswordCredentials(StoredCredentials):
+class ExplicitPasswordCredentials(StoreOrPromptCredentials):
     """Credentials that supply a given password for one etcd user and otherwise behave like the stored ones."""
 
-    def __init__(self, user: str, password: Secret, fallback: StoredCredentials) -> None:
+    def __init__(self, user: str, password: Secret, fallback: StoreOrPromptCredentials) -> None:
         vars(self).update(vars(fallback))
         self._user = user
         self._password = password
@@ -32,8 +32,8 @@ class ExplicitPasswordCredentials(StoredCredentials):
 
 
 def apply_as_option(
-    profile: Profile, credentials: StoredCredentials, options: Namespace
-) -> tuple[Profile, StoredCredentials]:
+    profile: Profile, credentials: StoreOrPromptCredentials, options: Namespace
+) -> tuple[Profile, StoreOrPromptCredentials]:
     """Apply `--as` to the profile and credentials. Raises InvalidInput if the password file is unreadable."""
     user = getattr(options, "as_user", "")
     file = getattr(options, "as_password_file", "")

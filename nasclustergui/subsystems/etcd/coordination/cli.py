@@ -36,7 +36,7 @@ from nasclustergui.subsystems.etcd.coordination.model import (
 )
 from nasclustergui.subsystems.etcd.coordination.read import read_contender_queue, read_coordination, read_lease
 from nasclustergui.subsystems.etcd.model import partial_leases_text
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 T = TypeVar("T")
@@ -152,7 +152,7 @@ def heartbeats(session: Session, options: Namespace) -> Exit:
     """List the heartbeats. Exit with FAILED if a node of the profile is not registered."""
     tracker = HeartbeatTracker()
 
-    def read(store: EtcdAccess, job: Job) -> CoordinationState:
+    def read(store: EtcdHandle, job: Job) -> CoordinationState:
         deadline = time.monotonic() + options.watch
         while True:
             coordination = read_coordination(store, job)
@@ -260,7 +260,7 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
 def observe(session: Session, options: Namespace) -> Exit:
     name = validate_name(options.name)
 
-    def follow(store: EtcdAccess, job: Job) -> Exit:
+    def follow(store: EtcdHandle, job: Job) -> Exit:
         def read_leader() -> str | None:
             owner = read_contender_queue(store, name, job).owner
             return decode_escaping_invalid(owner.value) if owner is not None else None

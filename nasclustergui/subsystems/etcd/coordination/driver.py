@@ -12,17 +12,17 @@ from nasclustergui.subsystems.etcd.coordination.commands import LOCK_TTL, parse_
 from nasclustergui.subsystems.etcd.coordination.holdings import HeldLease, HeldLeaseKind, acquire
 from nasclustergui.subsystems.etcd.coordination.plans import keys_fingerprint
 from nasclustergui.subsystems.etcd.coordination.read import read_lease
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 
-def run_grant(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_grant(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Grant a lease, without keeping it alive."""
     ttl = int(command.argv[3])
     lease = store.client.grant_lease(ttl, job=job)
     return Result(0, f"lease {lease:x} granted with TTL({ttl}s)\n")
 
 
-def run_revoke(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_revoke(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Revoke a lease, and stop renewing it if the application holds it."""
     lease = parse_lease_id(command.argv[3])
     store.client.revoke(lease, job=job)
@@ -30,7 +30,7 @@ def run_revoke(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"lease {lease:x} revoked\n")
 
 
-def run_keep_alive(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_keep_alive(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Keep a lease alive until the application exits."""
     lease = parse_lease_id(command.argv[3])
     info = read_lease(store, lease, job)
@@ -43,7 +43,7 @@ def run_keep_alive(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"lease {lease:x} keepalived with TTL({info.granted_ttl})\n")
 
 
-def run_lock(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_lock(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Wait for a lock and hold it until the application exits."""
     options = [word for word in command.argv[2:] if word.startswith("--ttl=")]
     names = [word for word in command.argv[2:] if word not in options]
@@ -56,7 +56,7 @@ def run_lock(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"{decode_escaping_invalid(held_lease.key)}\n")
 
 
-def run_elect(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_elect(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Campaign, wait to be elected, and stay leader until the application exits."""
     if len(command.argv) != 4:
         raise InvalidInput(_("“{command}” is not supported.").format(command=command))
@@ -73,7 +73,7 @@ def run_elect(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"{decode_escaping_invalid(held_lease.key)}\n{value}\n")
 
 
-def check_keys(store: EtcdAccess, step: Step, job: Job) -> str:
+def check_keys(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that the keys attached to the lease are still those in the plan."""
     info = read_lease(store, parse_lease_id(step.driver_args["lease"]), job)
     if info.remaining_ttl < 0:

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.etcd.coordination.model import (
     parse_heartbeats,
     parse_services,
 )
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 MAX_LEASES = 500
 _PARALLEL_REQUESTS = 8
@@ -39,7 +39,7 @@ class _LeaseListing(NamedTuple):
     is_partial: bool = False
 
 
-def read_coordination(store: EtcdAccess, job: Job) -> CoordinationState:
+def read_coordination(store: EtcdHandle, job: Job) -> CoordinationState:
     """Read all coordination data. Raises Cancelled, or StoreError if no part can be read."""
     now = wall_time()
     no_items: tuple[KeyValue, ...] = ()
@@ -64,7 +64,7 @@ def read_coordination(store: EtcdAccess, job: Job) -> CoordinationState:
     )
 
 
-def _list_leases(store: EtcdAccess, job: Job) -> _LeaseListing:
+def _list_leases(store: EtcdHandle, job: Job) -> _LeaseListing:
     """List the leases. If that is denied, derive them from the readable keys."""
     try:
         return _LeaseListing(dict.fromkeys(store.admin_client().leases(timeout_seconds=_READ_TIMEOUT, job=job), ()))
@@ -77,7 +77,7 @@ def _list_leases(store: EtcdAccess, job: Job) -> _LeaseListing:
         return _LeaseListing({}, error)
 
 
-def read_contender_queue(store: EtcdAccess, name: str, job: Job) -> ContenderQueue:
+def read_contender_queue(store: EtcdHandle, name: str, job: Job) -> ContenderQueue:
     """Read the lock or election with this name, which may have no contenders. Raises StoreError."""
     prefix = name.encode("utf-8", "surrogateescape") + b"/"
     return _build_queue(
@@ -85,7 +85,7 @@ def read_contender_queue(store: EtcdAccess, name: str, job: Job) -> ContenderQue
     )
 
 
-def read_lease(store: EtcdAccess, lease: int, job: Job) -> LeaseInfo:
+def read_lease(store: EtcdHandle, lease: int, job: Job) -> LeaseInfo:
     """Read a lease, without its keys if they are not readable. Raises StoreError."""
     try:
         return store.admin_client().time_to_live(lease, timeout_seconds=_READ_TIMEOUT, job=job)
@@ -93,12 +93,12 @@ def read_lease(store: EtcdAccess, lease: int, job: Job) -> LeaseInfo:
         return store.admin_client().time_to_live(lease, keys=False, timeout_seconds=_READ_TIMEOUT, job=job)
 
 
-def _read_prefix(store: EtcdAccess, prefix: bytes, job: Job) -> tuple[KeyValue, ...]:
+def _read_prefix(store: EtcdHandle, prefix: bytes, job: Job) -> tuple[KeyValue, ...]:
     return store.client.get_prefix(prefix, timeout_seconds=_READ_TIMEOUT, job=job).items
 
 
 def _read_live_leases(
-    store: EtcdAccess, keys_by_lease: Mapping[int, tuple[bytes, ...]], job: Job
+    store: EtcdHandle, keys_by_lease: Mapping[int, tuple[bytes, ...]], job: Job
 ) -> tuple[LeaseInfo, ...]:
     """Read the leases that are still alive. Where etcd lists no keys, use the known ones."""
     with ThreadPoolExecutor(_PARALLEL_REQUESTS, "etcd-leases") as pool:
@@ -109,7 +109,7 @@ def _read_live_leases(
     return tuple(replace(info, keys=info.keys or keys_by_lease[info.id]) for info in leases)
 
 
-def _read_queues(store: EtcdAccess, leases: tuple[LeaseInfo, ...], job: Job) -> tuple[ContenderQueue, ...]:
+def _read_queues(store: EtcdHandle, leases: tuple[LeaseInfo, ...], job: Job) -> tuple[ContenderQueue, ...]:
     """Find locks and elections among the leases' keys. Every queue entry has a lease, so no key scan is needed."""
     entries = {(lock_or_election_name(key, info.id), key, info.id) for info in leases for key in info.keys}
     by_id = {info.id: info for info in leases}
@@ -153,7 +153,7 @@ def _try_read(read: Callable[[], T], default: T) -> tuple[T, NasError | None]:
 _MAX_SCANNED_KEYS = 50_000  # 10,000 keys take about 0.1 s
 
 
-def read_leased_keys(store: EtcdAccess, job: Job) -> Mapping[int, tuple[bytes, ...]]:
+def read_leased_keys(store: EtcdHandle, job: Job) -> Mapping[int, tuple[bytes, ...]]:
     """Return the keys by lease, among those that this user may read. Raises StoreError."""
     by_lease: defaultdict[int, list[bytes]] = defaultdict(list)
     budget = _MAX_SCANNED_KEYS

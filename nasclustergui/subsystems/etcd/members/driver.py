@@ -26,7 +26,7 @@ from nasclustergui.subsystems.etcd.commands.members import (
 )
 from nasclustergui.subsystems.etcd.members.quorum import initial_cluster
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text, root_required_error
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 T = TypeVar("T")
 _RETRY_TIMEOUT = 20.0  # seconds; etcd accepts membership changes only after all members have been connected for 5 s
@@ -36,7 +36,7 @@ _MAX_LAG = 100  # a member at most this many Raft log entries behind the leader 
 _RETRY_INTERVAL = 0.5
 
 
-def run_add(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_add(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Run `etcdctl member add NAME --peer-urls=… [--learner]`."""
     name = command.argv[3]
     urls = _peer_urls(command)
@@ -67,7 +67,7 @@ def run_add(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, output)
 
 
-def run_remove(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_remove(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Remove a member by ID or peer URL. An unknown URL is not an error, since this also undoes an addition."""
     if (member_id := _resolve_member_id(store, command.argv[3], job)) is None:
         return Result(0, _("No member has this peer URL.") + "\n")
@@ -83,7 +83,7 @@ def run_remove(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"Member {format_id(member_id)} removed\n")
 
 
-def run_promote(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_promote(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Promote a learner by ID or peer URL, waiting until it has caught up.
 
     The request goes to the current leader and follows leader changes. Retrying is safe, as a member is promoted only
@@ -108,7 +108,7 @@ def run_promote(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"Member {format_id(member_id)} promoted\n")
 
 
-def _require_leader(store: EtcdAccess, job: Job) -> Member:
+def _require_leader(store: EtcdHandle, job: Job) -> Member:
     """Return the leader, for requests that only it can serve."""
     state = store.read_state(job)
     if state.leader is not None and state.leader.endpoint:
@@ -119,7 +119,7 @@ def _require_leader(store: EtcdAccess, job: Job) -> Member:
     raise StoreError(_("etcd currently has no leader."), hint=hint, details=_NO_LEADER)
 
 
-def run_move_leader(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_move_leader(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Run `etcdctl move-leader ID` against the current leader."""
     target = parse_member_id(command.argv[2])
     leader = _require_leader(store, job)
@@ -137,7 +137,7 @@ def _peer_urls(command: Command) -> tuple[str, ...]:
     return tuple(urls.split(","))
 
 
-def _resolve_member_id(store: EtcdAccess, id_or_url: str, job: Job) -> int | None:
+def _resolve_member_id(store: EtcdHandle, id_or_url: str, job: Job) -> int | None:
     """Resolve a member ID or peer URL to an ID. Return None if no member has the URL."""
     if "://" not in id_or_url:
         return parse_member_id(id_or_url)
@@ -184,18 +184,18 @@ def _apply_membership_change(change: Callable[[], T], find_result: Callable[[], 
         return change() if result is None else result
 
 
-def check_same_members(store: EtcdAccess, step: Step, job: Job) -> str:
+def check_same_members(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that the member IDs still equal the comma-separated list in `args["members"]`."""
     planned = set(step.driver_args["members"].split(","))
     current = {format_id(member.id) for member in store.admin_client().members(job=job)}
     return "" if planned == current else _("The etcd member list has changed since the plan was made.")
 
 
-def check_quorate(store: EtcdAccess, _step: Step, job: Job) -> str:
+def check_quorate(store: EtcdHandle, _step: Step, job: Job) -> str:
     return "" if store.read_state(job).has_leader else _("etcd currently has no leader, so nothing can be changed.")
 
 
-def wait_until_caught_up(store: EtcdAccess, step: Step, job: Job) -> None:
+def wait_until_caught_up(store: EtcdHandle, step: Step, job: Job) -> None:
     """Wait until the member with `args["peer_url"]` is online and has caught up with the leader."""
     url = step.driver_args["peer_url"]
     hint = _("Check the etcd log on that node (journalctl -u etcd), then continue or undo.")
@@ -207,7 +207,7 @@ def wait_until_caught_up(store: EtcdAccess, step: Step, job: Job) -> None:
     )
 
 
-def wait_until_sole_leader(store: EtcdAccess, step: Step, job: Job) -> None:
+def wait_until_sole_leader(store: EtcdHandle, step: Step, job: Job) -> None:
     """Wait until the member with `args["peer_url"]` is the leader and the only member."""
 
     def pending() -> str:
@@ -255,7 +255,7 @@ _RECOVERY_TIMEOUT = 60.0  # seconds for all members to respond after a defragmen
 SLOW_STATUS_TIMEOUT = 10.0  # seconds; a member is slow right after defragmentation
 
 
-def run_compact(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_compact(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Run `etcdctl compact REVISION`. An already compacted revision is not an error."""
     revision = int(command.argv[2])
     try:
@@ -267,7 +267,7 @@ def run_compact(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"compacted revision {revision}\n")
 
 
-def run_defrag(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_defrag(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Defragment one member and report its database size before and after."""
     endpoint = endpoint_of(command)
     if not endpoint:
@@ -286,7 +286,7 @@ def run_defrag(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"Finished defragmenting etcd member[{endpoint}]{size_change}\n")
 
 
-def run_alarm_disarm(store: EtcdAccess, _command: Command, job: Job) -> Result:
+def run_alarm_disarm(store: EtcdHandle, _command: Command, job: Job) -> Result:
     """Disarm all alarms."""
     client = store.admin_client()
     alarms = client.alarms(job=job)
@@ -295,7 +295,7 @@ def run_alarm_disarm(store: EtcdAccess, _command: Command, job: Job) -> Result:
     return Result(0, "".join(f"memberID:{alarm.member_id} alarm:{alarm.kind}\n" for alarm in alarms))
 
 
-def run_snapshot_save(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_snapshot_save(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Save a snapshot of one member, reporting progress. The file appears only once it is complete."""
     endpoint = endpoint_of(command)
     path = Path(command.argv[-1])
@@ -310,7 +310,7 @@ def run_snapshot_save(store: EtcdAccess, command: Command, job: Job) -> Result:
     return Result(0, f"Snapshot saved at {path}\n{format_size(info.size)}, sha256 {info.sha256}\n")
 
 
-def run_snapshot_status(_store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_snapshot_status(_store: EtcdHandle, command: Command, job: Job) -> Result:
     """Verify a snapshot's hash and format, and its keys if etcdutl or etcdctl is installed."""
     job.report_progress(_("Verifying the snapshot."))
     info = verify_snapshot(Path(command.argv[3]))
@@ -324,7 +324,7 @@ def run_snapshot_status(_store: EtcdAccess, command: Command, job: Job) -> Resul
     return Result(0, f"{format_size(info.size)}, sha256 {info.sha256}\n{output}\n")
 
 
-def check_others_healthy(store: EtcdAccess, step: Step, job: Job) -> str:
+def check_others_healthy(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that there is a leader and that all members other than `args["endpoint"]` are online."""
     state = store.read_state(job)
     if not state.has_leader:
@@ -344,7 +344,7 @@ def check_others_healthy(store: EtcdAccess, step: Step, job: Job) -> str:
     return ""
 
 
-def check_file_free(_store: EtcdAccess, step: Step, _job: Job) -> str:
+def check_file_free(_store: EtcdHandle, step: Step, _job: Job) -> str:
     """Check that `args["path"]` is writable and does not exist yet."""
     try:
         check_new_path(Path(step.driver_args["path"]))
@@ -353,14 +353,14 @@ def check_file_free(_store: EtcdAccess, step: Step, _job: Job) -> str:
     return ""
 
 
-def check_alarms(store: EtcdAccess, step: Step, job: Job) -> str:
+def check_alarms(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that only alarms of `args["kind"]` are active, so that no other is disarmed by accident."""
     if others := {alarm.kind for alarm in store.admin_client().alarms(job=job)} - {step.driver_args["kind"]}:
         return _("Another alarm has been raised in the meantime: {kinds}.").format(kinds=", ".join(sorted(others)))
     return ""
 
 
-def wait_until_healthy(store: EtcdAccess, _step: Step, job: Job) -> None:
+def wait_until_healthy(store: EtcdHandle, _step: Step, job: Job) -> None:
     """Wait until all members are online and there is a leader."""
     offline = ""
 
@@ -378,7 +378,7 @@ def wait_until_healthy(store: EtcdAccess, _step: Step, job: Job) -> None:
     wait_while_pending(pending, _RECOVERY_TIMEOUT, job, timeout_error)
 
 
-def verify_alarm_cleared(store: EtcdAccess, step: Step, job: Job) -> None:
+def verify_alarm_cleared(store: EtcdHandle, step: Step, job: Job) -> None:
     """Check that the test write did not raise the alarm `args["kind"]` again."""
     if any(alarm.kind == step.driver_args["kind"] for alarm in store.admin_client().alarms(job=job)):
         hint = _("Delete unneeded keys or raise the quota (ETCD_QUOTA_BACKEND_BYTES), then try again.")

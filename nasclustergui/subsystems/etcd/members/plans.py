@@ -15,7 +15,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
@@ -39,10 +39,10 @@ from nasclustergui.subsystems.etcd.model import (
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
 MEMBERS_RESOURCE = "etcd/members"  # a plan that affects this path locks it against other plans
-_members_plan = partial(etcd_plan, affected_resources=(MEMBERS_RESOURCE,))
+_members_plan = partial(etcd_plan, locked_resources=(MEMBERS_RESOURCE,))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_member(
     state: EtcdState, cluster: str, name: str, peer_urls: Sequence[str], *, learner: bool = True
 ) -> Plan:
@@ -82,7 +82,7 @@ def plan_add_member(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
     assessment = _require_allowed(assess_remove(state.members, member))
     voter_risk = Risk.DESTRUCTIVE if assessment.needs_confirmation else Risk.CAUTION
@@ -104,7 +104,7 @@ def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
     plan_undo_text = _(
         "Add it again as a new member. With an empty data directory, it copies all data from the leader."
     )
-    cancel_text = _("The member may already have been removed.")
+    cancel_text = _("Even if you cancel, the member may already have been removed.")
     consequences = sort_by_severity(consequences)
     return _members_plan(
         cluster,
@@ -118,7 +118,7 @@ def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan:
     if not member.is_learner:
         raise AlreadyInEffect(_("{member} is already a voting member.").format(member=member.label), field="member")
@@ -144,7 +144,7 @@ def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_move_leader(state: EtcdState, cluster: str, member: Member) -> Plan:
     leader = state.leader
     if (reason := why_not_make_leader(state, member)) or leader is None:
@@ -311,7 +311,7 @@ def plan_compact(state: EtcdState, cluster: str, keep: int = DEFAULT_KEPT_REVISI
     ]
     plan_undo_text = _("Compaction cannot be undone. An earlier snapshot still contains the history.")
     title = _("Compact the etcd history")
-    cancel_effect = _("etcd completes the compaction anyway.")
+    cancel_effect = _("If you cancel, etcd completes the compaction anyway.")
     return _members_plan(
         cluster,
         main_step,
@@ -340,7 +340,7 @@ def compact_step(state: EtcdState, keep: int) -> Step:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...] = ()) -> Plan:
     """Plan defragmenting members one at a time, the leader last.
 
@@ -374,7 +374,7 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
         members=", ".join(member_step.driver_args["label"] for member_step in steps)
     )
     plan_undo_text = _("Nothing to undo: no keys are changed.")
-    cancel_effect = _("The current member finishes defragmenting; the remaining ones are skipped.")
+    cancel_effect = _("If you cancel, the current member finishes defragmenting; the remaining ones are skipped.")
     return _members_plan(
         cluster,
         steps,
@@ -433,7 +433,7 @@ def _defragment_step(member: Member) -> Step:
     return defragment.with_postconditions(verified_by_task_waiter(_("All members respond and have a leader")))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disarm_alarms(state: EtcdState, cluster: str) -> Plan:
     if not require_visible_alarms(state):
         raise AlreadyInEffect(_("No alarm is active."))
@@ -445,7 +445,7 @@ def plan_disarm_alarms(state: EtcdState, cluster: str) -> Plan:
     ]
     title = _("Disarm the etcd alarm")
     plan_undo_text = _("etcd raises the alarm again when its database is full.")
-    cancel_effect = _("The alarm may already be disarmed.")
+    cancel_effect = _("Even if you cancel, the alarm may already be disarmed.")
     return _members_plan(
         cluster,
         disarm_step(state),
@@ -505,7 +505,7 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
     title = _("Save an etcd snapshot")
     plan_undo_text = _("Delete the file.")
     cancel_effect = _("Cancelling leaves no file behind.")
-    affected_resources = ("etcd/snapshot",)
+    locked_resources = ("etcd/snapshot",)
     estimated_seconds = max(3.0, (member.db_size or 0) / 20e6)  # estimated duration, at 20 MB/s
     return etcd_plan(
         cluster,
@@ -515,6 +515,6 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
         cancel_effect=cancel_effect,
         title=title,
         icon="download",
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=estimated_seconds,
     )

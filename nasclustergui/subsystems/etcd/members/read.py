@@ -13,7 +13,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_DATA_DIR, ENVIRONMENT_FILE, parse_environment_file
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 _READ_SETTINGS_SCRIPT = (
     'cat -- "$0" 2>/dev/null; printf "\\n== %s %s\\n" '
@@ -54,7 +54,7 @@ def parse_settings(node: str, text: str) -> EtcdNodeSettings:
     return EtcdNodeSettings(node, parse_environment_file(content), user, active.strip())
 
 
-def read_settings(store: EtcdAccess, node: str, job: Job) -> EtcdNodeSettings:
+def read_settings(store: EtcdHandle, node: str, job: Job) -> EtcdNodeSettings:
     """Read a node's etcd settings. Raises NasError if it is unreachable or has no such file."""
     if node not in set(store.nodes):
         text = _("{node} is not in the cluster's profile, so the application cannot log in to it.").format(node=node)
@@ -75,7 +75,7 @@ _READ_TIMEOUT = 3.0
 _ALARM_POLL_INTERVAL = 60.0  # seconds; listing alarms goes through the Raft log, like a write
 
 
-def read_statuses(store: EtcdAccess, endpoints: tuple[str, ...], job: Job | None) -> tuple[MemberStatus, ...]:
+def read_statuses(store: EtcdHandle, endpoints: tuple[str, ...], job: Job | None) -> tuple[MemberStatus, ...]:
     """Read the status at the given endpoints, or at the profile's if there are none."""
     result = store.client.statuses(endpoints, timeout_seconds=_STATUS_TIMEOUT, job=job)
     if store.admin_login.user and any(status.denied_reason for status in result):
@@ -83,7 +83,7 @@ def read_statuses(store: EtcdAccess, endpoints: tuple[str, ...], job: Job | None
     return result
 
 
-def read_members(store: EtcdAccess, job: Job | None) -> tuple[MemberInfo, ...] | None:
+def read_members(store: EtcdHandle, job: Job | None) -> tuple[MemberInfo, ...] | None:
     """Read the member list. Return None if only root may see it. Raises StoreError."""
     try:
         return store.client.members(timeout_seconds=_READ_TIMEOUT, job=job)
@@ -106,7 +106,7 @@ class AlarmCache:
         self.requires_root = False  # only root may see them
         self._alarms: tuple[Alarm, ...] = ()
 
-    def read_cached(self, store: EtcdAccess, job: Job | None) -> tuple[Alarm, ...]:
+    def read_cached(self, store: EtcdHandle, job: Job | None) -> tuple[Alarm, ...]:
         """Return the alarms, reading them again if the cached list is older than a minute."""
         if self._read_at and time.monotonic() - self._read_at < _ALARM_POLL_INTERVAL:
             return self._alarms

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.members.quorum import assess_remove, initial_
 from nasclustergui.subsystems.etcd.members.read import EtcdNodeSettings, read_settings
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, QuorumCounts, count_quorum, unknown_leader_reason
 from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE, backend_quota_bytes
-from nasclustergui.subsystems.etcd.store import EtcdAccess, etcd_plan, etcd_step
+from nasclustergui.subsystems.etcd.store import EtcdHandle, etcd_plan, etcd_step
 
 TEST_KEY = "/cluster/selftest"
 _recovery_plan = partial(etcd_plan, icon="heart-pulse", estimated_seconds=30.0)
@@ -59,7 +59,7 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
         Consequence(Severity.INFO, hint_title, text.format(file=ENVIRONMENT_FILE)),
     )
     plan_undo_text = _("Compacted history cannot be recovered. The other steps need no undo.")
-    cancel_effect = _("Completed steps remain in effect, and the plan can be run again.")
+    cancel_effect = _("If you cancel, completed steps remain in effect, and the plan can be run again.")
     title = _("Free up space in the etcd database")
     estimated_seconds = 10.0 + 5.0 * len(state.members)
     return etcd_plan(
@@ -70,7 +70,7 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
         cancel_effect=cancel_effect,
         title=title,
         icon="database",
-        affected_resources=(plans.MEMBERS_RESOURCE,),
+        locked_resources=(plans.MEMBERS_RESOURCE,),
         estimated_seconds=estimated_seconds,
     )
 
@@ -136,9 +136,9 @@ def plan_recover_member(
     ]
     consequences.append(Consequence(Severity.INFO, sync_title, sync_text))
     steps = _rejoin_steps(state, settings, member, others, timestamp=timestamp)
-    affected_resources = (plans.MEMBERS_RESOURCE,)
+    locked_resources = (plans.MEMBERS_RESOURCE,)
     plan_undo_text = _("See the individual steps. A removed member can only rejoin as a new member.")
-    cancel_effect = _("Completed steps remain in effect. Run the plan again to continue.")
+    cancel_effect = _("If you cancel, completed steps remain in effect. Run the plan again to continue.")
     title = _("Recover etcd member {node}").format(node=node)
     confirmation_name = node if member and member.healthy else ""
     return _recovery_plan(
@@ -148,7 +148,7 @@ def plan_recover_member(
         undo_text=plan_undo_text,
         cancel_effect=cancel_effect,
         title=title,
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         confirmation_name=confirmation_name,
     )
 
@@ -263,7 +263,9 @@ def plan_force_new_cluster(
     newer = [m.label for m in candidates if _log_position(m) > _log_position(member)]
     consequences = _force_new_consequences(node, unreachable, newer)
     plan_undo_text = _("Use the copy of the data directory: stop etcd, move the copy back into place, and start etcd.")
-    cancel_effect = _("Completed steps remain in effect. Check {node} before doing anything else.").format(node=node)
+    cancel_effect = _(
+        "If you cancel, completed steps remain in effect. Check {node} before doing anything else."
+    ).format(node=node)
     title = _("Force a new etcd cluster from {node}").format(node=node)
     return _recovery_plan(
         cluster,
@@ -272,7 +274,7 @@ def plan_force_new_cluster(
         undo_text=plan_undo_text,
         cancel_effect=cancel_effect,
         title=title,
-        affected_resources=("etcd",),  # no other etcd plan may run at the same time
+        locked_resources=("etcd",),  # no other etcd plan may run at the same time
         confirmation_name=node,
     )
 
@@ -341,13 +343,13 @@ def _timestamp(now: float | None) -> str:
     return time.strftime("%Y%m%d-%H%M%S", time.localtime(now))
 
 
-def read_and_plan_free_space(store: EtcdAccess, cluster: str, keep: int, job: Job) -> Plan:
+def read_and_plan_free_space(store: EtcdHandle, cluster: str, keep: int, job: Job) -> Plan:
     """Read the state and plan recovery from a full database. Raises NasError."""
     state = store.read_state(job)
     return plan_free_space(state, cluster, read_quota(store, state, job), keep)
 
 
-def read_quota(store: EtcdAccess, state: EtcdState, job: Job) -> int | None:
+def read_quota(store: EtcdHandle, state: EtcdState, job: Job) -> int | None:
     """Read the smallest quota configured on the members' nodes, in bytes. Return None if no node can be read."""
     return min(
         [
@@ -359,7 +361,7 @@ def read_quota(store: EtcdAccess, state: EtcdState, job: Job) -> int | None:
     )
 
 
-def read_and_plan_recover_member(store: EtcdAccess, cluster: str, name: str, job: Job) -> Plan:
+def read_and_plan_recover_member(store: EtcdHandle, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan recovering a member, or a node that is no longer a member. Raises NasError."""
     state = store.read_state(job)
     member = next((member for member in state.members if member.is_named(name)), None)
@@ -372,7 +374,7 @@ def read_and_plan_recover_member(store: EtcdAccess, cluster: str, name: str, job
     return plan_recover_member(state, cluster, read_settings(store, node, job), member)
 
 
-def read_and_plan_force_new_cluster(store: EtcdAccess, cluster: str, name: str, job: Job) -> Plan:
+def read_and_plan_force_new_cluster(store: EtcdHandle, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan forcing a new cluster from the named member. Raises NasError."""
     state = store.read_state(job)
     member = next((member for member in state.members if member.is_named(name)), None)
@@ -395,7 +397,7 @@ def most_up_to_date_member(state: EtcdState) -> Member | None:
     return max(candidates, key=_log_position, default=None)
 
 
-def _try_read_settings(store: EtcdAccess, node: str, job: Job) -> EtcdNodeSettings | None:
+def _try_read_settings(store: EtcdHandle, node: str, job: Job) -> EtcdNodeSettings | None:
     try:
         return read_settings(store, node, job) if node else None
     except NasError:

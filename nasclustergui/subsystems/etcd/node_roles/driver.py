@@ -15,7 +15,7 @@ from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.members.driver import catching_up_text
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_only_info_text
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 START_TIMEOUT = 120.0  # seconds; systemd gives up after 90
 PROMOTE_TIMEOUT = 30.0
@@ -24,7 +24,7 @@ MAX_ATTEMPTS = 5
 _UNIT_STATE_COMMAND = Command(("systemctl", "is-active", "etcd.service"), timeout=10.0)
 
 
-def check_not_voting(store: EtcdAccess, step: Step, job: Job) -> str:
+def check_not_voting(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that `args["node"]` is not a voting member, so that its etcd can be stopped and its data moved aside."""
     node = step.driver_args["node"]
     state = store.read_state(job)
@@ -36,7 +36,7 @@ def check_not_voting(store: EtcdAccess, step: Step, job: Job) -> str:
     return _("{node} is a voting member of etcd.").format(node=node)
 
 
-def check_quorum_remains(store: EtcdAccess, step: Step, job: Job) -> str:
+def check_quorum_remains(store: EtcdHandle, step: Step, job: Job) -> str:
     """Check that etcd would keep quorum if `args["member"]` were removed now."""
     state = store.read_state(job)
     member_id = parse_member_id(step.driver_args["member"])
@@ -49,7 +49,7 @@ def check_quorum_remains(store: EtcdAccess, step: Step, job: Job) -> str:
     return assessment.reason if assessment.is_refused else ""
 
 
-def wait_until_joined(store: EtcdAccess, step: Step, job: Job) -> None:
+def wait_until_joined(store: EtcdHandle, step: Step, job: Job) -> None:
     """Wait until the newly started member with `args["peer_url"]` has caught up."""
     node = step.driver_args["node"]
     url = step.driver_args["peer_url"]
@@ -64,7 +64,7 @@ def wait_until_joined(store: EtcdAccess, step: Step, job: Job) -> None:
     wait_while_pending(pending, START_TIMEOUT, job, lambda reason: _timeout_error(store, node, reason, job))
 
 
-def wait_until_voting(store: EtcdAccess, step: Step, job: Job) -> None:
+def wait_until_voting(store: EtcdHandle, step: Step, job: Job) -> None:
     """Wait until the member is a voting member and online, and etcd has a leader."""
     node = step.driver_args["node"]
     url = step.driver_args["peer_url"]
@@ -80,7 +80,7 @@ def wait_until_voting(store: EtcdAccess, step: Step, job: Job) -> None:
     wait_while_pending(pending, PROMOTE_TIMEOUT, job, lambda reason: _timeout_error(store, node, reason, job))
 
 
-def wait_for_role(store: EtcdAccess, step: Step, job: Job) -> None:
+def wait_for_role(store: EtcdHandle, step: Step, job: Job) -> None:
     """Wait until the node's "role" key equals `args["role"]`."""
     node = step.driver_args["node"]
     role = step.driver_args["role"]
@@ -101,7 +101,7 @@ def _member_by_peer_url(state: EtcdState, peer_url: str) -> Member | None:
     return next((member for member in state.members if peer_url in member.peer_urls), None)
 
 
-def _check_unit(store: EtcdAccess, node: str, job: Job) -> None:
+def _check_unit(store: EtcdHandle, node: str, job: Job) -> None:
     """Raise ServiceDown if systemd reports that etcd failed, to end the wait early."""
     unit_state = store.nodes[node].run(_UNIT_STATE_COMMAND, job).stdout.strip()
     if unit_state == "failed":
@@ -112,14 +112,14 @@ def _check_unit(store: EtcdAccess, node: str, job: Job) -> None:
         )
 
 
-def _timeout_error(store: EtcdAccess, node: str, reason: str, job: Job) -> NasError:
+def _timeout_error(store: EtcdHandle, node: str, reason: str, job: Job) -> NasError:
     hint = _("See its log for details. Then resume, or undo the promotion.")
     return StoreError(
         reason, hint=hint, details=journal_tail(store.nodes, node, unit="etcd.service", lines=12, job=job)
     )
 
 
-def run_put(store: EtcdAccess, command: Command, job: Job) -> Result:
+def run_put(store: EtcdHandle, command: Command, job: Job) -> Result:
     """Run `etcdctl put --ignore-lease -- KEY VALUE`, keeping the lease even if the node re-registers concurrently.
 
     A missing key is not created, since it means that the node is not registered.

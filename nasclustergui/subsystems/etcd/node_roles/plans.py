@@ -2,7 +2,7 @@
 
 A "manager" is a node that is a voting member of etcd, and a "worker" is any other node.
 "Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
-A plan's `affected_resources` are locked against other plans.
+A plan's `locked_resources` are locked against other plans.
 """
 
 from __future__ import annotations
@@ -51,9 +51,10 @@ def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: P
         "Until it is a voting member, the promotion can be undone."
     )
     cancel_effect = _(
-        "The current step is undone; earlier steps remain in effect. “Promote” then offers to resume or undo."
+        "If you cancel, the current step is undone; earlier steps remain in effect. "
+        "“Promote” then offers to resume or undo."
     )
-    affected_resources = (MEMBERS_RESOURCE, *system_resource_paths(node, plan_steps))
+    locked_resources = (MEMBERS_RESOURCE, *system_resource_paths(node, plan_steps))
     title = title.format(node=node)
     cluster = profile.name
     estimated_seconds = 120.0 if candidate.installation is not None and not candidate.installation.version else 20.0
@@ -65,7 +66,7 @@ def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: P
         cancel_effect=cancel_effect,
         title=title,
         icon="crown",
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=estimated_seconds,
         confirmation_name=node,
     )
@@ -226,7 +227,7 @@ def plan_demote(candidate: DemotionCandidate, profile: Profile) -> Plan:
         plan_steps,
         consequences=consequences,
         undo_text=undo_text,
-        cancel_effect=_("Completed steps remain in effect. Demote the node again to finish."),
+        cancel_effect=_("If you cancel, completed steps remain in effect. Demote the node again to finish."),
         estimated_seconds=10.0,
     )
 
@@ -267,7 +268,7 @@ def _demotion_plan(
     node = candidate.node
     cluster = profile.name
     title = title.format(node=node)
-    affected_resources = (MEMBERS_RESOURCE, *system_resource_paths(node, plan_steps))
+    locked_resources = (MEMBERS_RESOURCE, *system_resource_paths(node, plan_steps))
     return etcd_plan(
         cluster,
         plan_steps,
@@ -276,7 +277,7 @@ def _demotion_plan(
         cancel_effect=cancel_effect,
         title=title,
         icon="undo-2",
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         estimated_seconds=estimated_seconds,
         confirmation_name=node,
     )

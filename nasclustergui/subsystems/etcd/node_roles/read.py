@@ -40,7 +40,7 @@ from nasclustergui.subsystems.etcd.node_roles.model import (
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.preflight import run_preflight_checks
 from nasclustergui.subsystems.etcd.node_roles.settings import choose_listen_host, derive_settings, hosts_of
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 _PLACEHOLDER_PATH = "/nonexistent"  # passed to the script when there is no file to read
 
@@ -51,7 +51,7 @@ class _Template(NamedTuple):
 
 
 def read_promotion_candidate(
-    store: EtcdAccess, node: str, job: Job, choice: CertificateChoice | None = None, host: str = ""
+    store: EtcdHandle, node: str, job: Job, choice: CertificateChoice | None = None, host: str = ""
 ) -> PromotionCandidate:
     """Inspect the node, the members and the network between them. `host` is the listen address; "" to detect it."""
     if node not in list(store.nodes):
@@ -69,7 +69,7 @@ def read_promotion_candidate(
     return _check_network_and_certificates(store, draft, choice or CertificateChoice(), job)
 
 
-def read_installation(store: EtcdAccess, node: str, job: Job) -> EtcdInstallation:
+def read_installation(store: EtcdHandle, node: str, job: Job) -> EtcdInstallation:
     """Inspect the etcd installation on a node. Raises NasError."""
     started_at = wall_time()  # the script reads the node's clock first and may then run for seconds
     result = store.nodes[node].run(probe.inspect_command(), job)
@@ -93,7 +93,7 @@ def stage_of(member: Member | None) -> PromotionStage:
 
 
 def _draft_candidate(
-    store: EtcdAccess, node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str], host: str
+    store: EtcdHandle, node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str], host: str
 ) -> PromotionCandidate:
     """Build the candidate with its stage and, if they can be derived, its future settings."""
     installation_or_error = installations[node]
@@ -165,7 +165,7 @@ def _find_template(
 
 
 def _check_network_and_certificates(
-    store: EtcdAccess, draft: PromotionCandidate, choice: CertificateChoice, job: Job
+    store: EtcdHandle, draft: PromotionCandidate, choice: CertificateChoice, job: Job
 ) -> PromotionCandidate:
     """Test the ports and the connectivity between the nodes, and check the certificates."""
     template_installation = draft.installation_or_error_by_node[draft.template_node]
@@ -259,7 +259,7 @@ def _node_files_command(draft: PromotionCandidate) -> Command:
     return probe.read_certificates_command(texts or (_PLACEHOLDER_PATH,), (pair.key for pair in draft.key_pairs), user)
 
 
-def _port_tasks(store: EtcdAccess, draft: PromotionCandidate) -> dict[str, Callable[[Job], Result]]:
+def _port_tasks(store: EtcdHandle, draft: PromotionCandidate) -> dict[str, Callable[[Job], Result]]:
     """Return the tasks that test connections from the members to the node's ports, and in the other direction."""
     ports = _ports(draft)
     ports_are_free = draft.installation is not None and not any(
@@ -298,11 +298,11 @@ def _port_tasks(store: EtcdAccess, draft: PromotionCandidate) -> dict[str, Calla
     return tasks
 
 
-def _command_task(store: EtcdAccess, node: str, command: Command) -> Callable[[Job], Result]:
+def _command_task(store: EtcdHandle, node: str, command: Command) -> Callable[[Job], Result]:
     return lambda job: store.nodes[node].run(command, job)
 
 
-def read_demotion_candidate(store: EtcdAccess, node: str, job: Job) -> DemotionCandidate:
+def read_demotion_candidate(store: EtcdHandle, node: str, job: Job) -> DemotionCandidate:
     """Inspect a node that is to be demoted, which may be unreachable. Raises StoreError or InvalidInput."""
     if node not in list(store.nodes):
         raise NotFound(_("The profile has no node “{node}”.").format(node=node), field="node")
@@ -340,7 +340,7 @@ def _member_running_on(node: str, installation: EtcdInstallation | None, state: 
     return member_of_node(state, node) or next(by_url, None)
 
 
-def _dependent_nodes(store: EtcdAccess, state: EtcdState, leaving: Member, job: Job) -> tuple[str, ...]:
+def _dependent_nodes(store: EtcdHandle, state: EtcdState, leaving: Member, job: Job) -> tuple[str, ...]:
     """Return the nodes whose heartbeat would have no working endpoint after the member's removal."""
     remaining_urls = {
         url for member in state.members if member is not leaving and not member.is_learner for url in member.client_urls
@@ -355,7 +355,7 @@ def _dependent_nodes(store: EtcdAccess, state: EtcdState, leaving: Member, job: 
     return tuple(node for node, urls in endpoints.items() if urls and not remaining_urls & set(urls.split(",")))
 
 
-def read_demotion_candidates(store: EtcdAccess, nodes: Sequence[str], job: Job) -> dict[str, DemotionCandidate]:
+def read_demotion_candidates(store: EtcdHandle, nodes: Sequence[str], job: Job) -> dict[str, DemotionCandidate]:
     """Inspect several nodes for a leftover etcd service or data. Roles are not read; unreachable nodes are omitted."""
     installations = gather_outcomes({node: partial(read_installation, store, node) for node in nodes}, job)
     state = store.read_state(job)
@@ -368,7 +368,7 @@ def read_demotion_candidates(store: EtcdAccess, nodes: Sequence[str], job: Job) 
     }
 
 
-def read_registered_role(store: EtcdAccess, node: str, job: Job) -> str:
+def read_registered_role(store: EtcdHandle, node: str, job: Job) -> str:
     """Read the node's "role" key, or return "" if it does not exist. Raises StoreError."""
     kv = store.client.get(f"/cluster/nodes/{node}/role", job=job)
     return kv.text if kv is not None else ""

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.etcd.node_roles.read import (
     read_promotion_candidate,
     read_registered_role,
 )
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -47,7 +47,7 @@ class NodeRolesFlow(Flow):
         super().__init__(window)
         self._session = session
         self._window = window
-        self._reader: BackgroundReader[EtcdAccess] = BackgroundReader(
+        self._reader: BackgroundReader[EtcdHandle] = BackgroundReader(
             jobs, lambda: session.require_manager(ETCD).store()
         )
         self.nodes_with_leftovers: frozenset[str] = frozenset()
@@ -67,7 +67,7 @@ class NodeRolesFlow(Flow):
         roles: dict[str, str] = {}
         default = default_certificate_choice(self._session.profile)
 
-        def work(choice: CertificateChoice, store: EtcdAccess, job: Job) -> PromotionCandidate:
+        def work(choice: CertificateChoice, store: EtcdHandle, job: Job) -> PromotionCandidate:
             if choice == default:
                 choice = with_resolved_passphrase(choice, self._session.credentials)
             candidate = read_promotion_candidate(store, node, job, choice)

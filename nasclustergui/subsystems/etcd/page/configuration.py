@@ -12,7 +12,7 @@ from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import short_time
-from nasclustergui.keyvalue.section import KeySection
+from nasclustergui.keyvalue.section import KeyValueSection
 from nasclustergui.subsystems.etcd.model import EtcdState, root_only_info_text
 from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.sections import tab_titles
@@ -52,8 +52,8 @@ class ConfigurationPage(ServicePage):
 
         return ChangeViews(self.reader, self.tabs.show_tab, self)
 
-    def _create_section(self, tab_id: str) -> KeySection:
-        section: KeySection
+    def _create_section(self, tab_id: str) -> KeyValueSection:
+        section: KeyValueSection
         if tab_id == "keys":
             from nasclustergui.keyvalue.keys.view.section import KeysSection
 
@@ -70,14 +70,14 @@ class ConfigurationPage(ServicePage):
             section.set_poll_result(self._view)
         return section
 
-    def section(self, tab_id: str) -> KeySection:
+    def section(self, tab_id: str) -> KeyValueSection:
         """Return the section of this tab, creating it if necessary. Raises KeyError."""
-        return cast(KeySection, self.tabs.content(tab_id))
+        return cast(KeyValueSection, self.tabs.content(tab_id))
 
-    def current(self) -> KeySection:
+    def current(self) -> KeyValueSection:
         return self.section(self.tabs.current_id)
 
-    def _created_sections(self) -> list[KeySection]:
+    def _created_sections(self) -> list[KeyValueSection]:
         return [self.section(tab_id) for tab_id in self.tabs.created_widgets]
 
     def set_state(self, state: EtcdState | None, error: NasError | None = None) -> None:

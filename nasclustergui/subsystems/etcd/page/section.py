@@ -13,12 +13,12 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.keyvalue.location import ETCD_LOCATION
-from nasclustergui.keyvalue.section import KeyReader, KeySection
+from nasclustergui.keyvalue.section import KeyReader, KeyValueSection
 from nasclustergui.subsystems.etcd.model import EtcdState
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.jobs.runner import JobRunner
 
-StoreFactory = Callable[[], EtcdAccess]
+StoreFactory = Callable[[], EtcdHandle]
 
 
 @dataclass(frozen=True)
@@ -29,7 +29,7 @@ class EtcdPollResult:
     error: NasError | None = None
 
 
-class EtcdSection(KeySection):
+class EtcdSection(KeyValueSection):
     """A section of the etcd page."""
 
     reader: EtcdReader
@@ -49,7 +49,7 @@ class EtcdSection(KeySection):
             self.propose(lambda: plan_factory(state, self.reader.cluster_name, *args))
 
 
-class EtcdReader(KeyReader[EtcdAccess]):
+class EtcdReader(KeyReader[EtcdHandle]):
     """The background reader of the etcd sections. `lock_status` is the state of the cluster lock."""
 
     lock_changed = Signal()

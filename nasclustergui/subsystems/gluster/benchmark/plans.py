@@ -14,7 +14,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active, verified_by_task_waiter
 from nasclustergui.core.profile import Environment, Profile
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING, cleanup_steps
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.packages import install_step
@@ -30,7 +30,7 @@ LINK_TIME_LIMIT = 60  # Seconds
 EXTRA_SECONDS = 300  # Added to a test's time limit for mounting, flushing and removing files.
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_benchmark(
     volume: Volume, settings: BenchmarkSettings, fio: FioStatus, state: GlusterState, profile: Profile
 ) -> Plan:
@@ -59,9 +59,9 @@ def plan_benchmark(
         consequences=tuple(_consequences(volume, settings, profile)),
         undo_text=_("Nothing to undo: the test files are removed."),
         confirmation_name=volume.name,
-        affected_resources=(*volume_resources(volume.name, "settings", "bricks"), "benchmark"),
+        locked_resources=(*volume_resources(volume.name, "settings", "bricks"), "benchmark"),
         estimated_seconds=fio_seconds + len(clients) * len(bricks) * MAX_NETWORK_SECONDS,
-        cancel_effect_text=_("The running test stops and removes its files. No results are saved."),
+        cancel_effect_text=_("If you cancel, the running test stops and removes its files. No results are saved."),
         icon="gauge",
     )
 

@@ -13,14 +13,14 @@ from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
 from nasclustergui.subsystems.gluster.benchmark.history import BenchmarkHistory, load_history
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.parts import ContentStack, Label, as_widget, button, col, combo, row
 
 
-class BenchmarkSection(StorageSection):
+class BenchmarkSection(GlusterSection):
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
         self._history = BenchmarkHistory()

@@ -1,7 +1,6 @@
 """Verify the copies of a file on their nodes, and plan the repair of corrupted copies from good ones.
 
-`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
-fresh state.
+`expected_output=""` means that the output need not contain a success marker.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
@@ -160,7 +159,7 @@ rmdir "$point"
 exit $status"""
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_heal_corrupted(
     volume: Volume,
     corrupted_files: Sequence[CorruptedFile],
@@ -192,7 +191,7 @@ def plan_heal_corrupted(
     consequences = _consequences(corrupted_files, copies)
     touches = volume_resources(name, "heal")
     undo_text = _("The removed copies were corrupted and cannot be restored.")
-    cancel = _("Copies that were already removed are rebuilt by the next heal.")
+    cancel = _("If you cancel, copies that were already removed are rebuilt by the next heal.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -200,7 +199,7 @@ def plan_heal_corrupted(
         consequences=consequences,
         undo_text=undo_text,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=10.0 + 2.0 * n,
         cancel_effect_text=cancel,
         icon="heart-pulse",

@@ -1,7 +1,6 @@
 """Plans that enable, disable and configure bitrot detection and the scrubber.
 
-`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
-fresh state.
+`expected_output=""` means that the output need not contain a success marker.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.bitrot import read
 from nasclustergui.subsystems.gluster.bitrot.model import (
     DEFAULT_SIGNING_SECONDS,
@@ -37,7 +36,7 @@ MIN_SIGNING_SECONDS = 1
 MAX_SIGNING_SECONDS = 86_400
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling bitrot detection: files are signed and later checked against their signatures."""
     if is_enabled(volume):
@@ -66,7 +65,7 @@ def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     require_enabled(volume, AlreadyInEffect)
     title = _("Disable bitrot detection on {volume}")
@@ -77,7 +76,7 @@ def plan_disable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     return _single_step_plan(volume, cluster, step, consequences=(consequence,), undo_text=undo_text, icon="shield-x")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_scrub(volume: Volume, action: str, state: GlusterState, cluster: str) -> Plan:
     """Plan a scrubber action: "ondemand", "pause" or "resume"."""
     require_enabled(volume)
@@ -109,7 +108,7 @@ def plan_scrub(volume: Volume, action: str, state: GlusterState, cluster: str) -
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_settings(
     volume: Volume, desired: dict[str, str], current: dict[str, str], state: GlusterState, cluster: str
 ) -> Plan:
@@ -143,7 +142,7 @@ def plan_settings(
     undo_text = _("Restore the previous values.")
     name = volume.name
     seconds = 1.0 * len(steps)
-    cancel = _("Values that were already set are kept.")
+    cancel = _("If you cancel, changes that were already applied are not rolled back.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -151,7 +150,7 @@ def plan_settings(
         consequences=tuple(consequences),
         undo_text=undo_text,
         confirmation_name=name,
-        affected_resources=volume_resources(name),
+        locked_resources=volume_resources(name),
         estimated_seconds=seconds,
         cancel_effect_text=cancel,
         icon="sliders-horizontal",
@@ -239,7 +238,7 @@ def _single_step_plan(
     volume: Volume, cluster: str, step: Step, consequences: Sequence[Consequence], undo_text: str, icon: str
 ) -> Plan:
     name = volume.name
-    cancel = _("Gluster completes an operation that has already started.")
+    cancel = _("Even if you cancel, Gluster completes an operation that has already started.")
     return Plan(
         title=step.title,
         cluster=cluster,
@@ -247,7 +246,7 @@ def _single_step_plan(
         consequences=tuple(consequences),
         undo_text=undo_text,
         confirmation_name=name,
-        affected_resources=volume_resources(name),
+        locked_resources=volume_resources(name),
         estimated_seconds=2.0,
         cancel_effect_text=cancel,
         icon=icon,

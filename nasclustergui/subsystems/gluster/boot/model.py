@@ -78,7 +78,7 @@ class MountFacts:
     has_clevis: bool = False
 
     @property
-    def prerequisite_path(self) -> str:
+    def configured_bind_source(self) -> str:
         """The path that must be available before this mount can be restored: the source of a bind mount,
         otherwise "".
         """
@@ -119,7 +119,7 @@ class BootObstacle:
 def find_obstacles(mount: MountFacts) -> Iterator[BootObstacle]:
     """Yield everything that prevents this mount from being restored at boot.
 
-    Does not follow `MountFacts.prerequisite_path`.
+    Does not follow `MountFacts.configured_bind_source`.
     """
     for target in mount.fstab_targets:
         if _is_below(mount.path, target) and not _is_below(mount.target, target):

@@ -44,7 +44,7 @@ def plan_mount_at_boot(obstacle: BootObstacle, node: str, cluster: str) -> Plan:
         consequences=(Consequence(Severity.OK, _("Nothing is mounted or unmounted now; the bricks keep running")),),
         undo_text=step.undo_text,
         confirmation_name=node,
-        affected_resources=(resource_path("node", node, "mounts"),),
+        locked_resources=(resource_path("node", node, "mounts"),),
         estimated_seconds=2.0,
         icon="hard-drive",
     )

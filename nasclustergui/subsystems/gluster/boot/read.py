@@ -81,8 +81,8 @@ def read_obstacles(pool: Pool, node: str, paths: Sequence[str], job: Job) -> dic
         mounts = pool.query_node(node, command, lambda answer: parse_mounts(answer, len(pending)), job)
         for path, mount in zip(list(pending), mounts, strict=True):
             obstacles_by_path[path] += find_obstacles(mount)
-            if mount.prerequisite_path and mount.prerequisite_path != mount.target:
-                pending[path] = mount.prerequisite_path
+            if mount.configured_bind_source and mount.configured_bind_source != mount.target:
+                pending[path] = mount.configured_bind_source
             else:
                 del pending[path]
     return obstacles_by_path

@@ -1,7 +1,6 @@
 """Steps that rename an old directory before a brick is created at its path.
 
-`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
-fresh state.
+`expected_output=""` means that the output need not contain a success marker.
 """
 
 from __future__ import annotations
@@ -12,7 +11,7 @@ from dataclasses import replace
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, timestamp_suffix
 from nasclustergui.subsystems.gluster.pool import shell_command
@@ -29,7 +28,7 @@ fi
 test ! -e "$1" && mv -T -- "$2" "$1\""""
 
 
-@replannable
+@rebuildable_from_fresh_state
 def with_rename_steps(plan: Plan, brick_paths: Sequence[BrickPath]) -> Plan:
     """Return the plan with steps prepended that rename these directories."""
     if not brick_paths:

@@ -1,7 +1,4 @@
-"""Plans that shrink a volume by removing whole sets. Files are migrated first unless the removal is forced.
-
-`@replannable` lets a plan be rebuilt from fresh state.
-"""
+"""Plans that shrink a volume by removing whole sets. Files are migrated first unless the removal is forced."""
 
 from __future__ import annotations
 
@@ -13,7 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
 from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.subsystems.gluster import commands
@@ -70,7 +67,7 @@ PRECONDITIONS = {
 }
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan migrating the files of whole sets to the other sets, then removing those sets. Raises InvalidInput."""
     set_indices = _validate_removal(volume, bricks, state)
@@ -83,7 +80,7 @@ def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState,
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan only the migration, following it until the bricks are empty, without committing the removal."""
     full_plan = plan_remove_sets(volume, bricks, state, cluster)
@@ -94,7 +91,7 @@ def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterStat
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan following and committing a removal that is in progress, no matter who started it or when."""
     task = _require_removal(volume)
@@ -111,7 +108,7 @@ def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Pl
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_removal_commit(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan only the commit of a completed removal."""
     full_plan = plan_finish_removal(volume, state, cluster)
@@ -119,7 +116,7 @@ def plan_removal_commit(volume: Volume, state: GlusterState, cluster: str) -> Pl
     return replace(full_plan, title=title, steps=full_plan.steps[1:])
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping a removal that left files behind, starting it again and committing it."""
     task = _require_removal(volume)
@@ -141,7 +138,7 @@ def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Pla
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping the removal. The bricks remain in the volume."""
     name = volume.name
@@ -152,7 +149,7 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
     text = _("Run a rebalance afterwards. Until then, no new files are placed on these bricks.")
     moved = Consequence(Severity.INFO, _("Files that were already migrated are not moved back"), text)
     undo = _("Start the removal again. It starts from the beginning and skips files that were already migrated.")
-    cancel = _("The removal may already have been stopped.")
+    cancel = _("Even if you cancel, the removal may already have been stopped.")
     consequences = (Consequence(Severity.OK, kept_text), moved)
     return Plan(
         title=title,
@@ -161,14 +158,14 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=volume_resources(name),
+        locked_resources=volume_resources(name),
         estimated_seconds=3.0,
         cancel_effect_text=cancel,
         icon="circle-stop",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan removing whole sets without migration, so that clients lose their files. Ends a removal of these bricks."""
     removal.validated_set_indices(volume, bricks)
@@ -183,7 +180,7 @@ def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterStat
         "This cannot be undone. The files remain in the brick directories on the nodes. "
         "To restore them, mount the volume and copy them in through the mount."
     )
-    cancel = _("The bricks may already have been removed from the volume.")
+    cancel = _("Even if you cancel, the bricks may already have been removed from the volume.")
     touches = volume_resources(name, "settings", "bricks")
     return Plan(
         title=title,
@@ -192,7 +189,7 @@ def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterStat
         consequences=_force_consequences(volume, bricks),
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=3.0,
         cancel_effect_text=cancel,
         icon="trash-2",
@@ -252,7 +249,9 @@ def _removal_plan(
     title = title.format(volume=volume.name)
     touches = volume_resources(volume.name, "rebalance")
     undo = _("Stop the removal before the last step to keep the bricks. After that, add them again as new bricks.")
-    cancel = _("The removal is stopped. The bricks remain in the volume, and migrated files are not moved back.")
+    cancel = _(
+        "If you cancel, the removal is stopped. The bricks remain in the volume, and migrated files are not moved back."
+    )
     return Plan(
         title=title,
         cluster=cluster,
@@ -260,7 +259,7 @@ def _removal_plan(
         consequences=consequences,
         undo_text=undo,
         confirmation_name=volume.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=None,
         cancel_effect_text=cancel,
         icon="circle-minus",

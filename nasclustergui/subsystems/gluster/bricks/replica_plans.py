@@ -1,7 +1,4 @@
-"""Plans that change the replica count of a volume.
-
-`@replannable` lets a plan be rebuilt from fresh state.
-"""
+"""Plans that change the replica count of a volume."""
 
 from __future__ import annotations
 
@@ -11,7 +8,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.bricks import replica_count
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy, only_good_copies
@@ -32,7 +29,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_reduce_replicas(
     volume: Volume,
     bricks: Sequence[str],
@@ -76,7 +73,7 @@ def plan_reduce_replicas(
     title = _("Reduce the replica count of {volume}").format(volume=name)
     consequences = sort_by_severity(_reduce_consequences(volume, after, bricks, only_copies))
     undo = _("Add the replicas again. Every file then has to be copied again, which takes a long time.")
-    cancel = _("The bricks may already have been removed from the volume.")
+    cancel = _("Even if you cancel, the bricks may already have been removed from the volume.")
     touches = volume_resources(name, "rebalance", "bricks")
     return Plan(
         title=title,
@@ -85,7 +82,7 @@ def plan_reduce_replicas(
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=3.0,
         cancel_effect_text=cancel,
         icon="circle-minus",
@@ -112,7 +109,7 @@ def _reduce_consequences(
     yield Consequence(Severity.INFO, title, text)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_increase_replicas(
     volume: Volume,
     target: ReplicaSpec,
@@ -163,7 +160,7 @@ def plan_increase_replicas(
     title = title.format(volume=name)
     consequences = sort_by_severity(_increase_consequences(volume, after, target, bricks, started=started, force=force))
     undo = _("Reduce the replica count again. This only removes the new bricks.")
-    cancel = _("The bricks remain in the volume, and self-heal continues to fill them.")
+    cancel = _("If you cancel, the bricks remain in the volume, and self-heal continues to fill them.")
     touches = (*volume_resources(name, "rebalance", "bricks", "heal"), *brick_resources(bricks))
     seconds = None if started else 2.0
     return Plan(
@@ -173,7 +170,7 @@ def plan_increase_replicas(
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=seconds,
         cancel_effect_text=cancel,
         icon="plus",

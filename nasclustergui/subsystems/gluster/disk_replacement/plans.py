@@ -1,7 +1,6 @@
 """Plans that replace a brick, reset it on a new disk, restart it, or finish and verify its heal.
 
-`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
-fresh state.
+`expected_output=""` means that the output need not contain a success marker.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
@@ -137,7 +136,7 @@ class ResetPhase(StrEnum):
     COMMIT = "commit"
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_reset(
     diagnosis: BrickDiagnosis,
     state: GlusterState,
@@ -222,7 +221,7 @@ def _plan_stop(
     quorum_loss = _quorum_loss(volume, diagnosis.brick, diagnosis.set_number)
     consequences = [*_data_loss_consequences(only_copy), quorum_loss or Consequence(Severity.WARN, title, text)]
     undo = _("Force-start the volume. The brick then resumes with its old disk, if that is still present.")
-    cancel = _("The brick may be offline. Force-start the volume to bring it back online.")
+    cancel = _("If you cancel, the brick may be offline. Force-start the volume to bring it back online.")
     title = _("Take brick {brick} offline").format(brick=diagnosis.brick)
     return _build_brick_plan(
         title,
@@ -235,7 +234,7 @@ def _plan_stop(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_replace(
     diagnosis: BrickDiagnosis,
     target: BrickSpec,
@@ -298,9 +297,8 @@ def plan_replace(
     ]
     undo = _("Replace the new brick again once no heals are pending.") + " " + _undo_text(backup_path)
     cancel = _(
-        "Before the brick is replaced, only an empty directory has been created. "
-        "After that, the heal continues on the cluster; open “Replace failed disk…” again to monitor and "
-        "verify it."
+        "If you cancel before the brick is replaced, only an empty directory has been created. After that, the heal "
+        "continues on the cluster; open “Replace failed disk…” again to monitor and verify it."
     )
     title = _("Replace brick {brick}").format(brick=brick.name)
     return _build_brick_plan(
@@ -308,7 +306,7 @@ def plan_replace(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restart_brick(diagnosis: BrickDiagnosis, state: GlusterState, cluster: str) -> Plan:
     """Plan restarting a brick whose disk is intact, then healing and verifying it."""
     volume, brick = validation.find_diagnosed_brick(state, diagnosis)
@@ -320,12 +318,12 @@ def plan_restart_brick(diagnosis: BrickDiagnosis, state: GlusterState, cluster: 
         Severity.INFO, _("The brick starts with its existing data, and the changes it missed are healed"), _load_note()
     )
     undo = _("Nothing needs to be undone: healing only synchronises the replicas.")
-    cancel = _("The brick stays online, and the heal continues on the cluster.")
+    cancel = _("If you cancel, the brick stays online, and the heal continues on the cluster.")
     title = _("Restart brick {brick}").format(brick=brick.name)
     return _build_brick_plan(title, volume, cluster, steps, consequences=[consequences], undo=undo, cancel=cancel)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_heal_and_verify(volume: Volume, brick: str, state: GlusterState, cluster: str) -> Plan:
     """Plan the remainder of an interrupted replacement: a full heal and verification."""
     _check_volume(volume)
@@ -336,7 +334,7 @@ def plan_heal_and_verify(volume: Volume, brick: str, state: GlusterState, cluste
     text = _("This reads the whole volume and increases the load on the bricks.")
     consequences = Consequence(Severity.BUSY, _("All files are compared, and missing ones are copied"), text)
     undo = _("Nothing needs to be undone: healing only synchronises the replicas.")
-    cancel = _("The heal continues in the cluster. Only the progress monitoring stops.")
+    cancel = _("If you cancel, the heal continues in the cluster. Only the progress monitoring stops.")
     return _build_brick_plan(
         title=_("Heal and verify {brick}").format(brick=brick),
         volume=volume,
@@ -486,7 +484,7 @@ def _build_brick_plan(
         consequences=tuple(consequences),
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=None,
         cancel_effect_text=cancel,
         icon="hard-drive",

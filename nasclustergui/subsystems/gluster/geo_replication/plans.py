@@ -1,7 +1,6 @@
 """Plans that create, start, stop, pause, resume, configure and delete geo-replication sessions.
 
-`expected_output=""` means that the output need not contain a success marker. `@replannable` lets a plan be rebuilt from
-fresh state.
+`expected_output=""` means that the output need not contain a success marker.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoPrerequisites, GeoSession, SecondaryVolume
 from nasclustergui.subsystems.gluster.geo_replication.read import CHANGE_TIMEOUT, session_command
@@ -38,7 +37,7 @@ SUBCOMMANDS = {  # gluster subcommand → (icon, risk, name of the follow functi
 }
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create(
     volume: Volume,
     target: SecondaryVolume,
@@ -76,7 +75,7 @@ def plan_create(
         steps.append(step(title, ("start",), ("stop",), background_task=WaitFor.GEO_SESSION_STARTED))
     title = _("Set up geo-replication of {volume} to {target}").format(volume=volume.name, target=target)
     consequences = _create_consequences(volume, target, node, without_rsync)
-    cancel = _("The session is stopped and deleted.")
+    cancel = _("If you cancel, the session is stopped and deleted.")
     undo_description = _(
         "Stop and delete the session. Files that were already replicated remain on the secondary volume."
     )
@@ -89,7 +88,7 @@ def plan_create(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=45.0,
         cancel_effect_text=cancel,
         icon="send",
@@ -169,7 +168,7 @@ def _create_consequences(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_start(session: GeoSession, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan starting a session. With `force`, also start the missing workers of a session that is already started."""
     if session.started and not force:
@@ -192,7 +191,7 @@ def plan_start(session: GeoSession, state: GlusterState, cluster: str, force: bo
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stop(session: GeoSession, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan stopping a session. With `force`, stop it even if a node is unreachable."""
     if not session.started and not force:
@@ -215,7 +214,7 @@ def plan_stop(session: GeoSession, state: GlusterState, cluster: str, force: boo
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_pause(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     """Plan pausing a session. A stopped session is rejected here, because gluster would report success."""
     if session.paused:
@@ -236,7 +235,7 @@ def plan_pause(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resume(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     if not session.paused:
         raise AlreadyInEffect(_("The session is not paused."))
@@ -254,7 +253,7 @@ def plan_resume(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_config(
     session: GeoSession, option: str, value: str, current_value: str, state: GlusterState, cluster: str
 ) -> Plan:
@@ -285,7 +284,7 @@ def plan_config(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete(session: GeoSession, state: GlusterState, cluster: str, reset_sync_time: bool = False) -> Plan:
     """Plan deleting a session, stopping it first if it is running."""
     volume = _require_volume(session, state)
@@ -314,7 +313,7 @@ def plan_delete(session: GeoSession, state: GlusterState, cluster: str, reset_sy
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=8.0,
         cancel_effect_text=cancel,
         icon="trash-2",
@@ -431,7 +430,11 @@ def _single_step_plan(
     )
     name = volume.name
     touches = volume_resources(volume.name, "geo-replication")
-    cancel = _("The change is reverted.") if undo else _("The option may already have been set.")
+    cancel = (
+        _("If you cancel, the change is reverted.")
+        if undo
+        else _("Even if you cancel, the option may already have been set.")
+    )
     return Plan(
         title=step.title,
         cluster=cluster,
@@ -439,7 +442,7 @@ def _single_step_plan(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=5.0,
         cancel_effect_text=cancel,
         icon=icon,

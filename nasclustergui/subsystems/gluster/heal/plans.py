@@ -1,7 +1,4 @@
-"""Plans for the self-heal daemon. The plans that trigger heals are in `gluster.volumes.plans`.
-
-`@replannable` lets a plan be rebuilt from fresh state.
-"""
+"""Plans for the self-heal daemon. The plans that trigger heals are in `gluster.volumes.plans`."""
 
 from __future__ import annotations
 
@@ -9,7 +6,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.heal.model import has_redundancy
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.plans.change import plan_change
@@ -26,7 +23,7 @@ def require_redundancy(volume: Volume) -> None:
         raise InvalidInput(text.format(volume=volume.name))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_self_heal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling the self-heal daemon. Raises InvalidInput if it is enabled or the volume has no redundancy."""
     require_redundancy(volume)
@@ -61,7 +58,7 @@ def plan_enable_self_heal(volume: Volume, state: GlusterState, cluster: str) -> 
         undo_text=_("Undo: disable it"),
         undo_advice=_("Disable it again: gluster volume heal {volume} disable.").format(volume=volume.name),
         estimated_seconds=2.0,
-        cancel_effect_text=_("Self-heal may already have been enabled."),
+        cancel_effect_text=_("Even if you cancel, self-heal may already have been enabled."),
         expected_output="successful",
         postconditions=[option_is(volume.name, option, "enable")],
         undo_postconditions=[option_is(volume.name, option, "disable")],

@@ -1,7 +1,4 @@
-"""Plans that change options, with one reversible step per option.
-
-`@replannable` lets a plan be rebuilt from fresh state.
-"""
+"""Plans that change options, with one reversible step per option."""
 
 from __future__ import annotations
 
@@ -12,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.model import (
     CREATION_DEFAULTS,
@@ -38,7 +35,7 @@ STEP_SECONDS = 1.5  # estimated duration of one step
 MAX_LISTED_NAMES = 8
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_options(
     volume: Volume | None, desired: OptionValues, options: OptionSet, state: GlusterState, cluster: str, title: str = ""
 ) -> Plan:
@@ -80,7 +77,7 @@ def plan_options(
         )
     steps = tuple(_option_step(scope, node, pending, explicit, change=change, options=options) for change in changes)
     undo = _("Each option is restored to its previous value, or to its default if it was not set.")
-    cancel = _("Options that were already changed are restored to their previous values.")
+    cancel = _("If you cancel, options that were already changed are restored to their previous values.")
     consequences = tuple(_consequences(changes, pending, options))
     confirm = volume.name if volume is not None else ""
     title = title or _plan_title(scope, pending)
@@ -93,7 +90,7 @@ def plan_options(
         consequences=consequences,
         undo_text=undo,
         confirmation_name=confirm,
-        affected_resources=volume_resources(scope),
+        locked_resources=volume_resources(scope),
         estimated_seconds=seconds,
         cancel_effect_text=cancel,
         icon=icon,
@@ -101,7 +98,7 @@ def plan_options(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, cluster: str) -> Plan:
     """Plan resetting every option that a user has set.
 
@@ -130,7 +127,7 @@ def reason_not_resettable(name: str, value: str) -> str:
     return _("This option applies to the entire pool.") if name == "cluster.server-quorum-ratio" else ""
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, cluster: str) -> Plan:
     """Plan raising the op-version, which determines the GlusterFS features that the pool uses. This is
     irreversible.
@@ -168,7 +165,7 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
         Consequence(Severity.INFO, _("Data and running clients with a supported version are not affected")),
     )
     undo = _("The op-version cannot be lowered again.")
-    cancel = _("The op-version may already have been raised.")
+    cancel = _("Even if you cancel, the op-version may already have been raised.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -176,7 +173,7 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
         consequences=consequences,
         undo_text=undo,
         confirmation_name="",
-        affected_resources=volume_resources(POOL_SCOPE),
+        locked_resources=volume_resources(POOL_SCOPE),
         estimated_seconds=STEP_SECONDS,
         cancel_effect_text=cancel,
         icon="sliders-horizontal",

@@ -41,7 +41,7 @@ class SectionData:
     problem: Problem | None = None
 
 
-class StorageSection(section.Section):
+class GlusterSection(section.Section):
     """A section of the storage page.
 
     Attributes:
@@ -88,6 +88,6 @@ def section_tabs(specs: Sequence[SectionSpec], context: StorageContext) -> list[
     return [Tab(spec.id, spec.title, partial(_create_section, spec, context)) for spec in specs]
 
 
-def _create_section(spec: SectionSpec, context: StorageContext) -> StorageSection:
+def _create_section(spec: SectionSpec, context: StorageContext) -> GlusterSection:
     module, _colon, name = spec.class_path.partition(":")
-    return cast(StorageSection, getattr(import_module(f"nasclustergui.subsystems.gluster.{module}"), name)(context))
+    return cast(GlusterSection, getattr(import_module(f"nasclustergui.subsystems.gluster.{module}"), name)(context))

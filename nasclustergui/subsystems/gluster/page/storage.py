@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.labels import volume_badge
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress
 from nasclustergui.subsystems.gluster.page.proposals import VolumeProposals
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection, section_tabs
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData, section_tabs
 from nasclustergui.subsystems.gluster.page.volume_details import VolumeDetailsPane
 from nasclustergui.subsystems.gluster.page.volume_menu import volume_action_groups
 from nasclustergui.subsystems.gluster.page.volume_page import VolumePage
@@ -122,13 +122,13 @@ class StoragePage(ServicePage):
         self.tabs.content_created.connect(self._on_pool_section_created)
         self.volume_page.tabs.content_created.connect(self._connect_section)
 
-    def _on_pool_section_created(self, section: StorageSection) -> None:
+    def _on_pool_section_created(self, section: GlusterSection) -> None:
         self._connect_section(section)
         section.filter_reset_requested.connect(self.tabs.filter_field.clear)
         if self._state is not None:
             section.set_section_data(self._section_data(volume=None))
 
-    def _connect_section(self, section: StorageSection) -> None:
+    def _connect_section(self, section: GlusterSection) -> None:
         section.plan_proposed.connect(self.plan_proposed)
         section.toast_requested.connect(self.toast_requested)
         section.command_requested.connect(self.command_requested)
@@ -263,10 +263,10 @@ class StoragePage(ServicePage):
     def show_table(self) -> None:
         self.page_layout.close_detail()
 
-    def pool_section(self, section_id: str) -> StorageSection:
+    def pool_section(self, section_id: str) -> GlusterSection:
         """Return a section about the whole pool, creating it if necessary."""
         section = self.tabs.content(section_id)
-        assert isinstance(section, StorageSection)
+        assert isinstance(section, GlusterSection)
         return section
 
     def _select_volume(self, name: str) -> None:
@@ -312,7 +312,7 @@ class StoragePage(ServicePage):
             self.toast_requested.emit(DisplayState.INFO, _("Volume {volume} no longer exists.").format(volume=name))
             self.show_table()
         for section in self.tabs.created_widgets.values():
-            if isinstance(section, StorageSection):
+            if isinstance(section, GlusterSection):
                 section.set_section_data(self._section_data(volume=None))
 
     def _section_data(self, volume: Volume | None) -> SectionData:

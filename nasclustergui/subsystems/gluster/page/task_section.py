@@ -14,7 +14,7 @@ from PySide6.QtWidgets import QComboBox, QFrame, QScrollArea, QVBoxLayout, QWidg
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.subsystems.gluster.heal import findings as heal
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.rebalance import findings as rebalance
 from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
@@ -40,7 +40,7 @@ TaskFinding = heal.HealFinding | rebalance.RebalanceFinding
 ActionLabels = Mapping[Any, tuple[str, str, str]]
 
 
-class TaskSection(StorageSection):
+class TaskSection(GlusterSection):
     """A section with a summary at the top, findings beside charts, and a choice of tables with buttons below.
 
     Attributes:
@@ -146,10 +146,10 @@ class FindingCard(QWidget):
         self._title = Label(finding.title, "strong", wrap=True, selectable=True)
         self._text = Label(finding.text, "body", "text_secondary", wrap=True, selectable=True)
         self._text.setVisible(bool(finding.text))
-        self._todo = [
+        self._advice_labels = [
             Label(line, "caption", "text_secondary", wrap=True, selectable=True) for line in _numbered_steps(finding)
         ]
-        texts = col(self._title, self._text, *self._todo, gap=4)
+        texts = col(self._title, self._text, *self._advice_labels, gap=4)
         self.buttons: dict[Any, Button] = {}
         for offer in finding.offered_actions:
             text, icon, kind = labels[offer]
@@ -164,7 +164,7 @@ class FindingCard(QWidget):
     def set_finding(self, finding: TaskFinding) -> None:
         self._title.set_text(finding.title)
         self._text.set_text(finding.text)
-        for line, text in zip(self._todo, _numbered_steps(finding), strict=True):
+        for line, text in zip(self._advice_labels, _numbered_steps(finding), strict=True):
             line.set_text(text)
 
 

@@ -8,7 +8,7 @@ from functools import partial
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.labels import volume_type_label
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection, section_tabs
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData, section_tabs
 from nasclustergui.subsystems.gluster.page.volume_rows import displayed_volume_badge
 from nasclustergui.subsystems.gluster.page.volume_summary import VolumeSummary
 from nasclustergui.subsystems.gluster.sections import volume_sections
@@ -41,10 +41,10 @@ class VolumePage(DetailPage):
         self.set_section_data(view)
         self.tabs.show_tab(tab_id)
 
-    def current_section(self) -> StorageSection:
+    def current_section(self) -> GlusterSection:
         """Return the section of the current tab."""
         section = self.tabs.current_content()
-        assert isinstance(section, StorageSection)
+        assert isinstance(section, GlusterSection)
         return section
 
     def set_section_data(self, view: SectionData) -> None:
@@ -54,10 +54,10 @@ class VolumePage(DetailPage):
         badge = displayed_volume_badge(view.volume, view.stale_label, view.state.peers)
         self.set_title(view.volume.name, badge.state, badge.label, volume_type_label(view.volume))
         for section in self.tabs.created_widgets.values():
-            assert isinstance(section, StorageSection)
+            assert isinstance(section, GlusterSection)
             section.set_section_data(view)
 
-    def _on_section_created(self, section: StorageSection) -> None:
+    def _on_section_created(self, section: GlusterSection) -> None:
         section.filter_reset_requested.connect(self.tabs.filter_field.clear)
         if self._view is not None:
             section.set_section_data(self._view)

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page import volume_facts
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.labels import used_fraction
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
 from nasclustergui.subsystems.gluster.page.volume_details import VolumeProblemBanner
 from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION
@@ -25,7 +25,7 @@ from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Meter, button, col, row
 
 
-class VolumeSummary(StorageSection):
+class VolumeSummary(GlusterSection):
     """Shows the volume's most urgent problem, its sets and bricks, and a card for each topic."""
 
     def __init__(self, context: StorageContext) -> None:

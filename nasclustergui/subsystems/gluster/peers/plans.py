@@ -1,8 +1,6 @@
 """Plans that add or remove a peer, repair a rejected peer, or restart glusterd.
 
 They raise InvalidInput for changes that GlusterFS would refuse.
-
-A `@replannable` plan can be rebuilt from fresh state.
 """
 
 from __future__ import annotations
@@ -15,7 +13,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystems.gluster import commands as gluster
@@ -45,7 +43,7 @@ DETACH_PROMPT = (
 )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> Plan:
     """Plan adding the host to the pool, or adding the name as an alias if the host is already a member."""
     if preflight.blockers:
@@ -91,7 +89,7 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
         consequences=consequences,
         undo_text=undo,
         confirmation_name="",
-        affected_resources=(PEERS_RESOURCE,),
+        locked_resources=(PEERS_RESOURCE,),
         estimated_seconds=5.0,
         cancel_effect_text=_("Cancelling removes the host from the pool again."),
         icon="plus",
@@ -126,7 +124,7 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
     summary = _("{peer} will also be known as {host}").format(peer=name, host=host)
     consequences = Consequence(Severity.OK, summary, text.format(names=", ".join(peer.hostnames)))
     undo = _("GlusterFS only forgets a peer's names when the peer is removed from the pool.")
-    cancel = _("The name may already have been added.")
+    cancel = _("Even if you cancel, the name may already have been added.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -134,14 +132,14 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
         consequences=(consequences,),
         undo_text=undo,
         confirmation_name="",
-        affected_resources=(PEERS_RESOURCE,),
+        locked_resources=(PEERS_RESOURCE,),
         estimated_seconds=3.0,
         cancel_effect_text=cancel,
         icon="pencil",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan removing a peer without bricks. `force` is for a permanently lost peer, which is not notified."""
     name = peer.name
@@ -159,13 +157,13 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
     undo_text = _("Undo: add it again")
     undo_command = None if force else gluster.peer_probe(host)
     undo = _("Add the peer again.")
-    cancel = _("The peer is added to the pool again.")
+    cancel = _("If you cancel, the peer is added to the pool again.")
     if force:
         title = _("Force-remove {peer} from the pool")
         undo_text = _("Cannot be undone")
         risk = Risk.DESTRUCTIVE
         undo = _("Add the peer again. A force-removed host must be cleaned up first.")
-        cancel = _("The peer may already have been removed from the pool.")
+        cancel = _("Even if you cancel, the peer may already have been removed from the pool.")
     else:
         precondition = all_of(precondition, Require.PEERS_CONNECTED)
     title = title.format(peer=name)
@@ -195,14 +193,14 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=3.0,
         cancel_effect_text=cancel,
         icon="unplug",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     """Plan restarting a hung glusterd, which blocks all commands that need the pool's lock. Raises InvalidInput."""
     peer = _require_member(node, state)
@@ -250,14 +248,14 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
         consequences=consequences,
         undo_text=undo,
         confirmation_name="",
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=15.0,
         cancel_effect_text=cancel,
         icon="rotate-cw",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, cluster: str) -> Plan:
     """Plan repairing a rejected peer: it discards its own configuration and receives the pool's.
 
@@ -313,7 +311,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     title = _("Repair the rejected peer {node}").format(node=node)
     consequences = tuple(_repair_consequences(peer, diagnosis, state, affected_volumes, backup=backup))
     undo = undo.format(folder=backup, node=node)
-    cancel = _("The old configuration is restored, and {node} remains rejected.").format(node=node)
+    cancel = _("If you cancel, the old configuration is restored, and {node} remains rejected.").format(node=node)
     return Plan(
         title=title,
         cluster=cluster,
@@ -321,7 +319,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
         consequences=consequences,
         undo_text=undo,
         confirmation_name=node,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=15.0,
         cancel_effect_text=cancel,
         icon="wrench",

@@ -1,7 +1,4 @@
-"""Plans that start and stop profiling and reset the counters of `volume top`.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""Plans that start and stop profiling and reset the counters of `volume top`."""
 
 from __future__ import annotations
 
@@ -9,7 +6,7 @@ from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.performance.model import HITS_OPTION, LATENCY_OPTION, is_profiled
 from nasclustergui.subsystems.gluster.plans.change import plan_change
@@ -19,7 +16,7 @@ from nasclustergui.subsystems.gluster.postconditions import option_is, option_is
 from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_profiling(volume: Volume, enabled: bool, state: GlusterState, cluster: str) -> Plan:
     if enabled:
         require_started(volume)
@@ -54,13 +51,13 @@ def plan_set_profiling(volume: Volume, enabled: bool, state: GlusterState, clust
         undo_text=_("Undo: stop it") if enabled else _("Can be started again"),
         undo_advice=_("Stop it again.") if enabled else _("Start it again."),
         estimated_seconds=2.0,
-        cancel_effect_text=_("The change may already have been applied."),
+        cancel_effect_text=_("Even if you cancel, the change may already have been applied."),
         postconditions=counting if enabled else not_counting,
         undo_postconditions=not_counting if enabled else (),
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_top_clear(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     require_started(volume)
     return plan_change(
@@ -76,7 +73,7 @@ def plan_top_clear(volume: Volume, state: GlusterState, cluster: str) -> Plan:
         undo_text=_("Cannot be undone"),
         undo_advice=_("The previous counts cannot be restored."),
         estimated_seconds=2.0,
-        cancel_effect_text=_("The change may already have been applied."),
+        cancel_effect_text=_("Even if you cancel, the change may already have been applied."),
         expected_output="Cleared stats",
         unverified_reason=_("The counters start increasing again with the next client operations."),
     )

@@ -37,7 +37,7 @@ def plan_change(
     background_task: str = "",
     estimated_seconds: float | None = 3.0,
     cancel_effect_text: str = "",
-    affected_resources: tuple[str, ...] = (),
+    locked_resources: tuple[str, ...] = (),
     expected_output: str = SUCCESS_MARKER,
     postconditions: Sequence[Postcondition] = (),
     undo_postconditions: Sequence[Postcondition] = (),
@@ -55,7 +55,7 @@ def plan_change(
         auto_confirmed_prompt: The CLI's confirmation prompt, which script mode answers with yes.
         estimated_seconds: The estimated duration.
         cancel_effect_text: A sentence on what cancelling the plan leaves behind.
-        affected_resources: The resource paths locked against other plans. Defaults to the volume's settings.
+        locked_resources: The resource paths locked against other plans. Defaults to the volume's settings.
         expected_output: Text that the output must contain when the plan is exported as a script.
         postconditions: The command's postconditions.
         undo_postconditions: The postconditions of its undo.
@@ -86,7 +86,7 @@ def plan_change(
         consequences=tuple(consequences),
         undo_text=undo_advice,
         confirmation_name=volume.name,
-        affected_resources=affected_resources or volume_resources(volume.name),
+        locked_resources=locked_resources or volume_resources(volume.name),
         estimated_seconds=estimated_seconds,
         cancel_effect_text=cancel_effect_text,
         icon=icon,

@@ -1,7 +1,4 @@
-"""Plans that change quorum rules, showing how each single failure would be affected.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""Plans that change quorum rules, showing how each single failure would be affected."""
 
 from __future__ import annotations
 
@@ -12,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.steps import (
@@ -40,7 +37,7 @@ QUORUM_TYPES = ("auto", "fixed", "none", "default")
 DEFAULT_RATIO = "51"
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_client_quorum(volume: Volume, kind: str, count: int, state: GlusterState, cluster: str) -> Plan:
     """Plan setting client quorum to "auto", "fixed" (with `count`), "none" or gluster's "default"."""
     if volume.type is VolumeType.DISPERSE:
@@ -77,7 +74,7 @@ def plan_client_quorum(volume: Volume, kind: str, count: int, state: GlusterStat
     return _options_plan(title, volume, values, risk, consequences=consequences, state=state, cluster=cluster)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_server_quorum(volume: Volume, enabled: bool, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling or disabling server quorum, with which glusterd stops the bricks on nodes that see too
     few peers.
@@ -110,7 +107,7 @@ def plan_server_quorum(volume: Volume, enabled: bool, state: GlusterState, clust
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
     """Plan setting the pool-wide percentage of peers that server quorum requires. "" restores gluster's default."""
     text = percent.rstrip("% ")
@@ -161,7 +158,7 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
         consequences=tuple(consequences),
         undo_text=undo_text,
         confirmation_name="",
-        affected_resources=volume_resources("all"),
+        locked_resources=volume_resources("all"),
         estimated_seconds=2.0,
         cancel_effect_text=cancel,
         icon="scale",
@@ -212,7 +209,7 @@ def _options_plan(
     ordered = sort_by_severity(consequences)
     touches = volume_resources(name)
     undo_text = _("Restore the previous quorum setting.")
-    cancel = _("The previous quorum setting is restored.")
+    cancel = _("If you cancel, the previous quorum setting is restored.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -220,7 +217,7 @@ def _options_plan(
         consequences=ordered,
         undo_text=undo_text,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=2.0,
         cancel_effect_text=cancel,
         icon="scale",

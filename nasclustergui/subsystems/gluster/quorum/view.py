@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
 from nasclustergui.subsystems.gluster.quorum import text as quorum_text
 from nasclustergui.subsystems.gluster.quorum.model import (
@@ -78,7 +78,7 @@ class QuorumRuleCard(Panel):
         self.details.setVisible(bool(details))
 
 
-class QuorumSection(StorageSection):
+class QuorumSection(GlusterSection):
     """Derives everything from the polled state and runs no queries of its own."""
 
     def __init__(self, context: StorageContext) -> None:

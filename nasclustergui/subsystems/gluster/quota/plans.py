@@ -1,7 +1,4 @@
-"""Plans that enable and disable quotas and change limits and quota settings.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""Plans that enable and disable quotas and change limits and quota settings."""
 
 from __future__ import annotations
 
@@ -16,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, parse_size
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
@@ -54,7 +51,7 @@ class QuotaTarget:
     cluster: str
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable(target: QuotaTarget) -> Plan:
     """Plan enabling quotas. Gluster then crawls all existing files."""
     name = target.volume.name
@@ -85,7 +82,7 @@ def plan_enable(target: QuotaTarget) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_disable(target: QuotaTarget) -> Plan:
     """Plan disabling quotas, which deletes all limits."""
     name = target.volume.name
@@ -109,13 +106,13 @@ def plan_disable(target: QuotaTarget) -> Plan:
         risk=Risk.DESTRUCTIVE,
         auto_confirmed_prompt=DISABLE_PROMPT,
         undo_advice=_("Enable quotas and set every limit again. All files are then recounted."),
-        cancel_effect_text=_("Quotas may already be disabled."),
+        cancel_effect_text=_("Even if you cancel, quotas may already be disabled."),
         estimated_seconds=5.0,
         postconditions=[option_is_off(name, "features.quota")],
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_limit(
     target: QuotaTarget, path: str, amount: str, soft_percent: str = "", is_object_limit: bool = False
 ) -> Plan:
@@ -153,7 +150,7 @@ def plan_limit(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove(target: QuotaTarget, path: str, is_object_limit: bool = False) -> Plan:
     _require_enabled(target.volume)
     path = normalize_path(path)
@@ -180,7 +177,7 @@ def plan_remove(target: QuotaTarget, path: str, is_object_limit: bool = False) -
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_setting(target: QuotaTarget, setting: str, value: str) -> Plan:
     """Plan a change of one of `QUOTA_SETTINGS`: default-soft-limit, soft-timeout, hard-timeout or alert-time."""
     _require_enabled(target.volume)

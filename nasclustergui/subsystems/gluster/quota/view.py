@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.quota import plans
 from nasclustergui.subsystems.gluster.quota import text as quota_text
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaLimitDialog, QuotaSettingDialog
@@ -41,7 +41,7 @@ from nasclustergui.ui.widgets.parts import (
 READ_TIMEOUT_MS = 90_000  # while a node is offline, gluster takes ten seconds for each list
 
 
-class QuotaSection(StorageSection):
+class QuotaSection(GlusterSection):
     filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:

@@ -1,7 +1,5 @@
 """Plans that monitor a running rebalance, or recover from an orphaned or stale one.
 
-A `@replannable` plan can be rebuilt from fresh state.
-
 A rebalance process is orphaned ("left over") if its node was offline when the rebalance ended and resumed it
 afterwards. A stale record is a rebalance that one glusterd still lists although its process is gone.
 """
@@ -16,7 +14,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.peers.commands import RESTART_GLUSTERD
@@ -40,7 +38,7 @@ from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
 from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_monitor_rebalance(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan a read-only job that follows a running rebalance."""
     name = volume.name
@@ -62,7 +60,7 @@ def plan_monitor_rebalance(volume: Volume, state: GlusterState, cluster: str) ->
     )
     consequence = Consequence(Severity.INFO, _("Nothing is changed; the job shows the progress and the result"))
     undo_summary = _("Nothing needs to be undone.")
-    cancel_effect = _("Only the monitoring stops; the rebalance continues.")
+    cancel_effect = _("If you cancel, only the monitoring stops; the rebalance continues.")
     return _build_rebalance_plan(
         volume,
         cluster,
@@ -75,7 +73,7 @@ def plan_monitor_rebalance(volume: Volume, state: GlusterState, cluster: str) ->
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_wait_for_orphans(
     volume: Volume, nodes: Sequence[str], state: GlusterState, cluster: str, then_rebalance: bool = True
 ) -> Plan:
@@ -90,7 +88,7 @@ def plan_wait_for_orphans(
     if then_rebalance:
         _add_rebalance(volume, state, steps, consequences)
     undo_summary = _("Stopping the rebalance leaves every file where it currently is. No files are lost.")
-    cancel_effect = _("Only the waiting stops; the migration on {nodes} continues.").format(nodes=names)
+    cancel_effect = _("If you cancel, only the waiting stops; the migration on {nodes} continues.").format(nodes=names)
     return _build_rebalance_plan(
         volume,
         cluster,
@@ -103,7 +101,7 @@ def plan_wait_for_orphans(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_terminate_orphans(
     volume: Volume, nodes: Sequence[str], state: GlusterState, cluster: str, then_rebalance: bool = True
 ) -> Plan:
@@ -128,7 +126,9 @@ def plan_terminate_orphans(
     undo_summary = _(
         "Start the rebalance again. It starts from the beginning and skips files that are already in place."
     )
-    cancel_effect = _("Terminated processes are not restarted. If a new rebalance has started, it is stopped.")
+    cancel_effect = _(
+        "If you cancel, terminated processes are not restarted. If a new rebalance has started, it is stopped."
+    )
     plan = _build_rebalance_plan(
         volume,
         cluster,
@@ -142,7 +142,7 @@ def plan_terminate_orphans(
     return replace(plan, confirmation_name=volume.name)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan restarting glusterd on nodes with a stale rebalance record, then rebalancing."""
     _validate(volume, nodes, then_rebalance=True)
@@ -151,7 +151,7 @@ def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: Gluster
     consequences = [_brick_restart_consequence(state, nodes)]
     _add_rebalance(volume, state, steps, consequences)
     undo_summary = _("glusterd restarts its bricks automatically; nothing needs to be undone.")
-    cancel_effect = _("glusterd keeps running. If a new rebalance has started, it is stopped.")
+    cancel_effect = _("If you cancel, glusterd keeps running. If a new rebalance has started, it is stopped.")
     plan = _build_rebalance_plan(
         volume,
         cluster,
@@ -162,7 +162,7 @@ def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: Gluster
         cancel_effect=cancel_effect,
         icon="rotate-cw",
     )
-    return replace(plan, confirmation_name=volume.name, affected_resources=(*plan.affected_resources, PEERS_RESOURCE))
+    return replace(plan, confirmation_name=volume.name, locked_resources=(*plan.locked_resources, PEERS_RESOURCE))
 
 
 def _add_rebalance(volume: Volume, state: GlusterState, steps: list[Step], consequences: list[Consequence]) -> None:
@@ -188,7 +188,7 @@ def _build_rebalance_plan(
         consequences=tuple(consequences),
         undo_text=undo_summary,
         confirmation_name="",
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=None,
         cancel_effect_text=cancel_effect,
         icon=icon,
@@ -210,7 +210,7 @@ def _brick_restart_consequence(state: GlusterState, nodes: Sequence[str]) -> Con
     return Consequence(Severity.WARN, title, text)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_clear_by_volume_restart(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping and starting the volume: the last resort for "already started" if there is no process to end."""
     name = volume.name
@@ -263,7 +263,7 @@ def plan_clear_by_volume_restart(volume: Volume, state: GlusterState, cluster: s
         consequences=consequences,
         undo_text=undo_summary,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=5.0,
         cancel_effect_text=cancel_effect,
         icon="rotate-cw",

@@ -1,7 +1,5 @@
 """Plans that change snapshots. They raise InvalidInput for anything that gluster would reject or mishandle.
 
-A `@replannable` plan can be rebuilt from fresh state.
-
 The check `snapshot_running` requires all bricks of the snapshot to be running, and `snapshot_room` requires the volume
 to be below its snapshot limit.
 """
@@ -15,7 +13,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.commands import volume_delete
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
@@ -65,7 +63,7 @@ SOFT_LIMIT_PROMPT = (
 )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create(
     volumes: Sequence[Volume],
     name: str,
@@ -95,7 +93,7 @@ def plan_create(
     )
     touches = tuple(resource for volume in volumes for resource in volume_resources(volume.name))
     consequences = _create_consequences(volumes, inventory)
-    cancel_effect = _("Snapshots that were already created are kept.")
+    cancel_effect = _("If you cancel, snapshots that were already created are kept.")
     seconds = 3.0 * len(steps)
     return Plan(
         title=title,
@@ -104,7 +102,7 @@ def plan_create(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=volumes[0].name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=seconds,
         cancel_effect_text=cancel_effect,
         icon="camera",
@@ -177,7 +175,7 @@ def _create_consequences(volumes: Sequence[Volume], inventory: SnapshotInventory
     return tuple(consequences)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_activate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     if snapshot.active:
         raise AlreadyInEffect(_("Snapshot {snapshot} is already active.").format(snapshot=snapshot.name))
@@ -210,7 +208,7 @@ def activate_step(snapshot: Snapshot, node: str) -> Step:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_deactivate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     name = snapshot.name
     node = pick_command_node(state)
@@ -247,7 +245,7 @@ def plan_deactivate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Pl
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_clone(
     snapshot: Snapshot, volume: str, inventory: SnapshotInventory, state: GlusterState, cluster: str
 ) -> Plan:
@@ -286,7 +284,7 @@ def plan_clone(
     )
     title = _("Clone {snapshot} to volume {volume}").format(snapshot=name, volume=volume)
     undo_description = _("Delete volume {volume}.").format(volume=volume)
-    cancel_effect = _("The volume is deleted again.")
+    cancel_effect = _("If you cancel, the volume is deleted again.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -294,7 +292,7 @@ def plan_clone(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=volume,
-        affected_resources=volume_resources(origin),
+        locked_resources=volume_resources(origin),
         estimated_seconds=5.0,
         cancel_effect_text=cancel_effect,
         icon="copy",
@@ -302,7 +300,7 @@ def plan_clone(
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     name = snapshot.name
     volume = snapshot.volume
@@ -336,7 +334,7 @@ def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterState, cluster: str) -> Plan:
     snapshots = inventory.of_volume(volume)
     if not snapshots:
@@ -366,7 +364,9 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
     )
     consequences = (deleted, _volume_unaffected(volume))
     undo_description = _("Deleted snapshots cannot be recovered.")
-    cancel_effect = _("Gluster deletes the snapshots one by one; those already deleted cannot be recovered.")
+    cancel_effect = _(
+        "Even if you cancel, Gluster deletes the snapshots one by one; those already deleted cannot be recovered."
+    )
     return Plan(
         title=title,
         cluster=cluster,
@@ -374,7 +374,7 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=volume,
-        affected_resources=volume_resources(volume),
+        locked_resources=volume_resources(volume),
         estimated_seconds=1.0 * n,
         cancel_effect_text=cancel_effect,
         icon="trash-2",
@@ -394,7 +394,7 @@ def _single_step_plan(
     icon: str,
 ) -> Plan:
     touches = volume_resources(snapshot.volume)
-    cancel_effect = _("Gluster completes an operation that has already started.")
+    cancel_effect = _("Even if you cancel, Gluster completes an operation that has already started.")
     return Plan(
         title=step.title,
         cluster=cluster,
@@ -402,14 +402,14 @@ def _single_step_plan(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=snapshot.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=3.0,
         cancel_effect_text=cancel_effect,
         icon=icon,
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restore(
     snapshot: Snapshot, inventory: SnapshotInventory, state: GlusterState, cluster: str, backup_snapshot_name: str = ""
 ) -> Plan:
@@ -473,7 +473,7 @@ def plan_restore(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=volume.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=15.0,
         cancel_effect_text=cancel_effect,
         icon="undo-2",
@@ -543,7 +543,7 @@ class SnapshotConfigSpec:
     activate_on_create: bool | None = None
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_config(
     volume: str, spec: SnapshotConfigSpec, inventory: SnapshotInventory, state: GlusterState, cluster: str
 ) -> Plan:
@@ -576,7 +576,7 @@ def plan_config(
         Consequence(Severity.OK, _("Existing snapshots are not affected")),
     )
     undo_description = _("Restore the previous values.")
-    cancel_effect = _("Values that were already set are kept.")
+    cancel_effect = _("If you cancel, changes that were already applied are not rolled back.")
     touches = volume_resources(volume or "all")
     return Plan(
         title=title,
@@ -585,7 +585,7 @@ def plan_config(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=volume or cluster,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=1.0,
         cancel_effect_text=cancel_effect,
         icon="sliders-horizontal",

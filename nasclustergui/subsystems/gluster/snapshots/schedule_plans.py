@@ -1,7 +1,4 @@
-"""Plans that install a snapshot schedule on the nodes and remove it.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""Plans that install a snapshot schedule on the nodes and remove it."""
 
 from __future__ import annotations
 
@@ -10,7 +7,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, volume_resources
 from nasclustergui.subsystems.gluster.pool import shell_command
@@ -27,7 +24,7 @@ def peers_in_failover_order(state: GlusterState) -> tuple[Peer, ...]:
     return tuple(sorted(connected, key=lambda peer: peer.uuid))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_schedule(
     schedule: SnapshotSchedule,
     volume: Volume,
@@ -58,7 +55,7 @@ def plan_schedule(
     )
     consequences = _consequences(schedule, peers, inventory, state, keeps_fewer=keeps_fewer)
     undo_description = _("Remove the schedule, or restore the previous one.")
-    cancel_effect = _("Nodes on which the schedule is already installed keep running it.")
+    cancel_effect = _("If you cancel, nodes on which the schedule is already installed keep running it.")
     name = volume.name
     seconds = 1.5 * len(steps)
     return Plan(
@@ -68,7 +65,7 @@ def plan_schedule(
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=name,
-        affected_resources=volume_resources(name),
+        locked_resources=volume_resources(name),
         estimated_seconds=seconds,
         cancel_effect_text=cancel_effect,
         icon="history",
@@ -101,7 +98,7 @@ def _install_step(
     return step.with_postconditions(unit_is_active(unit), unit_is_enabled(unit))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
     if not status.node_schedules:
         raise AlreadyInEffect(_("This schedule is not installed on any node."))
@@ -145,7 +142,7 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
     }[status.period]
     title = _("Remove the {period} snapshot schedule of {volume}").format(period=period_name, volume=name)
     undo_description = _("Install the schedule again.")
-    cancel_effect = _("Nodes that still have the schedule keep running it.")
+    cancel_effect = _("If you cancel, nodes that still have the schedule keep running it.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -153,7 +150,7 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
         consequences=consequences,
         undo_text=undo_description,
         confirmation_name=name,
-        affected_resources=volume_resources(name),
+        locked_resources=volume_resources(name),
         estimated_seconds=1.0 * len(steps),
         cancel_effect_text=cancel_effect,
         icon="trash-2",

@@ -60,10 +60,10 @@ def check_can_snapshot(volume: Volume, inventory: SnapshotInventory, state: Glus
         text = ngettext(
             "{volume} has reached its limit of {n} snapshot.",
             "{volume} has reached its limit of {n} snapshots.",
-            snapshot_count,
+            limit,
         )
         raise InvalidInput(
-            text.format(volume=volume.name, n=snapshot_count), hint=_("Delete some snapshots, or raise the limit.")
+            text.format(volume=volume.name, n=limit), hint=_("Delete some snapshots, or raise the limit.")
         )
     if down := [brick.name for brick in volume.bricks if brick.online is False]:
         text = _("Bricks of {volume} are offline: {bricks}.").format(volume=volume.name, bricks=", ".join(down))

@@ -1,7 +1,4 @@
-"""The plan that resolves split-brain: back up the losing copies, select the source of each entry, then verify.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""The plan that resolves split-brain: back up the losing copies, select the source of each entry, then verify."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.commands import volume_heal
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
@@ -35,7 +32,7 @@ MAX_ENTRIES_PER_PLAN = 500
 BACKUP_BATCH_SIZE = 100  # copies backed up per step
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_resolve(
     volume: Volume, decisions: Sequence[Resolution], state: GlusterState, cluster: str, *, back_up_losers: bool = True
 ) -> Plan:
@@ -73,7 +70,9 @@ def plan_resolve(
     undo = _undo_text(overwritten, backup_dir)
     touches = volume_resources(name, "heal")
     seconds = 2.0 + 0.5 * len(needs_command)
-    cancel_effect = _("Entries that are already resolved stay resolved; the others remain in split-brain.")
+    cancel_effect = _(
+        "If you cancel, entries that are already resolved stay resolved; the others remain in split-brain."
+    )
     return Plan(
         title=title,
         cluster=cluster,
@@ -81,7 +80,7 @@ def plan_resolve(
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=seconds,
         cancel_effect_text=cancel_effect,
         icon="git-compare",

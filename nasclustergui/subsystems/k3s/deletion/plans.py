@@ -9,7 +9,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.model import (
     ConfigObject,
@@ -30,7 +30,7 @@ DELETION_SECONDS = 180.0
 _SYSTEM_NAMESPACES = ("default", "kube-system", "kube-public", "kube-node-lease")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete(state: K3sState, key: str, cluster: str) -> Plan:
     item = state.require_object(key)
     _check_deletable(state, item)
@@ -41,8 +41,8 @@ def plan_delete(state: K3sState, key: str, cluster: str) -> Plan:
         steps=(step,),
         consequences=tuple(sorted(_consequences(state, item), key=lambda consequence: -consequence.severity)),
         confirmation_name=item.name,
-        affected_resources=(object_resource_path(item.ref),),
-        cancel_effect_text=_("A deletion that has started continues."),
+        locked_resources=(object_resource_path(item.ref),),
+        cancel_effect_text=_("Even if you cancel, a deletion that has started continues."),
         icon="trash-2",
     )
 

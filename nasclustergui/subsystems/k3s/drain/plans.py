@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.drain.fates import (
     DrainOptions,
@@ -26,7 +26,7 @@ class DrainBlocked(InvalidInput):
     """A pod cannot be evicted, or not without a loss that the user has yet to allow."""
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_cordon(state: K3sState, key: str, cluster: str) -> Plan:
     node = require_node(state, key)
     if node.cordoned:
@@ -38,12 +38,12 @@ def plan_cordon(state: K3sState, key: str, cluster: str) -> Plan:
         cluster,
         steps=(step,),
         consequences=(effect,),
-        affected_resources=(object_resource_path(node.ref),),
+        locked_resources=(object_resource_path(node.ref),),
         icon="ban",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_uncordon(state: K3sState, key: str, cluster: str) -> Plan:
     node = require_node(state, key)
     if not node.cordoned:
@@ -57,12 +57,12 @@ def plan_uncordon(state: K3sState, key: str, cluster: str) -> Plan:
         cluster,
         steps=(step,),
         consequences=(effect,),
-        affected_resources=(object_resource_path(node.ref),),
+        locked_resources=(object_resource_path(node.ref),),
         icon="play",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_drain(state: K3sState, key: str, options: DrainOptions, cluster: str) -> Plan:
     """Cordon the node, evict its pods and wait for their replacements. Raises DrainBlocked if a pod blocks that."""
     node = require_node(state, key)
@@ -91,8 +91,8 @@ def plan_drain(state: K3sState, key: str, options: DrainOptions, cluster: str) -
         consequences=tuple(sorted(_consequences(node, fates), key=lambda consequence: -consequence.severity)),
         undo_text=_("Uncordon the node. Pods that have moved do not move back."),
         confirmation_name=node.display_name,
-        affected_resources=(DRIVER,),
-        cancel_effect_text=_("The node stays cordoned, and no further pods are evicted."),
+        locked_resources=(DRIVER,),
+        cancel_effect_text=_("If you cancel, the node stays cordoned, and no further pods are evicted."),
         icon="log-out",
     )
 

@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command, with_k3s_on_path
@@ -42,7 +42,7 @@ def api_is_ready(server: str) -> Postcondition:
     return command_succeeds(description, command, node=server, timeout=START_TIMEOUT_SECONDS)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_renew_certificates(survey: HostSurvey, cluster: str) -> Plan:
     """Restart K3s where certificates are due, one node at a time and servers first."""
     now = plan_time()
@@ -80,8 +80,8 @@ def plan_renew_certificates(survey: HostSurvey, cluster: str) -> Plan:
         cluster=cluster,
         steps=tuple(steps),
         consequences=(*consequences, Consequence(Severity.INFO, _("Pods keep running"))),
-        affected_resources=(DRIVER, *(f"node/{host.profile_node}/system" for host in due)),
-        cancel_effect_text=_("No further nodes are restarted."),
+        locked_resources=(DRIVER, *(f"node/{host.profile_node}/system" for host in due)),
+        cancel_effect_text=_("If you cancel, no further nodes are restarted."),
         icon="shield-check",
     )
 
@@ -110,7 +110,7 @@ def _recovery_conditions(host: K3sHost) -> list[Postcondition]:
     return conditions
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_snapshot(survey: HostSurvey, node: str, folder: str, cluster: str) -> Plan:
     """Save the datastore and the token in a folder of a server, by default of the first that has them."""
     running = (host for host in survey.servers if host.is_running and node in ("", host.profile_node))
@@ -157,7 +157,7 @@ def plan_snapshot(survey: HostSurvey, node: str, folder: str, cluster: str) -> P
         cluster,
         (step,),
         consequences,
-        affected_resources=(f"node/{host.profile_node}/system",),
+        locked_resources=(f"node/{host.profile_node}/system",),
         icon="camera",
     )
 

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.manifests.model import (
     FIELD_MANAGER,
@@ -28,7 +28,7 @@ FORCE_CONFLICTS = "--force-conflicts"
 MAX_SHOWN_BYTES = 2**16
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_apply(preview: ApplyPreview, cluster: str) -> Plan:
     """Apply the objects that differ, then wait for their rollouts."""
     changes = preview.changes
@@ -53,8 +53,10 @@ def plan_apply(preview: ApplyPreview, cluster: str) -> Plan:
         steps=tuple(steps),
         consequences=(*_warnings(preview), *_summary(changes)),
         undo_text=_("Apply the earlier manifests, and delete the new objects."),
-        cancel_effect_text=_("Objects that were already applied stay. Apply the manifests again to continue."),
-        affected_resources=tuple(object_resource_path(change.ref) for change in changes),
+        cancel_effect_text=_(
+            "If you cancel, objects that were already applied stay. Apply the manifests again to continue."
+        ),
+        locked_resources=tuple(object_resource_path(change.ref) for change in changes),
         icon="file-diff",
     )
 

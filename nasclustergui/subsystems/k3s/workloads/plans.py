@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_object_command, object_resource_path
 from nasclustergui.subsystems.k3s.model import Container, K3sState, Kind, ObjectRef, Pod, Workload
 from nasclustergui.subsystems.k3s.scheduling import (
@@ -32,7 +32,7 @@ from nasclustergui.subsystems.k3s.workloads.model import (
 _IMAGE = re.compile(r"[A-Za-z0-9\[]([\w.:/@\[\]-]{0,500}\w)?", re.ASCII)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_scale(state: K3sState, key: str, replicas: int, cluster: str) -> Plan:
     workload = require_workload(state, key, SCALABLE_KINDS)
     ref = workload.ref
@@ -66,7 +66,7 @@ def plan_scale(state: K3sState, key: str, replicas: int, cluster: str) -> Plan:
     return _plan(workload, with_rollout_wait(step, ref), consequences, cluster=cluster, undo=undo, icon="scale")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_restart(state: K3sState, key: str, cluster: str) -> Plan:
     workload = require_workload(state, key, ROLLOUT_KINDS)
     if reason := _reason_pods_are_not_replaced(workload):
@@ -81,7 +81,7 @@ def plan_restart(state: K3sState, key: str, cluster: str) -> Plan:
     return _replacement_plan(state, workload, step, cluster=cluster, undo="", icon="rotate-cw")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_image(state: K3sState, key: str, container_name: str, image: str, cluster: str) -> Plan:
     """Change the image of a container, whose name may be empty if there is only one."""
     workload = require_workload(state, key, IMAGE_KINDS)
@@ -108,7 +108,7 @@ def plan_set_image(state: K3sState, key: str, container_name: str, image: str, c
     return _replacement_plan(state, workload, step, cluster=cluster, undo=undo, icon="tag")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rollback(state: K3sState, history: RolloutHistory, number: int, cluster: str) -> Plan:
     """Restore the pod template of a revision, or of the previous one if `number` is 0."""
     workload = require_workload(state, history.workload.key, ROLLOUT_KINDS)
@@ -263,9 +263,9 @@ def _plan(
         consequences=tuple(sorted(listed, key=lambda consequence: -consequence.severity)),
         undo_text=undo,
         confirmation_name=workload.name,
-        affected_resources=(object_resource_path(workload.ref),),
+        locked_resources=(object_resource_path(workload.ref),),
         cancel_effect_text=_("Cancelling restores the previous setting.")
         if step.undo_command
-        else _("Kubernetes continues the rollout."),
+        else _("Even if you cancel, Kubernetes continues the rollout."),
         icon=icon,
     )

@@ -1,6 +1,6 @@
 """Plans that set up and remove central log collection.
 
-Steps with the driver "nodes" are plain commands that run on a node. `affected_resources` lists what a plan
+Steps with the driver "nodes" are plain commands that run on a node. `locked_resources` lists what a plan
 locks against other plans.
 """
 
@@ -19,7 +19,7 @@ from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import files_deleted_postcondition, write_file_step
-from nasclustergui.machines.packages import package_command, packages_are_installed
+from nasclustergui.machines.packages import apt_script_command, packages_are_installed
 from nasclustergui.machines.postconditions import unit_is_stopped, unit_listens
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.logs.collect.model import (
@@ -290,7 +290,7 @@ def _role_steps(
     if missing:
         title = _("Install {packages}").format(packages=", ".join(missing))
         undo_text = _("Removed when the log collection is stopped")
-        install = package_command(_INSTALL_SCRIPT, *missing)
+        install = apt_script_command(_INSTALL_SCRIPT, *missing)
         yield _node_step(title, node, command=install, undo_text=undo_text, risk=Risk.CAUTION).with_postconditions(
             packages_are_installed(missing)
         )
@@ -332,7 +332,7 @@ def _node_step(title: str, node: str, command: Command, undo_text: str, risk: Ri
 
 
 def collection_plan(title: str, cluster: str, steps: list[Step], consequences: list[Consequence], undo: str) -> Plan:
-    affected_resources = tuple(
+    locked_resources = tuple(
         resource_path("node", node, "system") for node in dict.fromkeys(step.node for step in steps)
     )
     effect = _("Nodes that are already done keep their changes. Run it again to continue.")
@@ -343,7 +343,7 @@ def collection_plan(title: str, cluster: str, steps: list[Step], consequences: l
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=undo,
-        affected_resources=affected_resources,
+        locked_resources=locked_resources,
         cancel_effect_text=effect,
         icon=icon,
     )

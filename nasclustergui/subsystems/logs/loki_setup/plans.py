@@ -52,7 +52,7 @@ def plan_set_up_loki(state: LokiSetupState, spec: LokiSpec, cluster: str) -> Pla
         consequences.insert(0, Consequence(Severity.WARN, _("Loki refuses new lines"), storage_full_text(server)))
     title = _("Set up Loki on {node}").format(node=spec.node)
     plan = collection_plan(title, cluster, steps, consequences, undo=_("Remove Loki, which also removes Alloy."))
-    return replace(plan, affected_resources=(*plan.affected_resources, LOKI_SETUP_RESOURCE))
+    return replace(plan, locked_resources=(*plan.locked_resources, LOKI_SETUP_RESOURCE))
 
 
 def plan_remove_loki(state: LokiSetupState, cluster: str) -> Plan:

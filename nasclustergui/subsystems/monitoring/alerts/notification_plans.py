@@ -14,7 +14,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
@@ -23,8 +23,8 @@ from nasclustergui.subsystems.monitoring.alerts.delivery import (
     unreachable_central_nodes,
 )
 from nasclustergui.subsystems.monitoring.alerts.plan_building import (
-    AFFECTED_RESOURCES,
     ICON,
+    LOCKED_RESOURCES,
     build_alert_plan,
     missed_change_warnings,
     nodes_running_managed,
@@ -46,7 +46,7 @@ from nasclustergui.subsystems.monitoring.model import (
 )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_unnamed_receivers(
     state: MonitoringState, receivers: Receivers, password: Secret | None, cluster: str
 ) -> Plan:
@@ -69,7 +69,7 @@ def require_alertmanagers(state: MonitoringState) -> list[MonitoringNode]:
     return node_states
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_replace_receivers(state: MonitoringState, receivers: Receivers, password: Secret | None, cluster: str) -> Plan:
     """Plan replacing all receivers. The secrets of named ones must be references. Raises InvalidInput."""
     node_states = require_alertmanagers(state)
@@ -148,7 +148,7 @@ def webhook_warnings(node: str, unavailable: Sequence[str]) -> list[Consequence]
     return [Consequence(Severity.WARN, title.format(node=node, webhooks=", ".join(unavailable)), text)]
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_test_notification(state: MonitoringState, cluster: str) -> Plan:
     """Plan sending a test notification from each Alertmanager. Raises InvalidInput if there is no receiver."""
     node_states = nodes_running_managed(state, ALERTMANAGER)
@@ -180,5 +180,5 @@ def plan_test_notification(state: MonitoringState, cluster: str) -> Plan:
         Step(title, node_state.node, command, driver="nodes", unverified_reason=reason) for node_state in node_states
     )
     return Plan(
-        title, cluster, steps, affected_resources=AFFECTED_RESOURCES, estimated_seconds=15.0 * len(steps), icon=ICON
+        title, cluster, steps, locked_resources=LOCKED_RESOURCES, estimated_seconds=15.0 * len(steps), icon=ICON
     )

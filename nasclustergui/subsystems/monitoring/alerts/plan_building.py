@@ -23,7 +23,7 @@ from nasclustergui.subsystems.monitoring.model import (
 )
 
 ICON = "bell"
-AFFECTED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
+LOCKED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
 
 
 def missed_change_warnings(state: MonitoringState, updated: Sequence[MonitoringNode]) -> Iterable[Consequence]:
@@ -90,7 +90,7 @@ def build_alert_plan(
         steps=steps,
         consequences=tuple(consequences),
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=1.0,
         icon=ICON,
         rollback_on_failure=True,

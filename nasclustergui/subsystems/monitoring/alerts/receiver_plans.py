@@ -7,11 +7,11 @@ from dataclasses import replace
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import NTFY_QUERY
 from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_replace_receivers
-from nasclustergui.subsystems.monitoring.alerts.plan_building import AFFECTED_RESOURCES, ICON
+from nasclustergui.subsystems.monitoring.alerts.plan_building import ICON, LOCKED_RESOURCES
 from nasclustergui.subsystems.monitoring.alerts.receiver_kinds import TELEGRAM_API_URL, validate_receiver
 from nasclustergui.subsystems.monitoring.alerts.secret_files import copy_secrets_step
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, MonitoringState, NamedReceiver, ReceiverKind
@@ -25,7 +25,7 @@ def require_receiver(state: MonitoringState, name: str) -> NamedReceiver:
     raise NotFound(_("There is no receiver named {name}.").format(name=name), field="name")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_receiver(state: MonitoringState, receiver: NamedReceiver, cluster: str) -> Plan:
     """Plan adding a receiver, whose URL and token are not references yet. Raises InvalidInput with the field."""
     if receiver in state.receivers.named:
@@ -38,7 +38,7 @@ def plan_add_receiver(state: MonitoringState, receiver: NamedReceiver, cluster: 
     return replace(plan_replace_receivers(state, receivers, password=None, cluster=cluster), title=title)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change_receiver(state: MonitoringState, receiver: NamedReceiver, cluster: str) -> Plan:
     """Plan changing a receiver. An unchanged reference keeps its secret. Raises InvalidInput with the field."""
     before = require_receiver(state, receiver.name)
@@ -53,7 +53,7 @@ def plan_change_receiver(state: MonitoringState, receiver: NamedReceiver, cluste
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_remove_receiver(state: MonitoringState, name: str, cluster: str) -> Plan:
     """Plan removing a receiver and its secrets. One without a name is given by its address. Raises NotFound."""
     before = webhooks.with_secret_references(state.receivers)
@@ -63,14 +63,14 @@ def plan_remove_receiver(state: MonitoringState, name: str, cluster: str) -> Pla
     return replace(plan_replace_receivers(state, before.without([name]), password=None, cluster=cluster), title=title)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_copy_secrets(state: MonitoringState, source: str, target: str, cluster: str) -> Plan:
     """Plan copying the secret URLs, the tokens and the SMTP password to another node. Raises InvalidInput."""
     managed = {node_state.node for node_state in state.nodes if node_state.component(ALERTMANAGER).is_managed_by_app}
     if source == target or not {source, target} <= managed:
         raise InvalidInput(_("Specify two nodes whose Alertmanager the application manages."), field="source")
     step = copy_secrets_step(source, target)
-    return Plan(step.title, cluster, (step,), affected_resources=AFFECTED_RESOURCES, estimated_seconds=1.0, icon=ICON)
+    return Plan(step.title, cluster, (step,), locked_resources=LOCKED_RESOURCES, estimated_seconds=1.0, icon=ICON)
 
 
 def _conceal_secrets(receiver: NamedReceiver) -> NamedReceiver:

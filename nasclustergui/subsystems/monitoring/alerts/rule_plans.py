@@ -16,7 +16,7 @@ from nasclustergui.core.errors import AlreadyInEffect, NotFound, raise_first_inv
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.heartbeat.commands import write_step
 from nasclustergui.subsystems.monitoring import postconditions
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
@@ -49,7 +49,7 @@ from nasclustergui.subsystems.monitoring.model import (
 _CHECK_RULES = check_or_restore_command("promtool check rules", RULES_FILE)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_save_rule(state: MonitoringState, rule: AlertRule, cluster: str) -> Plan:
     """Plan saving a new or changed rule. Raises AlreadyInEffect, or InvalidInput with the field."""
     before = _find_rule(state, rule.name)
@@ -65,7 +65,7 @@ def plan_save_rule(state: MonitoringState, rule: AlertRule, cluster: str) -> Pla
     return _rules_plan(title, cluster, save, consequence, state=state, rules=rules)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_rule(state: MonitoringState, name: str, cluster: str) -> Plan:
     """Plan deleting a rule; a built-in rule is reset to its default instead. Raises NotFound or AlreadyInEffect."""
     before = _find_rule(state, name)
@@ -90,7 +90,7 @@ def plan_delete_rule(state: MonitoringState, name: str, cluster: str) -> Plan:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_rules(state: MonitoringState, cluster: str) -> Plan:
     """Plan enabling the built-in rules if no rule is enabled, and otherwise loading the enabled ones into Prometheus.
 

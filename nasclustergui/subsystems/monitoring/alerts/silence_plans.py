@@ -11,7 +11,7 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Step, as_bookkeeping
-from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring import commands, postconditions
@@ -41,7 +41,7 @@ AMTOOL = ("amtool", "--alertmanager.url=http://localhost:9093", "silence")
 _EXPIRE_SCRIPT = f"""{" ".join(AMTOOL)} query | grep -F -- "$1" | cut -d' ' -f1 | xargs -r {" ".join(AMTOOL)} expire"""
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem_title: str = "") -> Plan:
     """Plan adding a silence, generating an ID if it has none.
 
@@ -81,7 +81,7 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_end_silence(state: MonitoringState, silence_id: str, cluster: str, problem_title: str = "") -> Plan:
     """Plan ending a silence or an acknowledgement.
 
@@ -176,7 +176,7 @@ def _unreachable_alertmanager_warnings(state: MonitoringState, silence: Silence)
     ]
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_acknowledge(state: MonitoringState, problem: Problem, user: str, note: str, cluster: str) -> Plan:
     """Plan acknowledging a problem, so that other administrators see who is handling it."""
     title = _("Acknowledge: {problem}").format(problem=problem.title)

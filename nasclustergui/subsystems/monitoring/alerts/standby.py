@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.packages import package_command
+from nasclustergui.machines.packages import apt_script_command
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState
@@ -40,7 +40,7 @@ def choose_alerting_nodes(state: MonitoringState, central_node: str, standby_nod
 def restrict_ports_step(node: str, peer: MonitoringNode) -> Step:
     """Build the step that lets only the other node of the pair reach the node's Alertmanager."""
     title = _("Restrict Alertmanager's ports to {node} with nftables").format(node=peer.node)
-    command = package_command(resource_text("monitoring", "peer_filter.sh"), peer.host)
+    command = apt_script_command(resource_text("monitoring", "peer_filter.sh"), peer.host)
     is_loaded = command_succeeds(_("The nftables rules are loaded"), LIST_NFT_RULES_COMMAND)
     return Step(title, node, command, driver="nodes").with_postconditions(is_loaded)
 

@@ -71,8 +71,8 @@ def plan_set_up_grafana(
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=_("Remove Grafana."),
-        affected_resources=(SETUP_RESOURCE, resource_path("node", spec.node, "system")),
-        cancel_effect_text=_("Run the setup again to continue."),
+        locked_resources=(SETUP_RESOURCE, resource_path("node", spec.node, "system")),
+        cancel_effect_text=_("If you cancel, run the setup again to continue."),
         icon=ICON,
     )
 
@@ -91,7 +91,7 @@ def plan_remove_grafana(state: GrafanaState, cluster: str) -> Plan:
         cluster=cluster,
         steps=tuple(steps),
         consequences=(Consequence(Severity.WARN, title, _("Metrics and logs are kept.")),),
-        affected_resources=("grafana", resource_path("node", facts.node, "system")),
+        locked_resources=("grafana", resource_path("node", facts.node, "system")),
         icon=ICON,
     )
 
@@ -115,7 +115,7 @@ def plan_push_dashboards(server: ServerProfile, profile: Profile) -> Plan:
         steps=(step.with_postconditions(_has_dashboards()),),
         consequences=tuple(consequences),
         undo_text=_("Restore the previous version of a dashboard in Grafana."),
-        affected_resources=("grafana/dashboards",),
+        locked_resources=("grafana/dashboards",),
         icon=ICON,
     )
 

@@ -15,7 +15,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_test_notification
-from nasclustergui.subsystems.monitoring.alerts.plan_building import AFFECTED_RESOURCES
+from nasclustergui.subsystems.monitoring.alerts.plan_building import LOCKED_RESOURCES
 from nasclustergui.subsystems.monitoring.alerts.readiness import Finding, Readiness, Requirement, check_requirements
 from nasclustergui.subsystems.monitoring.dialogs.notification_setup import NotificationSetupDialog
 from nasclustergui.subsystems.monitoring.model import MonitoringState
@@ -73,7 +73,7 @@ class NotificationSetup(QObject):
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         if (
-            plan.affected_resources != AFFECTED_RESOURCES
+            plan.locked_resources != LOCKED_RESOURCES
         ):  # it does not lock the monitoring resource, so it is not a monitoring plan
             return
         # the recipe records which function built the plan
@@ -103,7 +103,7 @@ class NotificationSetup(QObject):
         self.dialog.show_findings(findings, self._activity(self._state))
 
     def _activity(self, state: MonitoringState) -> str:
-        job = next((job for job in self._jobs.running() if job.affected_resources == AFFECTED_RESOURCES), None)
+        job = next((job for job in self._jobs.running() if job.locked_resources == LOCKED_RESOURCES), None)
         if job is not None and job.step_count:
             text = _("{title}: step {step} of {steps}")
             return text.format(title=job.title, step=job.step_number, steps=job.step_count)

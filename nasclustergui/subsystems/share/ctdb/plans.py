@@ -8,16 +8,16 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.availability import takeover_candidates
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, CtdbMember, ShareState
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 RESUME_COMMANDS = {CtdbFlag.STOPPED: "continue", CtdbFlag.DISABLED: "enable"}
-_AFFECTED_RESOURCES = ("share/addresses",)
+_LOCKED_RESOURCES = ("share/addresses",)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_move_address(state: ShareState, address: str, node: str, cluster: str) -> Plan:
     names = {"address": address, "node": node}
     target = _require_member(state, node)
@@ -47,12 +47,12 @@ def plan_move_address(state: ShareState, address: str, node: str, cluster: str) 
             Consequence(Severity.INFO, _("CTDB may move the address again the next time it rebalances addresses")),
         ),
         undo_text=_("Move the address back."),
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         icon="arrow-left-right",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_enable_node(state: ShareState, node: str, cluster: str) -> Plan:
     member = _require_member(state, node)
     title = _("Enable {node} in CTDB").format(node=node)
@@ -72,7 +72,7 @@ def plan_enable_node(state: ShareState, node: str, cluster: str) -> Plan:
             Consequence(Severity.WARN, _("Addresses may move to the node, and their clients must reconnect")),
         ),
         undo_text=_("Run “ctdb disable” on the node."),
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         icon="play",
     )
     return plan.with_postconditions(Postcondition(is_enabled_text, "ctdb-node-enabled", {"node": node}, timeout=60.0))

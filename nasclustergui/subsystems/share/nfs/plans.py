@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
@@ -25,7 +25,7 @@ from nasclustergui.subsystems.share.nfs.consequences import (
 )
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
-from nasclustergui.subsystems.share.nfs.steps import AFFECTED_RESOURCES, config_step, requires_restart
+from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
 from nasclustergui.subsystems.share.volume_options import (
@@ -42,7 +42,7 @@ cd -P "$1"
 """
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Plan:
     config = require_config(state)
     export = replace(validate_export(export), id=config.revision + 1)
@@ -66,10 +66,10 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         risk=Risk.SAFE,
     )
     steps = (*_volume_steps(state, export, plan.nodes), *plan.steps)
-    return replace(plan, steps=steps, affected_resources=(*AFFECTED_RESOURCES, f"gluster/{export.volume}/settings"))
+    return replace(plan, steps=steps, locked_resources=(*LOCKED_RESOURCES, f"gluster/{export.volume}/settings"))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
     """Plan new values for some fields of `NfsExport`. Its name and location cannot change."""
     config = require_config(state)
@@ -89,7 +89,7 @@ def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any],
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_export(state: ShareState, name: str, cluster: str) -> Plan:
     config = require_config(state)
     export = config.require_export(name)
@@ -116,7 +116,7 @@ def plan_set_volume_options(volume: str, node: str, cluster: str) -> Plan:
         steps=(volume_options_step(volume, node), no_quick_read_step(volume, node)),
         consequences=(volume_options_consequence(volume),),
         undo_text=_("Change the volume's options again."),
-        affected_resources=(f"gluster/{volume}/settings",),
+        locked_resources=(f"gluster/{volume}/settings",),
         estimated_seconds=5.0,
     )
 
@@ -145,7 +145,7 @@ def _plan_exports(
         steps=in_parallel(title, (replace(step, risk=risk) for step in steps)),
         consequences=(*overwrite_warnings(servers), *consequences),
         undo_text=undo,
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=10.0,
         rollback_on_failure=True,
     )

@@ -11,12 +11,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
-from nasclustergui.machines.packages import install_step, package_command
+from nasclustergui.machines.packages import apt_script_command, install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
@@ -31,7 +31,7 @@ from nasclustergui.subsystems.share.nfs.facts import (
 )
 from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
-from nasclustergui.subsystems.share.nfs.steps import AFFECTED_RESOURCES, config_step
+from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step
 from nasclustergui.subsystems.share.nfs.version import parse_version
 
 _RPCBIND_PORT = 111
@@ -49,7 +49,7 @@ shift
 systemctl disable --now "$unit" && rm -f -- "$@" && systemctl daemon-reload"""
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Plan:
     """Plan the setup, or whatever is missing of it. Existing exports are kept."""
     _require_shared_directory(state)
@@ -66,7 +66,7 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
         steps=tuple(steps) if config.exports else in_parallel(title, steps),
         consequences=(*overwrite_warnings(servers), *warnings, failover_note(), readdir_failure_note()),
         undo_text=_("To end NFS access to the files, delete the exports."),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=60.0,
         cancel_effect_text=_("Run the setup again to complete it."),
     )
@@ -122,7 +122,7 @@ def _install_step(facts: NfsNodeFacts) -> Step:
     step = install_step(facts.node, PACKAGES)
     if facts.needs_backports:
         script = load_compact_script("share", "nfs/backports.sh")
-        step = replace(step, command=package_command(script, "trixie-backports", *PACKAGES))
+        step = replace(step, command=apt_script_command(script, "trixie-backports", *PACKAGES))
     elif facts.has_crashing_release:
         text = _("{node} has NFS-Ganesha 5 or 6, which crashes with GlusterFS.").format(node=facts.node)
         raise InvalidInput(text, hint=_("Install release 4 or 9."))

@@ -14,7 +14,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
 from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsExport, NfsServer
 
-AFFECTED_RESOURCES = ("share/nfs",)
+LOCKED_RESOURCES = ("share/nfs",)
 _APPLY_CONFIG = """set -e
 cat >"$1.new"
 [ "$(wc -c <"$1.new")" = "$2" ]

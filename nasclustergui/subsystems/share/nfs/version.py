@@ -9,13 +9,13 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import clients_text, failover_text, overwrite_warnings
 from nasclustergui.subsystems.share.nfs.model import NFS_VERSIONS, NfsExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
-from nasclustergui.subsystems.share.nfs.steps import AFFECTED_RESOURCES, config_step
+from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step
 
 
 def normalize_version(text: str) -> str:
@@ -39,7 +39,7 @@ def require_versions_allowed(exports: Iterable[NfsExport], highest_version: str)
             raise InvalidInput(text.format(name=export.name, key=NFS_VERSION_KEY), field="versions")
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_nfs_version(state: ShareState, version: str, cluster: str) -> Plan:
     before = require_config(state)
     version = parse_version(version)
@@ -61,7 +61,7 @@ def plan_set_nfs_version(state: ShareState, version: str, cluster: str) -> Plan:
         ),
         consequences=tuple(consequences),
         undo_text=_("Restore the previous value and enforce it."),
-        affected_resources=AFFECTED_RESOURCES,
+        locked_resources=LOCKED_RESOURCES,
         estimated_seconds=5.0 * len(servers),
         rollback_on_failure=True,
     )

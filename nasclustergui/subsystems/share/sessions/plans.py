@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbSession
@@ -18,7 +18,7 @@ from nasclustergui.subsystems.share.sessions.model import file_handles
 from nasclustergui.subsystems.share.texts import client_text, connected_clients_text, unsaved_files_text
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_close_session(state: ShareState, session_id: str, cluster: str) -> Plan:
     session = next((session for session in state.sessions if session.id == session_id), None)
     if session is None:
@@ -35,7 +35,7 @@ def plan_close_session(state: ShareState, session_id: str, cluster: str) -> Plan
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_close_file(state: ShareState, handle_id: str, cluster: str) -> Plan:
     """Disconnect the file's client from the share, because smbcontrol cannot close a single file."""
     handle = next((handle for handle in file_handles(state) if handle.id == handle_id), None)
@@ -83,6 +83,6 @@ def _closing_plan(title: str, cluster: str, steps: Sequence[Step], consequence: 
         steps=tuple(steps),
         consequences=(consequence,),
         undo_text=_("Most clients reconnect by themselves. To keep a user out, disable the user first."),
-        affected_resources=("share/sessions",),
+        locked_resources=("share/sessions",),
         icon="unplug",
     )

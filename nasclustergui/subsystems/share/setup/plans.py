@@ -8,7 +8,7 @@ from dataclasses import asdict, replace
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Plan, Step, in_parallel
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.packages import install_step
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Plan:
     """Plan what is missing. Raises AlreadyInEffect, NameTaken or InvalidInput."""
     setup = smb_setup_steps(facts, spec)
@@ -38,8 +38,10 @@ def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Plan:
         steps=setup.steps,
         consequences=setup.consequences,
         undo_text=_("Each node has a backup of its earlier configuration in {path}.").format(path=SAMBA_BACKUP_DIR),
-        cancel_effect_text=_("Samba's earlier configuration is restored. Packages and firewall rules stay."),
-        affected_resources=("share", *volume_settings, *(f"node/{name}/system" for name in changed_nodes)),
+        cancel_effect_text=_(
+            "If you cancel, Samba's earlier configuration is restored. Packages and firewall rules stay."
+        ),
+        locked_resources=("share", *volume_settings, *(f"node/{name}/system" for name in changed_nodes)),
         icon="plus",
         rollback_on_failure=True,
     )

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
@@ -30,10 +30,10 @@ from nasclustergui.subsystems.share.volume_options import (
     volume_options_step,
 )
 
-_AFFECTED_RESOURCES = ("share/smb",)
+_LOCKED_RESOURCES = ("share/smb",)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
     node = require_registry_node(state)
     spec = replace(spec, directory=spec.directory.strip("/"))
@@ -62,12 +62,12 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
         consequences=_by_severity(*consequences),
         undo_text=_("Delete the share. Its files are kept."),
         confirmation_name=spec.name,
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         icon="plus",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
     """`changes` has the fields of `ShareSpec` to change, so that other people's changes to the rest are kept."""
     share = require_registry_share(state, name)
@@ -105,12 +105,12 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
         consequences=_by_severity(*consequences),
         undo_text=_("Edit the share again."),
         confirmation_name=share.name,
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         icon="pencil",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
     share = require_registry_share(state, name)
     node = require_admin_node(state)
@@ -133,7 +133,7 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
         consequences=_by_severity(*consequences),
         undo_text=_("Create the share again. Share permissions that were set from Windows are not restored."),
         confirmation_name=share.name,
-        affected_resources=_AFFECTED_RESOURCES,
+        locked_resources=_LOCKED_RESOURCES,
         icon="trash-2",
     )
 

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareState
 from nasclustergui.subsystems.share.texts import connected_clients_text
@@ -42,7 +42,7 @@ def require_account(accounts: Iterable[ClusterAccount], name: str) -> ClusterAcc
     raise NotFound(_("There is no SMB user or group named “{name}”.").format(name=name))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_user(
     state: ShareState,
     name: str,
@@ -78,7 +78,7 @@ def plan_add_user(
     return _account_plan(title, cluster, all_steps, consequences, undo=_("Delete the user."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_change_password(state: ShareState, name: str, password: Secret, cluster: str) -> Plan:
     node = require_admin_node(state)
     user = require_account(smb_users(state), name)
@@ -90,7 +90,7 @@ def plan_change_password(state: ShareState, name: str, password: Secret, cluster
     return _account_plan(step.title, cluster, [step], consequences, undo=_("Set the previous password again."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_set_user_state(state: ShareState, name: str, wanted: AccountState, cluster: str) -> Plan:
     """Plan to enable or disable a user."""
     node = require_admin_node(state).name
@@ -111,7 +111,7 @@ def plan_set_user_state(state: ShareState, name: str, wanted: AccountState, clus
     return _account_plan(title, cluster, [step], consequences, undo=_("Undo it in the audit log."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_user(state: ShareState, name: str, cluster: str) -> Plan:
     node = require_admin_node(state).name
     user = require_account(smb_users(state), name)
@@ -129,7 +129,7 @@ def plan_delete_user(state: ShareState, name: str, cluster: str) -> Plan:
     return replace(plan, confirmation_name=name)
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_sync_accounts(state: ShareState, cluster: str) -> Plan:
     require_admin_node(state)
     steps = [step for node in account_nodes(state) for step in copy_accounts_steps(state, node)]
@@ -139,7 +139,7 @@ def plan_sync_accounts(state: ShareState, cluster: str) -> Plan:
     return _account_plan(title, cluster, in_parallel(title, steps), undo=_("Undo it in the audit log."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_group(
     state: ShareState, name: str, members: tuple[str, ...], cluster: str, *, gid: int | None = None
 ) -> Plan:
@@ -157,7 +157,7 @@ def plan_add_group(
     return _account_plan(title, cluster, in_parallel(title, steps), undo=_("Delete the group."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_edit_group(
     state: ShareState, name: str, cluster: str, *, add: tuple[str, ...] = (), remove: tuple[str, ...] = ()
 ) -> Plan:
@@ -178,7 +178,7 @@ def plan_edit_group(
     return _account_plan(title, cluster, in_parallel(title, steps), consequences, undo=_("Undo it in the audit log."))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete_group(state: ShareState, name: str, cluster: str) -> Plan:
     nodes = require_all_members(state)
     group = require_account(smb_groups(state), name)
@@ -202,7 +202,7 @@ def _account_plan(
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo_text=undo,
-        affected_resources=("share/users",),
+        locked_resources=("share/users",),
         icon="users",
         rollback_on_failure=steps[0].undo_command is not None,
     )

@@ -31,7 +31,7 @@ def gluster(words: str) -> Command:
 def make_plan(title: str, words: str, back: str = "", node: str = "node1") -> Plan:
     undo = gluster(back) if back else None
     return Plan(
-        title, "lab", (Step(title, node, gluster(words), "gluster", undo_command=undo),), affected_resources=TOUCHES
+        title, "lab", (Step(title, node, gluster(words), "gluster", undo_command=undo),), locked_resources=TOUCHES
     )
 
 
@@ -45,7 +45,7 @@ def record(log: AuditLog, plan: Plan, outcome: str = "done", output: str = "") -
     step = plan.steps[0]
     name = plan.title
     more = {"node": step.node, "command": str(step.command), "step": 1, "steps": 1}
-    log.write(AuditEntry("start", "lab", name, name, touches=plan.affected_resources, back=undo_plan_json(plan)))
+    log.write(AuditEntry("start", "lab", name, name, touches=plan.locked_resources, back=undo_plan_json(plan)))
     log.write(AuditEntry("begin", "lab", name, name, **more))  # type: ignore[arg-type]
     log.write(AuditEntry("result", "lab", name, name, outcome=outcome, output=output, **more))  # type: ignore[arg-type]
     log.write(AuditEntry("end", "lab", name, name, outcome=outcome))

@@ -23,7 +23,7 @@ from nasclustergui.keyvalue.keys.view import actions
 from nasclustergui.keyvalue.keys.view.items import ItemHighlight, ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.keyvalue.keys.view.table_model import VALUE_COLUMN
-from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchState, WatchStateKind
 from nasclustergui.subsystems.etcd import keyspace
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
@@ -75,7 +75,7 @@ class FakeWatch:
         self.stopped = False
         self.ended = False
         FakeWatch.instances.append(self)
-        on_state(WatchState(WatchKind.CONNECTED, "https://a", start))
+        on_state(WatchState(WatchStateKind.CONNECTED, "https://a", start))
 
     def stop(self) -> None:
         self.stopped = True
@@ -258,13 +258,13 @@ def test_broken_watch_is_shown_and_missed_changes_are_reloaded(make: Callable[..
     world = make(KEYS)
     section = world.section
     assert section.live_badge.label == "Live"
-    world.watch.on_state(WatchState(WatchKind.LOST, "https://a", 9, "the connection was lost"))
+    world.watch.on_state(WatchState(WatchStateKind.LOST, "https://a", 9, "the connection was lost"))
     world.wait_until_idle()
     assert section.live_badge.label.startswith("No updates since ")
     world.client.put(b"/silent", b"1")
     world.client.delete(b"/other")
-    world.watch.on_state(WatchState(WatchKind.COMPACTED, "https://a", world.client.revision))
-    world.watch.on_state(WatchState(WatchKind.CONNECTED, "https://a", world.client.revision + 1))
+    world.watch.on_state(WatchState(WatchStateKind.COMPACTED, "https://a", world.client.revision))
+    world.watch.on_state(WatchState(WatchStateKind.CONNECTED, "https://a", world.client.revision + 1))
     world.wait_until_idle()
     assert section.live_badge.label == "Live"
     assert world.paths()[-1] == "/silent"

@@ -6,7 +6,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import StoreError
 from nasclustergui.keyvalue.changes.feed import FeedStatus
 from nasclustergui.keyvalue.changes.view.widgets import feed_status_texts
-from nasclustergui.remote.keyvalue.types import WatchKind
+from nasclustergui.remote.keyvalue.types import WatchStateKind
 from nasclustergui.subsystems.etcd.members.view.section import MemberCard
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.ui.plans.cards import allow_line_breaks
@@ -25,7 +25,7 @@ def test_member_card_is_stale_while_etcd_is_unavailable(qapp: QApplication, qtbo
 
 
 def test_rejected_watch_has_a_well_formed_message() -> None:
-    standing = FeedStatus(kind=WatchKind.LOST, error="etcd rejected the user a with this password.")
+    standing = FeedStatus(kind=WatchStateKind.LOST, error="etcd rejected the user a with this password.")
     assert "password. Retrying" in feed_status_texts(standing)[2]
 
 

@@ -200,13 +200,13 @@ def test_overlapping_jobs_never_run_concurrently_and_all_end(
             faults.extend(
                 f"{job.title} beside {o.title}"
                 for o in running
-                if resources_overlap(job.affected_resources, o.affected_resources)
+                if resources_overlap(job.locked_resources, o.locked_resources)
             )
             before = submitted[: int(job.title)]
             faults.extend(
                 f"{job.title} before {o.title}"
                 for o in before
-                if resources_overlap(job.affected_resources, o.affected_resources) and not ended(o)
+                if resources_overlap(job.locked_resources, o.locked_resources) and not ended(o)
             )
             running.append(job)
         try:

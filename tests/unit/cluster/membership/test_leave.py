@@ -354,18 +354,18 @@ def test_removal_is_serialized_with_changes_to_affected_volumes() -> None:
     plan = removal(leaving())
     other = volume(name="other")
     for change in (plans.plan_stop, plans.plan_heal):
-        assert resources_overlap(plan.affected_resources, change(DATA, state(DATA), "lab").affected_resources)
-        assert not resources_overlap(plan.affected_resources, change(other, state(other), "lab").affected_resources)
+        assert resources_overlap(plan.locked_resources, change(DATA, state(DATA), "lab").locked_resources)
+        assert not resources_overlap(plan.locked_resources, change(other, state(other), "lab").locked_resources)
     for node, waits in (("node3", True), ("node1", False)):
         spec = VolumeSpec("new", VolumeType.DISTRIBUTE, (BrickSpec(node, "/bricks/new"),))
         assert (
             resources_overlap(
-                plan.affected_resources, plans.plan_create_volume(spec, state(DATA), "lab").affected_resources
+                plan.locked_resources, plans.plan_create_volume(spec, state(DATA), "lab").locked_resources
             )
             is waits
         )
-    assert resources_overlap(plan.affected_resources, plan_detach(peer(4), state(), "lab").affected_resources)
+    assert resources_overlap(plan.locked_resources, plan_detach(peer(4), state(), "lab").locked_resources)
     assert resources_overlap(
-        plan.affected_resources,
-        plan_drain(DrainFacts("node3", ETCD, DrainKeyState(), state()), "", "", "lab").affected_resources,
+        plan.locked_resources,
+        plan_drain(DrainFacts("node3", ETCD, DrainKeyState(), state()), "", "", "lab").locked_resources,
     )

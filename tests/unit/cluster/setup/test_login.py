@@ -59,7 +59,7 @@ def test_key_steps_are_exportable_and_create_a_key_only_if_there_is_none(has_key
     key = Path.home() / ".ssh" / "id_ed25519"
     if has_key:
         create_key(key)
-    profile = replace(DESCRIPTION.ssh_profile, ssh=SshDefaults(user="admin", port=2222, config=""))
+    profile = replace(DESCRIPTION.ssh_only_profile, ssh=SshDefaults(user="admin", port=2222, config=""))
     credentials = SetupCredentials()
     credentials.password_logins.add(("admin", "192.0.2.2"))
     with closing(Session(profile)) as session:

@@ -65,7 +65,7 @@ def test_completed_machines_only_learn_of_a_new_one() -> None:
 def test_removed_node_is_not_brought_back() -> None:
     facts = completed_facts()
     with pytest.raises(InvalidInput, match="nas4 was set up earlier"):
-        plan_setup(replace(facts, existing_profile=without_node(facts.description.ssh_profile, "nas4")))
+        plan_setup(replace(facts, existing_profile=without_node(facts.description.ssh_only_profile, "nas4")))
     with pytest.raises(InvalidInput, match="no profile"):
         plan_setup(replace(facts, existing_profile=None))
 
@@ -106,7 +106,7 @@ def test_running_time_service_is_kept(unit: str, is_configurable: bool) -> None:
 def test_all_but_the_swarm_is_exported_without_pauses() -> None:
     facts = fresh_facts(replace(ALL_SERVICES, swarm=False))
     facts = replace(facts, description=replace(facts.description, location="Köln"))
-    script = to_script(plan_setup(facts), facts.description.ssh_profile)
+    script = to_script(plan_setup(facts), facts.description.ssh_only_profile)
     assert "listen web-ui" in script
     assert "press Enter" not in script
 
@@ -119,13 +119,13 @@ def test_profile_of_another_cluster_is_not_touched(node: NodeProfile) -> None:
     with pytest.raises(NameTaken):
         SetupSession(description)
     with pytest.raises(NameTaken):
-        save_merged_profile(description.ssh_profile)
+        save_merged_profile(description.ssh_only_profile)
     assert profiles.load_profile(file) == other
 
 
 def test_later_changes_to_the_profile_are_kept() -> None:
     description = fresh_facts(ALL_SERVICES).description
-    changed = replace(with_role(description.ssh_profile, "nas3", "worker"), colour="#112233", balancers=("nas1",))
+    changed = replace(with_role(description.ssh_only_profile, "nas3", "worker"), colour="#112233", balancers=("nas1",))
     stored = without_node(changed, "nas5")
     file = profiles.save_profile(stored)
     file.write_text("# my note\n" + file.read_text())

@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.execution.guard import NullLockGuard
 from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock, LockObserver
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, parse_holder, plan_break_lock
-from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchState, WatchStateKind
 from nasclustergui.subsystems.etcd.changes.driver import run_txn
 from tests.support.etcd_memory_store import MemoryStore, wait_until
 
@@ -50,7 +50,7 @@ def bert(store: MemoryStore) -> Iterator[ClusterLock]:
 
 
 def plan(title: str = "Heal volume data", touches: str = "gluster") -> Plan:
-    return Plan(title, "lab", (), affected_resources=(touches,))
+    return Plan(title, "lab", (), locked_resources=(touches,))
 
 
 def lock_value(store: MemoryStore) -> dict[str, Any]:
@@ -302,8 +302,8 @@ def test_observer_follows_the_watch_and_ignores_older_revisions() -> None:
     store = Watching()
     observer = LockObserver("me")
     observer.start_watch(store, lambda: told.append("changed"), lambda: told.append("ask"))  # type: ignore[arg-type]
-    store.on_state(WatchState(WatchKind.CONNECTED, "u", 1))
-    store.on_state(WatchState(WatchKind.LOST, "u", 1))
+    store.on_state(WatchState(WatchStateKind.CONNECTED, "u", 1))
+    store.on_state(WatchState(WatchStateKind.LOST, "u", 1))
     store.on_events((WatchEvent(EventKind.PUT, KeyValue(LOCK_KEY_BYTES, b'{"who": "a"}', 5, 5)),))
     assert observer.status.state is LockState.HELD_BY_OTHER
     store.on_events((WatchEvent(EventKind.PUT, KeyValue(LOCK_KEY_BYTES + b"/x", b"", 6, 6)),))

@@ -30,7 +30,7 @@ from nasclustergui.machines.details.model import (
     RaidArray,
     Software,
 )
-from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailable, parse_smart
+from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailableReason, parse_smart
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from tests.support import cluster_scenes
@@ -151,14 +151,16 @@ def test_health_from_published_smartctl_output(name: str, health: DiskHealth) ->
 @pytest.mark.parametrize(
     ("name", "unavailable_reason"),
     [
-        ("usb-bridge", SmartUnavailable.USB_BRIDGE),
-        ("standby", SmartUnavailable.ASLEEP),
-        ("no-permission", SmartUnavailable.NO_PERMISSION),
-        ("virtual-qemu", SmartUnavailable.VIRTUAL),
-        ("smart-off", SmartUnavailable.OFF),
+        ("usb-bridge", SmartUnavailableReason.USB_BRIDGE),
+        ("standby", SmartUnavailableReason.ASLEEP),
+        ("no-permission", SmartUnavailableReason.NO_PERMISSION),
+        ("virtual-qemu", SmartUnavailableReason.VIRTUAL),
+        ("smart-off", SmartUnavailableReason.OFF),
     ],
 )
-def test_unavailable_reason_from_published_smartctl_output(name: str, unavailable_reason: SmartUnavailable) -> None:
+def test_unavailable_reason_from_published_smartctl_output(
+    name: str, unavailable_reason: SmartUnavailableReason
+) -> None:
     found = smart(name)
     assert found.unavailable_reason is unavailable_reason
     assert found.health is DiskHealth.UNKNOWN
@@ -188,21 +190,21 @@ def test_truncated_smart_never_crashes_and_is_never_healthy(name: str) -> None:
 @pytest.mark.parametrize(
     ("text", "unavailable_reason"),
     [
-        ("", SmartUnavailable.NO_ANSWER),
-        ("smartctl 6.6\n=======> INVALID ARGUMENT TO -j: c\n", SmartUnavailable.TOO_OLD),
-        ("smartctl: unrecognized option '--json=c'", SmartUnavailable.TOO_OLD),
-        ("[]", SmartUnavailable.UNREADABLE),
-        ('{"smartctl": 7, "smart_status": {"passed": true}}', SmartUnavailable.UNREADABLE),
-        ('{"smartctl": {}, "smart_status": {"passed": "yes"}}', SmartUnavailable.UNSUPPORTED),
+        ("", SmartUnavailableReason.NO_ANSWER),
+        ("smartctl 6.6\n=======> INVALID ARGUMENT TO -j: c\n", SmartUnavailableReason.TOO_OLD),
+        ("smartctl: unrecognized option '--json=c'", SmartUnavailableReason.TOO_OLD),
+        ("[]", SmartUnavailableReason.UNREADABLE),
+        ('{"smartctl": 7, "smart_status": {"passed": true}}', SmartUnavailableReason.UNREADABLE),
+        ('{"smartctl": {}, "smart_status": {"passed": "yes"}}', SmartUnavailableReason.UNSUPPORTED),
         (
             '{"smartctl": {}, "smart_status": [true], "ata_smart_attributes": {"table": 5}}',
-            SmartUnavailable.UNSUPPORTED,
+            SmartUnavailableReason.UNSUPPORTED,
         ),
-        ('{"smartctl": {"messages": 1}, "nvme_smart_health_information_log": []}', SmartUnavailable.UNSUPPORTED),
-        ("[" * 5000, SmartUnavailable.UNREADABLE),
+        ('{"smartctl": {"messages": 1}, "nvme_smart_health_information_log": []}', SmartUnavailableReason.UNSUPPORTED),
+        ("[" * 5000, SmartUnavailableReason.UNREADABLE),
     ],
 )
-def test_malformed_smartctl_output_is_unknown(text: str, unavailable_reason: SmartUnavailable) -> None:
+def test_malformed_smartctl_output_is_unknown(text: str, unavailable_reason: SmartUnavailableReason) -> None:
     found = parse_smart("/dev/sda", text)
     assert found.unavailable_reason is unavailable_reason
     assert found.health is DiskHealth.UNKNOWN
@@ -212,9 +214,9 @@ def test_smart_report_lists_all_disks_or_missing_smartctl() -> None:
     text = f"@@smart /dev/sda\n{recorded('smart/sata-good.json')}\n@@smart /dev/sdb\n\n@@end\n"
     first, second = parse.parse_smart_report("node1", Result(0, text))
     assert (first.device, first.health) == ("/dev/sda", DiskHealth.GOOD)
-    assert second.unavailable_reason is SmartUnavailable.NO_ANSWER
+    assert second.unavailable_reason is SmartUnavailableReason.NO_ANSWER
     (none,) = parse.parse_smart_report("node1", Result(0, "@@not-installed\n\n@@end\n"))
-    assert none.unavailable_reason is SmartUnavailable.NOT_INSTALLED
+    assert none.unavailable_reason is SmartUnavailableReason.NOT_INSTALLED
     with pytest.raises(UnexpectedOutput):
         parse.parse_smart_report("node1", Result(0, text.replace("@@end\n", "")))
 
@@ -410,7 +412,9 @@ def test_alerts_by_kind() -> None:
 
     warn = Severity.WARN
     assert told(smart=(smart("sata-pending"),)) == [(warn, "nodes/node1/smart//dev/sda")]
-    assert told(smart=(SmartData("/dev/sda", SmartUnavailable.NO_ANSWER),)) == [(warn, "nodes/node1/smart//dev/sda")]
+    assert told(smart=(SmartData("/dev/sda", SmartUnavailableReason.NO_ANSWER),)) == [
+        (warn, "nodes/node1/smart//dev/sda")
+    ]
     assert told(smart=(smart("sata-good"), smart("virtual-qemu"), smart("sata-ssd-worn"))) == []
     assert told(facts=MachineFacts(raid_arrays=(RaidArray("md0", "raid1", "active", (), 1),))) == [
         (warn, "nodes/node1/array/md0")

@@ -26,8 +26,8 @@ from nasclustergui.remote.keyvalue.types import (
     Get,
     Put,
     WatchEvent,
-    WatchKind,
     WatchState,
+    WatchStateKind,
 )
 from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager
@@ -115,7 +115,7 @@ class Recorder:
 
     @property
     def connected(self) -> bool:
-        return bool(self.states) and self.states[-1].kind is WatchKind.CONNECTED
+        return bool(self.states) and self.states[-1].kind is WatchStateKind.CONNECTED
 
     def values(self) -> list[str]:
         return [e.kv.text for e in self.events if e.kind is EventKind.PUT]
@@ -232,7 +232,7 @@ def test_lagging_watch_receives_large_changes_in_fragments(
         c.txn([], [Put(f"/large/{key}", str(number) * (400 << 10)) for key in "kl"])
     c.watch_prefix("/large/", recorder.on_events, recorder.states.append, start_revision=first)
     wait_for(lambda: len(recorder.events) == 17)
-    assert [state.kind for state in recorder.states] == [WatchKind.CONNECTED]
+    assert [state.kind for state in recorder.states] == [WatchStateKind.CONNECTED]
     revisions = [event.kv.mod_revision for event in recorder.events]
     assert revisions == sorted(revisions)
     assert len(set(revisions)) == 9
@@ -251,7 +251,7 @@ def test_watch_fails_over_from_a_frozen_member(cluster: EtcdCluster, client: Cli
     victim = cluster.index(recorder.states[-1].endpoint)
     cluster.freeze(victim)
     writer.wait_for_writes(30)
-    wait_for(lambda: recorder.states[-1].kind is WatchKind.CONNECTED and len(recorder.states) > 2)
+    wait_for(lambda: recorder.states[-1].kind is WatchStateKind.CONNECTED and len(recorder.states) > 2)
     assert recorder.states[-1].endpoint != cluster.endpoint(victim)
     frozen = c.status(cluster.endpoint(victim), timeout_seconds=0.5)
     assert frozen.error == "timed out"
@@ -333,7 +333,7 @@ def test_watch_reports_compaction(cluster: EtcdCluster, client: ClientFactory) -
     last = c.put("/compact/k", "2")
     c._call("KV.Compact", etcd_protos().CompactionRequest(revision=last))
     c.watch_prefix("/compact/", recorder.on_events, recorder.states.append, start_revision=first)
-    wait_for(lambda: [s for s in recorder.states if s.kind is WatchKind.COMPACTED and s.revision >= last])
+    wait_for(lambda: [s for s in recorder.states if s.kind is WatchStateKind.COMPACTED and s.revision >= last])
     wait_for(lambda: recorder.connected)
     c.put("/compact/k", "3")
     wait_for(lambda: recorder.values() == ["3"])
@@ -491,4 +491,4 @@ def test_watch_without_permission_reports_the_error(locked: EtcdCluster, client:
     recorder = Recorder()
     c.watch_prefix("/other/", recorder.on_events, recorder.states.append, start_revision=1)
     wait_for(lambda: recorder.states)
-    assert (recorder.states[0].kind, recorder.states[0].error) == (WatchKind.LOST, "permission denied")
+    assert (recorder.states[0].kind, recorder.states[0].error) == (WatchStateKind.LOST, "permission denied")

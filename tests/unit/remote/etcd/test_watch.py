@@ -16,7 +16,7 @@ from nasclustergui.remote.etcd.leases import LeaseKeeper
 from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import Failover
 from nasclustergui.remote.etcd.watch import KeyWatch
-from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchState, WatchStateKind
 
 TIMEOUT = 10.0
 
@@ -94,7 +94,7 @@ class WatchRecorder:
     def revisions(self, count: int) -> list[int]:
         return [self.events.get(timeout=TIMEOUT).kv.mod_revision for _each in range(count)]
 
-    def until(self, kind: WatchKind) -> WatchState:
+    def until(self, kind: WatchStateKind) -> WatchState:
         while (state := self.states.get(timeout=TIMEOUT)).kind is not kind:
             pass
         return state
@@ -146,7 +146,7 @@ def test_events_are_not_delivered_twice(watch: Any) -> None:
 def test_watch_starts_at_the_current_revision_by_default(watch: Any) -> None:
     link = FakeLink("a", FakeStream([created()], True))
     _watch, recorder = watch(link, start=None)
-    assert recorder.until(WatchKind.CONNECTED).revision == 101
+    assert recorder.until(WatchStateKind.CONNECTED).revision == 101
     assert link.asked == [101]
 
 
@@ -157,7 +157,7 @@ def test_compaction_is_reported_and_watch_resumes_at_current_revision(watch: Any
         FakeStream([created(), changed(101)], True),
     )
     _watch, recorder = watch(link)
-    assert recorder.until(WatchKind.COMPACTED).revision == 100
+    assert recorder.until(WatchStateKind.COMPACTED).revision == 100
     assert recorder.revisions(1) == [101]
     assert link.asked == [5, 101]
 
@@ -180,8 +180,8 @@ def test_watch_retries_until_the_current_revision_is_known(watch: Any) -> None:
         return int(answer)
 
     _watch, recorder = watch(FakeLink("a", FakeStream([created()], True)), start=None, now=now)
-    assert recorder.until(WatchKind.LOST).error == "no leader"
-    assert recorder.until(WatchKind.CONNECTED).revision == 101
+    assert recorder.until(WatchStateKind.LOST).error == "no leader"
+    assert recorder.until(WatchStateKind.CONNECTED).revision == 101
 
 
 def test_a_failing_callback_does_not_end_the_watch(watch: Any, monkeypatch: pytest.MonkeyPatch) -> None:

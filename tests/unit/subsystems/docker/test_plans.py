@@ -47,7 +47,7 @@ def test_new_service_is_monitored_until_it_runs() -> None:
         {"services": "new"},
         "docker service rm new",
     )
-    assert plan.affected_resources == ("docker/service/new",)
+    assert plan.locked_resources == ("docker/service/new",)
     assert "docker service create" in to_script(plan, PROFILE)
 
 

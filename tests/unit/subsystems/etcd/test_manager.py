@@ -15,7 +15,7 @@ from nasclustergui.core.events import Action, Severity
 from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.keyvalue.nodes.read import parse_registrations
 from nasclustergui.remote.etcd.types import MemberInfo, MemberStatus
-from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, Listing, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, Listing, WatchEvent, WatchState, WatchStateKind
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager
@@ -259,7 +259,7 @@ def test_watch_fires_for_registrations_but_not_heartbeats() -> None:
     on_events((event(EventKind.PUT, "last_heartbeat", 6), event(EventKind.PUT, "status", 2)))
     on_events((event(EventKind.PUT, "last_heartbeat", 1),))
     on_events((event(EventKind.DELETE, "last_heartbeat", 0),))
-    on_state(WatchState(WatchKind.LOST, "https://10.243.0.11:2379", 5))
+    on_state(WatchState(WatchStateKind.LOST, "https://10.243.0.11:2379", 5))
     assert len(called) == 4
 
 

@@ -118,7 +118,7 @@ def test_running_brick_unknown_to_glusterd_is_orphaned(monkeypatch: pytest.Monke
     cluster.read()
     assert not cluster.reading.untracked_bricks, "glusterd may be about to learn of it"
     now = time.monotonic()
-    monkeypatch.setattr(status_reader.time, "monotonic", lambda: now + status_reader.LOST_BRICK_DELAY)
+    monkeypatch.setattr(status_reader.time, "monotonic", lambda: now + status_reader.UNTRACKED_BRICK_DELAY)
     cluster.read()
     assert cluster.reading.untracked_bricks == {("rb", brick.name) for brick in BRICKS}
     assert cluster.read() == 0, "it stays so, and that is no reason to take the lock each time"

@@ -27,7 +27,7 @@ from nasclustergui.core.profile_validation import profile_errors
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptKind
 from nasclustergui.local import certificates
 from nasclustergui.local.profile_toml import format_profile
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs import cli as logs_cli
@@ -121,7 +121,9 @@ def open_session(tmp_path: Path) -> Iterator[OpenSession]:
 
     def create(**servers: Any) -> Session:
         profile = replace(profile_of(tmp_path / "known", sshd.node()), **servers)
-        return sessions.enter_context(closing(Session(profile, StoredCredentials(SecretStore(lambda: None), answer))))
+        return sessions.enter_context(
+            closing(Session(profile, StoreOrPromptCredentials(SecretStore(lambda: None), answer)))
+        )
 
     with ExitStack() as sessions:
         yield create

@@ -15,7 +15,7 @@ from nasclustergui.core.errors import AlreadyInEffect, CommandFailed, InvalidInp
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile, ServerProfile
 from nasclustergui.core.prompts import PromptAnswer
-from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
 from nasclustergui.remote.http import NodeHttpClient
 from nasclustergui.remote.http_server import ExternalServerClient
 from nasclustergui.remote.port_forward import PortForward
@@ -104,7 +104,7 @@ def stand_in() -> Iterator[StandInGrafana]:
 
 def session_with_answers(*tokens: str) -> closing[Session]:
     answers = (PromptAnswer(Secret(token)) for token in tokens)
-    return closing(Session(PROFILE, StoredCredentials(SecretStore(lambda: None), lambda _prompt: next(answers))))
+    return closing(Session(PROFILE, StoreOrPromptCredentials(SecretStore(lambda: None), lambda _prompt: next(answers))))
 
 
 def test_push_to_stand_in_asks_again_after_401_and_403(stand_in: StandInGrafana) -> None:
@@ -136,7 +136,7 @@ def test_forwarded_port_leads_to_the_stand_in(stand_in: StandInGrafana, tmp_path
     sshd = FakeSshd()
     (tmp_path / "known").write_text(sshd.known_hosts())
     profile = profile_of(tmp_path / "known", sshd.node())
-    credentials = StoredCredentials(SecretStore(lambda: None), lambda _prompt: PromptAnswer(Secret("right")))
+    credentials = StoreOrPromptCredentials(SecretStore(lambda: None), lambda _prompt: PromptAnswer(Secret("right")))
     with ExitStack() as cleanup:
         cleanup.callback(sshd.stop)
         session = cleanup.enter_context(closing(Session(profile, credentials)))

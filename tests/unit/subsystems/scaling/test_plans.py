@@ -140,7 +140,7 @@ def test_scaling_can_be_paused_only_once() -> None:
     assert "del" in plans.plan_resume_scaling(now, "office").steps[0].command_text
     plan = plans.plan_pause_scaling(ScalingState(), "bert", "office")
     assert "bert" in plan.steps[0].command_text
-    assert (plan.takes_cluster_lock, plan.affected_resources, plan.rebuild_recipe) == (False, (), None), (
+    assert (plan.takes_cluster_lock, plan.locked_resources, plan.rebuild_recipe) == (False, (), None), (
         "it waits for nobody"
     )
 

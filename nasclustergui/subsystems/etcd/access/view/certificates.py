@@ -17,7 +17,7 @@ from nasclustergui.subsystems.etcd.certificates.model import CertificateInventor
 from nasclustergui.subsystems.etcd.certificates.read import read_inventory
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.pages.section import build_table, tool_button
 
 REFRESH_INTERVAL = 300.0  # seconds; certificates rarely change
@@ -70,7 +70,7 @@ class CertificatesPane(TablePane):
     def import_authority(self) -> None:
         self.open_plan_dialog(dialogs.ImportAuthorityDialog(self.reader.profile, self.window()))
 
-    def _read_inventory(self, store: EtcdAccess, job: Job) -> CertificateInventory:
+    def _read_inventory(self, store: EtcdHandle, job: Job) -> CertificateInventory:
         return read_inventory(store.nodes, self.reader.profile, job)
 
     def _on_cluster_changed(self) -> None:

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.etcd.access.view import rows
 from nasclustergui.subsystems.etcd.access.view.certificates import CertificatesPane
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
 from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
@@ -206,7 +206,7 @@ class AccessSection(EtcdSection):
     def log_out(self) -> None:
         """End the admin login, so that the profile's user applies again."""
 
-        def work(store: EtcdAccess, _job: Job) -> None:
+        def work(store: EtcdHandle, _job: Job) -> None:
             store.admin_login.log_out()
 
         self.reader.read(self, work, lambda _nothing: self.reader.invalidated.emit(), self.report_error)
@@ -311,7 +311,7 @@ class AdminLoginDialog(DialogFrame):
         self._busy = True
         self._refresh()
 
-        def work(store: EtcdAccess, job: Job) -> None:
+        def work(store: EtcdHandle, job: Job) -> None:
             store.log_in(user, password, job)
 
         self._reader.read(self, work, lambda _nothing: self._done(user), self._failed)

@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.keyvalue.changes.view.live import LiveFeedView
 from nasclustergui.keyvalue.prefixes.view import PrefixView
-from nasclustergui.keyvalue.section import KeySection
+from nasclustergui.keyvalue.section import KeyValueSection
 from nasclustergui.remote.keyvalue.types import to_bytes
 from nasclustergui.subsystems.etcd.changes.view.history import CompareView, KeyHistoryView
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
@@ -31,7 +31,7 @@ class ChangeViews(QObject):
         self.history = KeyHistoryView(reader, page)
         self.compare = CompareView(reader, page)
         self.prefixes = PrefixView(reader, page)
-        self.by_tab: dict[str, KeySection] = {
+        self.by_tab: dict[str, KeyValueSection] = {
             "changes": self.live,
             "history": self.history,
             "compare": self.compare,

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.coordination.view import rows
 from nasclustergui.subsystems.etcd.model import partial_leases_text
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
 from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.tables.columns import build_rows
@@ -214,7 +214,7 @@ class CoordinationSection(EtcdSection):
             )
 
 
-def read_with_holdings(store: EtcdAccess, job: Job) -> tuple[CoordinationState, tuple[HeldLease, ...]]:
+def read_with_holdings(store: EtcdHandle, job: Job) -> tuple[CoordinationState, tuple[HeldLease, ...]]:
     """Read the coordination data, and the leases, locks and candidacies that this window holds."""
     return read_coordination(store, job), store.held_leases.all()
 

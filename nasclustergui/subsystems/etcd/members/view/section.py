@@ -25,7 +25,7 @@ from nasclustergui.subsystems.etcd.members.view.rows import (
 )
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, unknown_leader_reason
 from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader, EtcdSection
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
@@ -220,7 +220,7 @@ class MembersSection(EtcdSection):
     def _propose_recovery(self, prepare: Callable[..., Plan], argument: str | int) -> None:
         """Propose a recovery plan, which first reads the nodes' settings in the background."""
 
-        def work(store: EtcdAccess, job: Job) -> Plan:
+        def work(store: EtcdHandle, job: Job) -> Plan:
             return prepare(store, self.reader.cluster_name, argument, job)
 
         self.toast_requested.emit(DisplayState.BUSY, _("Reading the etcd settings from the nodes…"))

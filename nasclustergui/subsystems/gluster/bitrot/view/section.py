@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.bitrot.view.rows import bitrot_columns, bi
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
@@ -36,7 +36,7 @@ from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, as_widge
 CopiesByFile = Mapping[str, Sequence[FileCopy]]
 
 
-class BitrotSection(StorageSection):
+class BitrotSection(GlusterSection):
     """Shows the scrub status and a card with all copies of the selected file, or a button to enable detection."""
 
     filter_placeholder = N_("Filter")

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.clients.view.rows import client_rows, clie
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
@@ -24,7 +24,7 @@ from nasclustergui.ui.widgets.parts import Banner, ContentStack, as_widget, col,
 MAX_AGE_SECONDS = 20.0  # seconds after which opening the section reads the clients again, which takes the volume lock
 
 
-class ClientsSection(StorageSection):
+class ClientsSection(GlusterSection):
     filter_placeholder = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:

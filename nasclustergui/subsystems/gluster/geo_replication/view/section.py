@@ -28,7 +28,7 @@ from nasclustergui.subsystems.gluster.geo_replication.read import (
 from nasclustergui.subsystems.gluster.geo_replication.view.rows import geo_rows, geo_tree, session_badge
 from nasclustergui.subsystems.gluster.model import VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
@@ -43,7 +43,7 @@ PLANNERS = {
 }
 
 
-class GeoReplicationSection(StorageSection):
+class GeoReplicationSection(GlusterSection):
     """Shows the sessions and a card for the selected one, or an introduction if there are none."""
 
     filter_placeholder = N_("Filter")

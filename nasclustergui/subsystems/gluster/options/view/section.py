@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.options.view import rows
 from nasclustergui.subsystems.gluster.options.view.card import OptionCard
 from nasclustergui.subsystems.gluster.options.view.edits import StagedChanges
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
@@ -48,7 +48,7 @@ class OptionsReading:
     explicit: Mapping[str, str]
 
 
-class OptionsSection(StorageSection):
+class OptionsSection(GlusterSection):
     """Shows and edits the options of one volume.
 
     Attributes:

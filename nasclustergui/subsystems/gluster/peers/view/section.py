@@ -17,7 +17,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis, diagnose_peers
 from nasclustergui.subsystems.gluster.peers.dialogs import AddPeerDialog
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight, PoolSurvey
@@ -45,7 +45,7 @@ PROBLEM_REFRESH_MS = 8_000
 SURVEY_TIMEOUT_MS = 60_000
 
 
-class PeersSection(StorageSection):
+class PeersSection(GlusterSection):
     """The table of peers, the card of the selected one, and a banner about rejected peers."""
 
     filter_placeholder = N_("Filter peers")

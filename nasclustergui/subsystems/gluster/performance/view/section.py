@@ -16,7 +16,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.performance.model import BrickProfile, is_profiled
 from nasclustergui.subsystems.gluster.performance.plans import plan_set_profiling, plan_top_clear
 from nasclustergui.subsystems.gluster.performance.read import read_profile_counters, read_top
@@ -29,7 +29,7 @@ from nasclustergui.ui.widgets.parts import Banner, ContentStack, as_widget, butt
 REFRESH_INTERVAL_MS = 6_000  # each reading takes the volume lock
 
 
-class PerformanceSection(StorageSection):
+class PerformanceSection(GlusterSection):
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
         self.stop = tool_button(_("Stop profiling…"), "circle-stop", self._toggle_profiling, "caution")

@@ -32,7 +32,7 @@ MAX_LISTED_BRICKS = 4  # before "and N more"
 
 
 @dataclass(frozen=True)
-class SnapshotNodeInfo:
+class SnapshotStorageAndSchedules:
     """Data read from the nodes, less often than the snapshots themselves.
 
     Attributes:
@@ -63,7 +63,7 @@ def snapshot_tree() -> Tree:
 
 
 def snapshot_rows(
-    state: GlusterState, inventory: SnapshotInventory, node_info: SnapshotNodeInfo, stale: bool = False
+    state: GlusterState, inventory: SnapshotInventory, node_info: SnapshotStorageAndSchedules, stale: bool = False
 ) -> list[Row]:
     """Return one row per volume, including deleted volumes that still have snapshots."""
     names = {volume.name for volume in state.volumes}
@@ -75,7 +75,7 @@ def snapshot_rows(
 
 
 def volume_badge(
-    volume: Volume | None, name: str, inventory: SnapshotInventory, node_info: SnapshotNodeInfo
+    volume: Volume | None, name: str, inventory: SnapshotInventory, node_info: SnapshotStorageAndSchedules
 ) -> StatusBadge:
     """Return the badge that shows whether a snapshot could be taken now."""
     if volume is None:
@@ -149,7 +149,7 @@ def schedule_details(status: ScheduleStatus) -> str:
 
 
 def _volume_row(
-    name: str, volume: Volume | None, inventory: SnapshotInventory, node_info: SnapshotNodeInfo, stale: bool
+    name: str, volume: Volume | None, inventory: SnapshotInventory, node_info: SnapshotStorageAndSchedules, stale: bool
 ) -> Row:
     badge = volume_badge(volume, name, inventory, node_info)
     snapshots = inventory.of_volume(name)
@@ -271,7 +271,7 @@ class SnapshotCard(SelectionCard):
         item: object,
         state: GlusterState,
         inventory: SnapshotInventory,
-        node_info: SnapshotNodeInfo,
+        node_info: SnapshotStorageAndSchedules,
         read_only_reason: str,
         create_disabled_reason: str,
     ) -> None:
@@ -296,7 +296,7 @@ class SnapshotCard(SelectionCard):
         name: str,
         volume: Volume | None,
         inventory: SnapshotInventory,
-        node_info: SnapshotNodeInfo,
+        node_info: SnapshotStorageAndSchedules,
         blocker: str,
         take_blocker: str,
     ) -> None:
@@ -389,7 +389,7 @@ def _node_line(node: NodeSchedule) -> str:
     )
 
 
-def _unknown_support_note(name: str, node_info: SnapshotNodeInfo) -> str:
+def _unknown_support_note(name: str, node_info: SnapshotStorageAndSchedules) -> str:
     """Explain the status "Unknown". Return "" if it is known whether the volume supports snapshots."""
     storages = node_info.storage.get(name, ())
     if supports_snapshots(storages) is not None:
@@ -400,7 +400,7 @@ def _unknown_support_note(name: str, node_info: SnapshotNodeInfo) -> str:
     )
 
 
-def _unsupported_note(name: str, node_info: SnapshotNodeInfo) -> str:
+def _unsupported_note(name: str, node_info: SnapshotStorageAndSchedules) -> str:
     problems = [
         f"{storage.brick}: {storage.reason}"
         for storage in node_info.storage.get(name, ())

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.snapshots import dialogs, plans, schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.brick_storage import read_brick_storage
 from nasclustergui.subsystems.gluster.snapshots.dialogs import ScheduleDialog
@@ -34,7 +34,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_f
 from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_storage, check_can_snapshot
 from nasclustergui.subsystems.gluster.snapshots.view.rows import (
     SnapshotCard,
-    SnapshotNodeInfo,
+    SnapshotStorageAndSchedules,
     snapshot_rows,
     snapshot_tree,
 )
@@ -47,14 +47,14 @@ INVENTORY_INTERVAL_MS = 5_000
 NODE_INFO_INTERVAL_MS = 30_000
 
 
-def read_node_info(pool: Pool, job: Job) -> SnapshotNodeInfo:
+def read_node_info(pool: Pool, job: Job) -> SnapshotStorageAndSchedules:
     """Read the brick storage and the schedules from every connected node of the profile."""
     state = pool.read_volumes_and_peers(job)
     nodes = [peer.node for peer in peers_in_failover_order(state)]
-    return SnapshotNodeInfo(read_brick_storage(pool, state.volumes, job), read_schedules(pool, nodes, job))
+    return SnapshotStorageAndSchedules(read_brick_storage(pool, state.volumes, job), read_schedules(pool, nodes, job))
 
 
-class SnapshotsSection(StorageSection):
+class SnapshotsSection(GlusterSection):
     filter_placeholder = N_("Filter snapshots")
 
     def __init__(self, context: StorageContext) -> None:
@@ -81,7 +81,7 @@ class SnapshotsSection(StorageSection):
         self.reading: PolledQuery[SnapshotInventory | None] = self.add_polled_query(
             self._read_inventory, self._show, self.stack, INVENTORY_INTERVAL_MS
         )
-        self.nodes: PolledQuery[SnapshotNodeInfo] = self.add_polled_query(
+        self.nodes: PolledQuery[SnapshotStorageAndSchedules] = self.add_polled_query(
             read_node_info, self._on_node_info, interval_ms=NODE_INFO_INTERVAL_MS
         )
         self.setFocusProxy(self.tree)
@@ -114,8 +114,8 @@ class SnapshotsSection(StorageSection):
             raise
 
     @property
-    def node_info(self) -> SnapshotNodeInfo:
-        return self.nodes.value or SnapshotNodeInfo()
+    def node_info(self) -> SnapshotStorageAndSchedules:
+        return self.nodes.value or SnapshotStorageAndSchedules()
 
     @property
     def volume(self) -> Volume | None:

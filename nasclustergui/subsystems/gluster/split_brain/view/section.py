@@ -19,7 +19,7 @@ from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.split_brain import backup, contents, policy, read
 from nasclustergui.subsystems.gluster.split_brain.compare import summary_text
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, SplitBrainEntry, SplitBrainList
@@ -48,7 +48,7 @@ REFRESH_MS = 60_000  # minimum interval, since `heal info` is slow and scans the
 REFRESH_FACTOR = 20  # wait at least this many times as long as the last reading took
 
 
-class SplitBrainSection(StorageSection):
+class SplitBrainSection(GlusterSection):
     """Reads the entries when it becomes visible, after every plan, and once a minute while visible.
 
     Attributes:

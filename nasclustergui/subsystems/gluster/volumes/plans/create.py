@@ -1,7 +1,4 @@
-"""Plans that create and expand volumes.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""Plans that create and expand volumes."""
 
 from __future__ import annotations
 
@@ -10,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster import commands, layout
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
@@ -32,7 +29,7 @@ from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_start
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: str, resume: bool = False) -> Plan:
     """Plan to create the volume and, if the spec says so, to start it.
 
@@ -60,7 +57,9 @@ def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: st
         "Delete the volume. Its brick directories remain on the nodes, marked as part of it. "
         "To reuse them, clean them or create the new volume with “force”."
     )
-    cancel_effect = _("The volume is deleted again. Its empty brick directories remain, marked with its ID.")
+    cancel_effect = _(
+        "If you cancel, the volume is deleted again. Its empty brick directories remain, marked with its ID."
+    )
     title = steps[0].title
     return Plan(
         title=title,
@@ -69,7 +68,7 @@ def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: st
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=4.0,
         cancel_effect_text=cancel_effect,
         icon="plus",
@@ -156,7 +155,7 @@ def volume_name_created_by(plan: Plan) -> str:
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_add_brick(
     volume: Volume,
     bricks: Sequence[layout.BrickSpec],
@@ -191,7 +190,7 @@ def plan_add_brick(
     title = _("Add bricks to volume {volume}").format(volume=volume.name)
     consequences = tuple(_add_consequences(volume, bricks, with_rebalance))
     undo = _("Remove the bricks. Their files are migrated to the remaining bricks first.")
-    cancel_effect = _("The bricks remain in the volume, and a running rebalance is stopped.")
+    cancel_effect = _("If you cancel, the bricks remain in the volume, and a running rebalance is stopped.")
     seconds = None if with_rebalance else 2.0
     return Plan(
         title=title,
@@ -200,7 +199,7 @@ def plan_add_brick(
         consequences=consequences,
         undo_text=undo,
         confirmation_name=volume.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=seconds,
         cancel_effect_text=cancel_effect,
         icon="plus",

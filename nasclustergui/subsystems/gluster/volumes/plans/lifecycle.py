@@ -1,7 +1,4 @@
-"""Plans that start, stop, delete, rebalance and heal volumes.
-
-A `@replannable` plan can be rebuilt from fresh state.
-"""
+"""Plans that start, stop, delete, rebalance and heal volumes."""
 
 from __future__ import annotations
 
@@ -12,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
-from nasclustergui.core.recipe import replannable
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients, client_consequences
@@ -40,7 +37,7 @@ from nasclustergui.subsystems.gluster.postconditions import volume_deleted
 from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan to start a volume or, with `force`, the offline bricks and daemons of a started one."""
     name = volume.name
@@ -58,14 +55,14 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
             Consequence(Severity.INFO, _("Self-heal starts automatically"), text),
         ]
         undo = ""
-        cancel_effect = _("Bricks that have already been started keep running.")
+        cancel_effect = _("If you cancel, bricks that have already been started keep running.")
     else:
         step = start_step(
             name, pick_command_node(state), precondition=Require.VOLUME_NOT_STARTED, undo=commands.volume_stop(name)
         )
         consequences = [Consequence(Severity.OK, _("Clients can use volume {volume} again").format(volume=name))]
         undo = _("Stop the volume again.")
-        cancel_effect = _("The volume is stopped again.")
+        cancel_effect = _("If you cancel, the volume is stopped again.")
     hung = [brick for brick in volume.bricks if brick.hung and brick.node and brick.pid]
     if hung:
         title = _("Hung processes are killed first: {bricks}").format(bricks=", ".join(brick.name for brick in hung))
@@ -82,14 +79,14 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
         consequences=tuple(consequences),
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=volume_resources(name),
+        locked_resources=volume_resources(name),
         estimated_seconds=4.0,
         cancel_effect_text=cancel_effect,
         icon="play",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: ConnectedClients | None = None) -> Plan:
     """Plan to stop a volume. A running rebalance is stopped first, as GlusterFS requires.
 
@@ -107,7 +104,7 @@ def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: Connec
     steps = (*stop_rebalance_steps(volume, node), stop)
     touches = volume_resources(volume.name, "settings", "bricks")
     undo = _("Start the volume again.")
-    cancel_effect = _("The volume is started again.")
+    cancel_effect = _("If you cancel, the volume is started again.")
     return Plan(
         title=stop.title,
         cluster=cluster,
@@ -115,14 +112,14 @@ def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: Connec
         consequences=consequences,
         undo_text=undo,
         confirmation_name=volume.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=5.0,
         cancel_effect_text=cancel_effect,
         icon="circle-stop",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: ConnectedClients | None = None) -> Plan:
     """Plan to delete a volume, stopping it first if necessary.
 
@@ -177,7 +174,7 @@ def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: Conn
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=seconds,
         cancel_effect_text=cancel_effect,
         icon="trash-2",
@@ -203,7 +200,7 @@ def _delete_consequences(volume: Volume, clients: ConnectedClients | None) -> tu
     return (*consequences, Consequence(Severity.INFO, _("The brick directories and their files are kept"), text))
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout: bool = False) -> Plan:
     """Plan to spread the files evenly over all sets or, with `fix_layout`, only to let new files use the new sets."""
     require_started(volume)
@@ -223,7 +220,7 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
             Consequence(Severity.WARN, _("Some bricks are offline"), text.format(bricks=", ".join(offline_bricks)))
         )
     undo = _("Stopping the rebalance leaves every file where it currently is. No files are lost.")
-    cancel_effect = _("The rebalance is stopped. Files that have been moved stay in their new location.")
+    cancel_effect = _("If you cancel, the rebalance is stopped. Files that have been moved stay in their new location.")
     touches = volume_resources(volume.name, "rebalance")
     icon = "arrow-left-right"
     return Plan(
@@ -233,14 +230,14 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
         consequences=tuple(consequences),
         undo_text=undo,
         confirmation_name=volume.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=None,
         cancel_effect_text=cancel_effect,
         icon=icon,
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     if running_rebalance(volume) is None:
         raise AlreadyInEffect(_("No rebalance is running on volume {volume}.").format(volume=volume.name))
@@ -250,7 +247,7 @@ def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Pl
         Consequence(Severity.INFO, _("Files that have been moved stay in their new location; none are lost")),
     )
     undo = _("Start the rebalance again. It starts from the beginning and skips files that are already in place.")
-    cancel_effect = _("The rebalance may already have been stopped.")
+    cancel_effect = _("Even if you cancel, the rebalance may already have been stopped.")
     return Plan(
         title=steps[0].title,
         cluster=cluster,
@@ -258,14 +255,14 @@ def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Pl
         consequences=consequences,
         undo_text=undo,
         confirmation_name=volume.name,
-        affected_resources=touches,
+        locked_resources=touches,
         estimated_seconds=2.0,
         cancel_effect_text=cancel_effect,
         icon="circle-stop",
     )
 
 
-@replannable
+@rebuildable_from_fresh_state
 def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = False) -> Plan:
     """Plan an index heal or a full heal. Offline bricks on connected peers are started first."""
     name = volume.name
@@ -281,7 +278,7 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
         steps.insert(0, start_step(name, node, precondition=Require.VOLUME_STARTED, force=True))
     consequences = tuple(_heal_consequences(volume, full, [brick.name for brick in offline_bricks]))
     undo = _("Healing only synchronizes the replicas, so there is nothing to undo.")
-    cancel_effect = _("The heal continues in the cluster. Only the progress monitoring stops.")
+    cancel_effect = _("If you cancel, the heal continues in the cluster. Only the progress monitoring stops.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -289,7 +286,7 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
         consequences=consequences,
         undo_text=undo,
         confirmation_name=name,
-        affected_resources=volume_resources(name, "heal"),
+        locked_resources=volume_resources(name, "heal"),
         estimated_seconds=None,
         cancel_effect_text=cancel_effect,
         icon="heart-pulse",

@@ -16,7 +16,7 @@ from nasclustergui.keyvalue.changes.view.live import LiveFeedView
 from nasclustergui.keyvalue.changes.view.widgets import DiffView
 from nasclustergui.keyvalue.prefixes.archive import save_archive
 from nasclustergui.keyvalue.prefixes.read import export_prefix
-from nasclustergui.remote.keyvalue.types import Put, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import Put, WatchState, WatchStateKind
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
 from nasclustergui.subsystems.etcd.page import ConfigurationPage
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
@@ -117,12 +117,12 @@ def test_watch_status_is_shown(page: ConfigurationPage, store: HistoryStore, qtb
     store.put(WORKGROUP, "A")
     feed = page.change_views.live.feed
     live = page.change_views.live
-    feed.on_state(WatchState(WatchKind.LOST, "https://10.0.0.1:2379", 7, "timed out"))
+    feed.on_state(WatchState(WatchStateKind.LOST, "https://10.0.0.1:2379", 7, "timed out"))
     feed_rows(page)
     assert live.badge.label == "Connection lost"
     assert "timed out. The feed will resume at revision 7 without a gap." in live.status_label.text()
-    feed.on_state(WatchState(WatchKind.COMPACTED, "https://10.0.0.2:2379", 90))
-    feed.on_state(WatchState(WatchKind.CONNECTED, "https://10.0.0.2:2379", 91))
+    feed.on_state(WatchState(WatchStateKind.COMPACTED, "https://10.0.0.2:2379", 90))
+    feed.on_state(WatchState(WatchStateKind.CONNECTED, "https://10.0.0.2:2379", 91))
     assert feed_rows(page)[0][0] == "Unknown"
     assert live.banner.isVisible()
     assert "changes between revision 7 and 90 cannot be shown" in live.banner.title()

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeaseKind, a
 from nasclustergui.subsystems.etcd.coordination.view.rows import clock_offset_text
 from nasclustergui.subsystems.etcd.coordination.view.section import CoordinationSection
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support import cluster_scenes
 from tests.support.etcd_memory_store import MemoryStore, StoreClient
@@ -31,15 +31,15 @@ def memory() -> MemoryStore:
 
 
 @pytest.fixture
-def store(memory: MemoryStore) -> Iterator[EtcdAccess]:
-    made = EtcdAccess(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
+def store(memory: MemoryStore) -> Iterator[EtcdHandle]:
+    made = EtcdHandle(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
     yield made
     memory.down = None
     made.held_leases.close()
 
 
 @pytest.fixture
-def section(qtbot: QtBot, store: EtcdAccess) -> Iterator[CoordinationSection]:
+def section(qtbot: QtBot, store: EtcdHandle) -> Iterator[CoordinationSection]:
     jobs = JobRunner()
     desk = EtcdReader(cluster_scenes.PROFILE, jobs, lambda: store)
     made = CoordinationSection(desk)
@@ -89,7 +89,7 @@ def test_empty_state(qtbot: QtBot, section: CoordinationSection) -> None:
 
 
 def test_own_and_foreign_queue_entries(
-    qtbot: QtBot, section: CoordinationSection, store: EtcdAccess, memory: MemoryStore
+    qtbot: QtBot, section: CoordinationSection, store: EtcdHandle, memory: MemoryStore
 ) -> None:
     acquire(store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=60, job=Job("x"))
     waits = add_foreign_contender(memory, LOCK)
@@ -110,7 +110,7 @@ def test_own_and_foreign_queue_entries(
 
 
 def test_leases_show_their_purpose(
-    qtbot: QtBot, section: CoordinationSection, store: EtcdAccess, memory: MemoryStore
+    qtbot: QtBot, section: CoordinationSection, store: EtcdHandle, memory: MemoryStore
 ) -> None:
     beat = memory.grant_lease(15)
     memory.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=beat)
@@ -138,7 +138,7 @@ def test_leases_show_their_purpose(
 
 
 def test_lost_lock_is_reported_once(
-    qtbot: QtBot, section: CoordinationSection, store: EtcdAccess, memory: MemoryStore
+    qtbot: QtBot, section: CoordinationSection, store: EtcdHandle, memory: MemoryStore
 ) -> None:
     held = acquire(
         store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=60, job=Job("x")

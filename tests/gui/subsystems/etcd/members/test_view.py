@@ -19,7 +19,7 @@ from nasclustergui.subsystems.etcd.members.dialogs import AddMemberDialog, Compa
 from nasclustergui.subsystems.etcd.members.view.section import MembersSection
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
 from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 
@@ -77,7 +77,7 @@ class MembersTabHarness:
         self.jobs = JobRunner()
         nodes: Any = {f"node{n}": FakeNode() for n in range(1, 5)}
         client: Any = None
-        store = EtcdAccess(client, nodes, lambda _job: self.state)
+        store = EtcdHandle(client, nodes, lambda _job: self.state)
         self.section = MembersSection(EtcdReader(PROFILE, self.jobs, lambda: store))
         qtbot.addWidget(self.section)
         self.section.resize(1180, 680)

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.clients.view.section import ClientsSection
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 from nasclustergui.subsystems.gluster.model import PeerState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page import StoragePage
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight, PreflightFinding
 from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
 from nasclustergui.subsystems.gluster.performance.model import (
@@ -41,7 +41,7 @@ DOWN = ServiceDown("glusterd does not run on node1", hint="Start it there.", det
 ON = {"diagnostics.latency-measurement": "on", "diagnostics.count-fop-hits": "on"}
 
 
-def shown(qtbot: QtBot, section: StorageSection, volume: Volume | None = None, **more: object) -> StorageSection:
+def shown(qtbot: QtBot, section: GlusterSection, volume: Volume | None = None, **more: object) -> GlusterSection:
     qtbot.addWidget(section)
     section.resize(1160, 680)
     section.show()
@@ -50,7 +50,7 @@ def shown(qtbot: QtBot, section: StorageSection, volume: Volume | None = None, *
     return section
 
 
-def plans_of(section: StorageSection) -> list[Plan]:
+def plans_of(section: GlusterSection) -> list[Plan]:
     out: list[Plan] = []
     section.plan_proposed.connect(out.append)
     return out

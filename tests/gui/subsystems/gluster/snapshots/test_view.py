@@ -32,7 +32,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule import (
 )
 from nasclustergui.subsystems.gluster.snapshots.validation import check_name
 from nasclustergui.subsystems.gluster.snapshots.view import rows
-from nasclustergui.subsystems.gluster.snapshots.view.rows import SnapshotNodeInfo
+from nasclustergui.subsystems.gluster.snapshots.view.rows import SnapshotStorageAndSchedules
 from nasclustergui.subsystems.gluster.snapshots.view.section import SnapshotsSection
 from tests.support import storage_scenes as scenes
 
@@ -74,7 +74,7 @@ def schedule_status(outcome: str, text: str) -> ScheduleStatus:
     return ScheduleStatus(THIN_VOLUME.name, SchedulePeriod.DAILY, (first, nodes[1]))
 
 
-def node_info(outcome: str = "taken", text: str = "auto-x") -> SnapshotNodeInfo:
+def node_info(outcome: str = "taken", text: str = "auto-x") -> SnapshotStorageAndSchedules:
     thin = {
         THIN_VOLUME.name: tuple(BrickStorage(b.name, True, "/dev/vg/lv", "xfs", "pool") for b in THIN_VOLUME.bricks)
     }
@@ -83,7 +83,7 @@ def node_info(outcome: str = "taken", text: str = "auto-x") -> SnapshotNodeInfo:
             BrickStorage(b.name, False, "/dev/sdb1", "xfs", reason="no thin LV") for b in PLAIN_VOLUME.bricks
         )
     }
-    return SnapshotNodeInfo(thin | flat, (schedule_status(outcome, text),))
+    return SnapshotStorageAndSchedules(thin | flat, (schedule_status(outcome, text),))
 
 
 @pytest.fixture

@@ -12,13 +12,13 @@ from nasclustergui.core.plan import Risk
 from nasclustergui.keyvalue.changes.diff import DiffMark, diff_values, display_lines, summarize_value
 from nasclustergui.keyvalue.changes.feed import MAX_VALUE_BYTES, ChangeFeed, ChangeKind
 from nasclustergui.remote.keyvalue.txn import parse_txn
-from nasclustergui.remote.keyvalue.types import Delete, EventKind, KeyValue, Put, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import Delete, EventKind, KeyValue, Put, WatchEvent, WatchState, WatchStateKind
 from nasclustergui.subsystems.etcd.changes.plans import plan_restore, plan_restore_keys
 from nasclustergui.subsystems.etcd.changes.read import read_comparison, read_history
 from tests.support.etcd_history_store import HistoryStore
 
 KEY = "/cluster/config/a"
-CONNECTED = WatchState(WatchKind.CONNECTED, "https://10.0.0.1:2379", 5)
+CONNECTED = WatchState(WatchStateKind.CONNECTED, "https://10.0.0.1:2379", 5)
 
 
 def put(key: str, revision: int, value: bytes = b"v", version: int = 2, prev: bytes | None = b"old") -> WatchEvent:
@@ -86,9 +86,9 @@ def test_feed_is_bounded_and_counts_dropped_changes() -> None:
 def test_a_lost_connection_resumes() -> None:
     live = feed()
     live.on_events((put("/a", 9),))
-    live.on_state(WatchState(WatchKind.LOST, "https://10.0.0.1:2379", 10, "connection timeout"))
+    live.on_state(WatchState(WatchStateKind.LOST, "https://10.0.0.1:2379", 10, "connection timeout"))
     assert (live.status.is_live, live.status.next_revision, live.status.error) == (False, 10, "connection timeout")
-    live.on_state(WatchState(WatchKind.CONNECTED, "https://10.0.0.2:2379", 10))
+    live.on_state(WatchState(WatchStateKind.CONNECTED, "https://10.0.0.2:2379", 10))
     assert (live.status.is_live, live.status.reconnections, live.status.endpoint[-6:]) == (True, 1, "2:2379")
     assert live.gap_count == 0
 
@@ -96,8 +96,8 @@ def test_a_lost_connection_resumes() -> None:
 def test_compaction_is_recorded_as_a_gap() -> None:
     live = feed()
     live.on_events((put("/a", 9),))
-    live.on_state(WatchState(WatchKind.LOST, "e", 10, "broke"))
-    live.on_state(WatchState(WatchKind.COMPACTED, "e", 57))
+    live.on_state(WatchState(WatchStateKind.LOST, "e", 10, "broke"))
+    live.on_state(WatchState(WatchStateKind.COMPACTED, "e", 57))
     gap = live.changes()[-1]
     assert (gap.kind, gap.gap_start_revision, gap.revision) == (ChangeKind.GAP, 10, 57)
     assert (live.gap_count, live.last_sequence_number - live.gap_count, live.status.next_revision) == (1, 1, 58)

@@ -27,7 +27,7 @@ from nasclustergui.subsystems.etcd.coordination.model import (
 )
 from nasclustergui.subsystems.etcd.coordination.read import read_contender_queue, read_coordination
 from nasclustergui.subsystems.etcd.drivers import DRIVERS
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 from tests.support.etcd_memory_store import MemoryStore, StoreClient, wait_until
 
 LOCK = "/cluster/locks/backup"
@@ -39,14 +39,14 @@ def memory() -> MemoryStore:
 
 
 @pytest.fixture
-def store(memory: MemoryStore) -> Iterator[EtcdAccess]:
-    made = EtcdAccess(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
+def store(memory: MemoryStore) -> Iterator[EtcdHandle]:
+    made = EtcdHandle(StoreClient(memory), SimpleNamespace(), lambda _job: None)  # type: ignore[arg-type,return-value]
     yield made
     memory.down = None
     made.held_leases.close()
 
 
-def run(store: EtcdAccess, plan: Plan, job: Job | None = None) -> list[str]:
+def run(store: EtcdHandle, plan: Plan, job: Job | None = None) -> list[str]:
     """Run a plan's preconditions and steps as the manager would, and return their output."""
     outputs = []
     for step in plan.steps:
@@ -63,7 +63,7 @@ def run(store: EtcdAccess, plan: Plan, job: Job | None = None) -> list[str]:
 # ---- The lock protocol
 
 
-def test_lock_key_has_the_format_of_etcdctl(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_lock_key_has_the_format_of_etcdctl(store: EtcdHandle, memory: MemoryStore) -> None:
     held = acquire(
         store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=Job("x")
     )
@@ -75,7 +75,7 @@ def test_lock_key_has_the_format_of_etcdctl(store: EtcdAccess, memory: MemorySto
     assert not memory.keys
 
 
-def test_waiter_waits_for_all_earlier_contenders(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_waiter_waits_for_all_earlier_contenders(store: EtcdHandle, memory: MemoryStore) -> None:
     first = memory.grant_lease(60)
     memory.put(f"{LOCK}/{first:x}", "", lease=first)
     second = memory.grant_lease(60)
@@ -98,7 +98,7 @@ def test_waiter_waits_for_all_earlier_contenders(store: EtcdAccess, memory: Memo
     assert got[0].is_waiting is False
 
 
-def test_cancelled_wait_leaves_nothing_behind(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_cancelled_wait_leaves_nothing_behind(store: EtcdHandle, memory: MemoryStore) -> None:
     first = memory.grant_lease(60)
     memory.put(f"{LOCK}/{first:x}", "", lease=first)
     job = Job("x")
@@ -109,7 +109,7 @@ def test_cancelled_wait_leaves_nothing_behind(store: EtcdAccess, memory: MemoryS
     assert not store.held_leases.all()
 
 
-def test_queue_entry_deleted_while_waiting(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_queue_entry_deleted_while_waiting(store: EtcdHandle, memory: MemoryStore) -> None:
     first = memory.grant_lease(60)
     memory.put(f"{LOCK}/{first:x}", "", lease=first)
     faults: list[BaseException] = []
@@ -150,7 +150,7 @@ def test_invalid_lease_ids_ttls_and_values() -> None:
 # ---- Reading
 
 
-def test_read_coordination(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_read_coordination(store: EtcdHandle, memory: MemoryStore) -> None:
     acquire(store.client, held_leases=store.held_leases, kind=HeldLeaseKind.LOCK, name=LOCK, ttl=30, job=Job("x"))
     acquire(
         store.client,
@@ -184,7 +184,7 @@ def test_read_coordination(store: EtcdAccess, memory: MemoryStore) -> None:
     assert len(life.keys) == 3
 
 
-def test_unreadable_queue_does_not_hide_the_rest(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_unreadable_queue_does_not_hide_the_rest(store: EtcdHandle, memory: MemoryStore) -> None:
     first = memory.grant_lease(60)
     memory.put(f"secret/{first:x}", "", lease=first)
     allowed = memory.get_prefix
@@ -211,7 +211,7 @@ def test_queue_name() -> None:
 # ---- Plans
 
 
-def test_lease_is_granted_kept_alive_and_revoked(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_lease_is_granted_kept_alive_and_revoked(store: EtcdHandle, memory: MemoryStore) -> None:
     plan = plans.plan_grant_lease("lab", 60)
     assert (str(plan.steps[0].command), plan.takes_cluster_lock) == ("etcdctl lease grant 60", False)
     said = run(store, plan)[0]
@@ -227,7 +227,7 @@ def test_lease_is_granted_kept_alive_and_revoked(store: EtcdAccess, memory: Memo
         run(store, plans.plan_keep_alive("lab", LeaseInfo(lease, 60, 59)))
 
 
-def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: EtcdHandle, memory: MemoryStore) -> None:
     lease = memory.grant_lease(15)
     memory.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=lease)
     plan = plans.plan_revoke_lease("lab", store.client.time_to_live(lease))
@@ -242,7 +242,7 @@ def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: E
         run(store, plan)
 
 
-def test_lock_is_released_normally_or_by_force(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_lock_is_released_normally_or_by_force(store: EtcdHandle, memory: MemoryStore) -> None:
     run(store, plans.plan_lock("lab", LOCK, 30))
     queue = read_contender_queue(store, LOCK, Job("x"))
     ours = plans.plan_release("lab", queue, plans.require_owner(queue), held_by_this_app=True)
@@ -262,7 +262,7 @@ def test_lock_is_released_normally_or_by_force(store: EtcdAccess, memory: Memory
         plans.require_owner(read_contender_queue(store, LOCK, Job("x")))
 
 
-def test_campaign_and_resign(store: EtcdAccess, memory: MemoryStore) -> None:
+def test_campaign_and_resign(store: EtcdHandle, memory: MemoryStore) -> None:
     plan = plans.plan_elect("lab", "/cluster/elections/cron", "desk-3")
     assert str(plan.steps[0].command) == "etcdctl elect /cluster/elections/cron desk-3"
     run(store, plan)
@@ -275,7 +275,7 @@ def test_campaign_and_resign(store: EtcdAccess, memory: MemoryStore) -> None:
     assert not memory.keys
 
 
-def test_malformed_commands_are_rejected(store: EtcdAccess) -> None:
+def test_malformed_commands_are_rejected(store: EtcdHandle) -> None:
     for argv in (("etcdctl", "lock"), ("etcdctl", "lock", "a", "b"), ("etcdctl", "elect", "a")):
         with pytest.raises(InvalidInput):
             DRIVERS.command_runners[argv[1:2]](store, Command(argv), Job("x"))

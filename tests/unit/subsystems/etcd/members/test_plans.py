@@ -35,7 +35,7 @@ from nasclustergui.subsystems.etcd.members.recovery import (
 )
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
 from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_QUOTA_BYTES, backend_quota_bytes
-from nasclustergui.subsystems.etcd.store import EtcdAccess
+from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 MIB = 1 << 20
 NOW = 1_700_000_000.0
@@ -104,7 +104,7 @@ class FakeNode:
 def test_node_without_usable_settings_is_rejected() -> None:
     nodes: Any = {"node3": FakeNode("\n== etcd inactive\n")}
     client: Any = None
-    store = EtcdAccess(client, nodes, lambda _job: state())
+    store = EtcdHandle(client, nodes, lambda _job: state())
     with pytest.raises(NasError, match="is not configured in /etc/default/etcd"):
         read_settings(store, "node3", Job("test"))
     with pytest.raises(NasError, match="is not in the cluster's profile"):
@@ -193,10 +193,10 @@ class FakeClient:
         return self.found
 
 
-def store(now: EtcdState, *alarms: Alarm) -> EtcdAccess:
+def store(now: EtcdState, *alarms: Alarm) -> EtcdHandle:
     client: Any = FakeClient(*alarms)
     nodes: Any = {}
-    return EtcdAccess(client, nodes, lambda _job: now)
+    return EtcdHandle(client, nodes, lambda _job: now)
 
 
 def test_preconditions_use_the_current_state() -> None:

@@ -313,12 +313,12 @@ def test_plan_conflicts_with_stopping_volume_or_reusing_destination() -> None:
     plan = replace_plan(destination())
     taken = VolumeSpec("new", VolumeType.DISTRIBUTE, (destination()[0],))
     for plan_of in (plans.plan_stop, plans.plan_delete):
-        assert resources_overlap(plan.affected_resources, plan_of(DOWN, state(DOWN), "lab").affected_resources)
+        assert resources_overlap(plan.locked_resources, plan_of(DOWN, state(DOWN), "lab").locked_resources)
     assert resources_overlap(
-        plan.affected_resources, plans.plan_create_volume(taken, state(DOWN), "lab").affected_resources
+        plan.locked_resources, plans.plan_create_volume(taken, state(DOWN), "lab").locked_resources
     )
     assert not resources_overlap(
-        plan.affected_resources, plans.plan_start(DOWN, state(DOWN), "lab", force=True).affected_resources
+        plan.locked_resources, plans.plan_start(DOWN, state(DOWN), "lab", force=True).locked_resources
     )
 
 

@@ -156,7 +156,7 @@ def test_start_stop_pause_resume_delete() -> None:
         with pytest.raises(InvalidInput):
             call()
     without_undo = plans.plan_config(RUNNING, "log_level", "DEBUG", "", pool, "lab")
-    assert without_undo.cancel_effect_text == "The option may already have been set."
+    assert without_undo.cancel_effect_text == "Even if you cancel, the option may already have been set."
     assert subcommands(plans.plan_config(RUNNING, "log_level", "DEBUG", "INFO", pool, "lab")) == [
         "config log_level DEBUG"
     ]

@@ -360,7 +360,7 @@ def test_hung_glusterd_is_restarted() -> None:
         "Clients may lose access for a few seconds: scratch",
         "The bricks on node2 may stop for a few seconds",
     ]
-    assert "node/node2/system" in plan.affected_resources
+    assert "node/node2/system" in plan.locked_resources
     with pytest.raises(InvalidInput):
         plan_restart_glusterd("node9", state(), "lab")
 

@@ -161,11 +161,13 @@ def test_create() -> None:
 
 def test_create_is_rejected_before_gluster_would_fail() -> None:
     full = SnapshotInventory(INVENTORY.snapshots, replace(CONFIG, limits_by_volume={"data": SnapshotLimits(2, 2)}))
+    overfull = replace(full, config=replace(CONFIG, limits_by_volume={"data": SnapshotLimits(1, 1)}))
     stopped = replace(volume(), status=VolumeStatus.STOPPED)
     away = state(volume(), peers=(peer(1), peer(2), peer(3, PeerState.DISCONNECTED)))
     down = replace(volume(), bricks=(replace(volume().bricks[0], online=False), *volume().bricks[1:]))
     for found, known, pool, text in (
         (volume(), full, state(volume()), "has reached its limit"),
+        (volume(), overfull, state(volume()), "has reached its limit of 1 snapshot"),
         (stopped, EMPTY_INVENTORY, state(stopped), "not started"),
         (volume(), EMPTY_INVENTORY, away, "are disconnected"),
         (down, EMPTY_INVENTORY, state(down), "are offline"),

@@ -29,7 +29,7 @@ REMOVING = replace(volume(VolumeType.DISTRIBUTE), tasks=(task(TaskKind.REMOVE_BR
 def checked_commands(plan: Plan) -> list[str]:
     """Check the invariants of every plan, and return its commands without the common options."""
     assert from_json(to_json(plan)) == plan
-    assert all(thing.startswith(("gluster/", "node/")) for thing in plan.affected_resources)
+    assert all(thing.startswith(("gluster/", "node/")) for thing in plan.locked_resources)
     for step in plan.steps:
         assert set(step.precondition.split()) <= PRECONDITIONS.keys() | preconditions_by_name().keys()
         assert step.background_task in ("", "rebalance", "heal", "bricks_up")
@@ -217,7 +217,7 @@ def test_stopping_rebalance_does_not_wait_for_its_job() -> None:
     assert checked_commands(stop) == ["volume rebalance data stop"]
     rebalance = plans.plan_rebalance(volume(VolumeType.DISTRIBUTE), state(), "lab")
     for plan in (stop, plans.plan_stop(REBALANCING, state(), "lab")):
-        assert not resources_overlap(plan.affected_resources, rebalance.affected_resources)
+        assert not resources_overlap(plan.locked_resources, rebalance.locked_resources)
     with pytest.raises(InvalidInput, match="No rebalance is running"):
         plans.plan_rebalance_stop(volume(), state(), "lab")
 
