@@ -30,7 +30,7 @@ _SIGNAL_EXIT_CODES = {signal.SIGINT: Exit.INTERRUPTED, signal.SIGTERM: Exit.TERM
 
 
 class Interrupted(Exception):
-    """The job was cancelled by a signal. `exit_code` is the matching exit status."""
+    """The job was cancelled by a signal."""
 
     def __init__(self, code: Exit) -> None:
         super().__init__(code)

@@ -155,7 +155,7 @@ def ask_secret(question: LoginPrompt) -> PromptAnswer | None:
 
 
 def ask_new_password(prompt: LoginPrompt, empty_error_text: str) -> Secret:
-    """Prompt twice. Raises InvalidInput if the entries differ, or with the text `empty_error_text` if there is none."""
+    """Prompt twice. Raises InvalidInput if the entries differ, or with `empty_error_text` if there is none."""
     if (first := ask_secret(prompt)) is None:
         hint = _("Use --password-file with a file that only you can read, or - for standard input.")
         raise InvalidInput(empty_error_text, field="password-file", hint=hint)

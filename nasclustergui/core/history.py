@@ -58,9 +58,8 @@ class MetricHistory:
         same_objects = [*objects] == [*previous.rows]
         rows = previous.rows if same_objects else {name: row for row, name in enumerate(objects)}
         values = np.fromiter(chain.from_iterable(objects.values()), np.float64).reshape(-1, len(self._names))
-        current = MetricReading(
-            at, source, rows, np.asfortranarray(values)
-        )  # `recent_values_getter` reads whole columns.
+        # `recent_values_getter` reads whole columns.
+        current = MetricReading(at, source, rows, np.asfortranarray(values))
         self._readings.append(current)
         for name, series_by_metric in self._series.items():
             self._append_points(series_by_metric, name, previous, current)

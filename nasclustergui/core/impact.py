@@ -105,10 +105,7 @@ class FailureEffect:
 def quorum_breaking_sets(
     voters: Collection[str], tolerated_failures: int, max_failures: int
 ) -> Iterator[frozenset[str]]:
-    """Yield each minimal set of at most `max_failures` voters whose failure breaks the quorum.
-
-    `tolerated_failures` voters can be lost safely.
-    """
+    """Yield each minimal set of at most `max_failures` voters whose failure breaks the quorum."""
     if voters and tolerated_failures < max_failures:
         yield from map(frozenset, combinations(voters, min(max(tolerated_failures, 0) + 1, len(voters))))
 

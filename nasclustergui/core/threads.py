@@ -25,7 +25,7 @@ def wake_on_cancel(job: Job | None, wake: Callable[[], None]) -> Iterator[None]:
 class DeadlineExceeded(Exception):
     """A `Deadline` has passed.
 
-    `remote/` turns this into CommandTimeout. `command_was_sent` says whether the command had been sent.
+    `remote/` turns this into CommandTimeout.
     """
 
     command_was_sent = False

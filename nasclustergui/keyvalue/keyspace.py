@@ -114,7 +114,7 @@ class KeySpace(Protocol):
 
 
 def hidden_keys_warning() -> str:
-    """Return the warning for a listing that `may_be_filtered`."""
+    """Return the warning for a listing from which ACLs may hide keys."""
     return _(
         "Keys that a deny rule hides from your token may be missing. Consul flags filtered results only "
         'from version 1.11, and not for anonymous requests. To be sure, use a token with acl = "read".'

@@ -117,7 +117,7 @@ class AuditVerification:
 class AuditLog:
     """Appends to the audit log. Safe for concurrent threads and processes.
 
-    `lock_held_seconds` is how long to wait for another process that is writing.
+    `lock_seconds` is how long to wait for another process that is writing.
     """
 
     def __init__(self, path: Path, lock_seconds: float = LOCK_TIMEOUT_SECONDS) -> None:

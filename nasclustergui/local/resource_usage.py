@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class ResourceUsage:
-    """The resident memory, and the average use of one core (`cpu_percent`) over the `uptime_seconds` since startup."""
+    """The resident memory, and the average use of one core (`cpu_percent`) since startup."""
 
     memory_bytes: int
     cpu_percent: float

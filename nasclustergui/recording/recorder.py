@@ -97,7 +97,7 @@ class Recorder:
     def record_answer(self, source: str, request: str, fingerprint: int, serialize: Callable[[], bytes]) -> None:
         """Record a response.
 
-        Equal responses have the same `fingerprint`; `flush` is only called to serialize a new one.
+        Equal responses have the same `fingerprint`; `serialize` is only called for a new one.
         """
         if self._recorded_elsewhere:
             return

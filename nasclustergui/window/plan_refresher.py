@@ -23,7 +23,7 @@ DIALOG_DELAY_MS = 400  # after this delay, a dialog shows the wait and lets the 
 class PlanRefresher(QObject):
     """Refreshes one plan at a time; a new request replaces the pending one.
 
-    `progress_dialog` is the progress dialog, or None. `plan_ready` carries the refreshed plan.
+    `plan_ready` carries the refreshed plan.
     """
 
     plan_ready = Signal(object)

@@ -14,7 +14,7 @@ from pathlib import Path
 from nasclustergui import __version__
 from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core.i18n import set_language
-from nasclustergui.local.licences import LicensedComponent, components
+from nasclustergui.local.licences import LicensedComponent, read_licensed_components
 
 PAGE = Path(__file__).with_name("nasclustergui.1")
 LICENCES = """
@@ -60,7 +60,7 @@ def from_debian(libraries: list[str]) -> Iterator[LicensedComponent]:
 
 def main(folder: str, date: str, *libraries: str) -> None:
     set_language("en")
-    application, *others = components()
+    application, *others = read_licensed_components()
     others += from_debian(list(libraries))
     names = "\n".join(
         f"  {component.name} {component.version}: {component.licence}".replace(" :", ":") for component in others

@@ -35,7 +35,7 @@ TINY = {"SECONDS": 1, "WARM_UP_SECONDS": 1, "LAB_OPTIONS": {"disk_mb": 1024, "do
 # Targets: percent of the window's CPU time, and megabytes per day.
 MAX_CPU_PERCENT = 3.0
 MAX_MEGABYTES = 50.0
-RECORDER_METHODS = ("record_result", "record_link", "record_sample", "record_answer", "record_entry", "write")
+RECORDER_METHODS = ("record_result", "record_link", "record_sample", "record_answer", "record_entry", "flush")
 
 
 class CpuTimer:

@@ -19,7 +19,7 @@ from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.node_roles.model import EtcdInstallation
-from nasclustergui.subsystems.logs.manager import LogSession
+from nasclustergui.subsystems.logs.manager import LogQuerySession
 from nasclustergui.subsystems.logs.model import LogEntry, LogSeverity
 from nasclustergui.ui import screen_size
 from nasclustergui.ui.jobs.runner import JobRunner
@@ -68,7 +68,7 @@ class ImmediateJobs(JobRunner):
         return job
 
 
-def _add_sample_logs(session: LogSession) -> None:
+def _add_sample_logs(session: LogQuerySession) -> None:
     now = round(time.time() * 1e6)
     texts = {"Started the service.": LogSeverity.INFO, "No space left on the device": LogSeverity.ERROR}
     nodes = zip(session.query.nodes, texts.items(), strict=False)
@@ -85,7 +85,7 @@ def open_window(patch: pytest.MonkeyPatch, size: QSize) -> ClusterOpener:
     patch.setitem(examples.FIXED_VALUES, "PromotionCandidate.installation", examples.Examples(0).of(EtcdInstallation))
     Offline(patch)
     patch.setattr(EtcdClient, "watch_prefix", Mock(return_value=Mock(ended=False)))
-    patch.setattr(LogSession, "start", _add_sample_logs)
+    patch.setattr(LogQuerySession, "start", _add_sample_logs)
     patch.setattr(Session, "replan", lambda _session, plan, _job: plan)
     patch.setattr(ClusterController, "start", Mock())
     patch.setattr(cluster_opener, "JobRunner", ImmediateJobs)

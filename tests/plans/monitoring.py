@@ -18,7 +18,7 @@ from nasclustergui.subsystems.monitoring.alerts import notification_plans, recei
 from nasclustergui.subsystems.monitoring.drift import plan_sync_rules
 from nasclustergui.subsystems.monitoring.model import AlertRule, NamedReceiver, ReceiverKind, Receivers, Silence
 from nasclustergui.subsystems.scaling import plans as scaling
-from nasclustergui.subsystems.scaling.model import ScalingEngine, ScalingPause, ScalingPolicy, ScalingState
+from nasclustergui.subsystems.scaling.model import ScalingEngineStatus, ScalingPause, ScalingPolicy, ScalingState
 from tests.support import monitoring_states, scaling_states
 
 CLUSTER = "lab"
@@ -73,7 +73,7 @@ def _scaling() -> Iterator[Plan]:
     yield scaling.plan_pause_scaling(state, "anna", CLUSTER)
     yield scaling.plan_resume_scaling(replace(state, pause=ScalingPause("anna", 1.0)), CLUSTER)
     yield scaling.plan_install_engine(
-        ScalingState((ScalingEngine("node1", in_swarm=True, uses_heartbeat_user=True),)), (), CLUSTER
+        ScalingState((ScalingEngineStatus("node1", in_swarm=True, uses_heartbeat_user=True),)), (), CLUSTER
     )
     yield scaling.plan_remove_engine(state, (), CLUSTER)
 

@@ -24,7 +24,7 @@ from nasclustergui.machines.model import Link
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import Member, MemberAlarm
 from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskKind, TaskState, Volume, VolumeType
-from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngine, ScalingState
+from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngineStatus, ScalingState
 from tests.recorded import (
     balancer_troubles,
     ceph_states,
@@ -95,7 +95,7 @@ def _scaling() -> dict[str, ScalingState]:
         "scaling engines use the former store": replace(now, store=StoreKind.CONSUL),
         "scaling status is unavailable": replace(now, store_error="No endpoint answers.", invalid_keys=("policies/a",)),
         "a node of the Swarm has no engine": replace(
-            now, engines=(*now.engines, ScalingEngine("node4", in_swarm=True))
+            now, engines=(*now.engines, ScalingEngineStatus("node4", in_swarm=True))
         ),
         "a node left the Swarm": replace(
             now, engines=(now.engines[0]._replace(in_swarm=False, has_docker_without_swarm=True),)
@@ -109,7 +109,7 @@ def spare() -> ClusterState:
     """Return a cluster in which the other nodes could take over everything from the fourth."""
     week = PeakUsage(168, 8, 1.5, 32 * GIB, 6 * GIB)
     engines = tuple(
-        ScalingEngine(f"node{n}", 2, True, True, n == 1, is_swarm_manager=n < 4, in_swarm=True, peak_usage=week)
+        ScalingEngineStatus(f"node{n}", 2, True, True, n == 1, is_swarm_manager=n < 4, in_swarm=True, peak_usage=week)
         for n in range(1, 5)
     )
     return having(_pool(), docker=docker_troubles.healthy(), scaling=ScalingState(engines, read_at=time.time()))

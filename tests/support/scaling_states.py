@@ -8,7 +8,7 @@ from dataclasses import replace
 from nasclustergui.subsystems.scaling.model import (
     PolicyStatus,
     ScalingDecision,
-    ScalingEngine,
+    ScalingEngineStatus,
     ScalingPolicy,
     ScalingState,
     ScheduledLimits,
@@ -22,7 +22,7 @@ def active_scaling() -> ScalingState:
     """Return a state with three engines and three policies: one active, one observing and one faulty."""
     now = time.time()
     engines = tuple(
-        ScalingEngine(
+        ScalingEngineStatus(
             node=f"node{n}",
             installed_version=1,
             up_to_date=True,

@@ -3,10 +3,9 @@
 A node's drain and silence last as long as its own plan, however that ends. Pending work is recorded, so that
 any administrator can resume it.
 
-In the steps, `check="go"` makes the maintenance driver wait for a GO from the reboot check before the command (the
-gate), and `follow="back"` makes it wait afterwards until the node has recovered. `rebuildable_from_fresh_state` lets
-the executor rebuild a plan from fresh facts, and the `Recipe` in `follow_up_recipe` is the deferred call that builds
-the next node's plan.
+In the steps, the precondition "go" makes the maintenance driver wait for a GO from the reboot check before the command
+(the gate), and the background task "back" makes it wait afterwards until the node has recovered. `follow_up_recipe` is
+the deferred call that builds the next node's plan.
 """
 
 from __future__ import annotations

@@ -78,7 +78,7 @@ def parse_reservation(line: str, uptime: float) -> Reservation | None:
 
 
 def write_reservation(nodes: Nodes, reservation: Reservation, old_tokens_by_node: Mapping[str, str], job: Job) -> bool:
-    """Write the reservation to the nodes in `old_tokens_by_node`. Return False if someone else was first.
+    """Write the reservation to the given nodes. Return False if someone else was first.
 
     `old_tokens_by_node` maps each node to the token of the fulfilled reservation that it holds, or "". All contenders
     must list the nodes in the same order, because the first node decides. Nothing is left behind on failure or when

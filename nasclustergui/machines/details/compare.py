@@ -75,7 +75,7 @@ def _kernel_flavour(release: str) -> str:
 
 @dataclass(frozen=True)
 class ClockSkew:
-    """The offset of a clock from the median, in `seconds_ahead` (positive: ahead) ± `uncertainty`.
+    """The offset of a clock from the median: `seconds_ahead` ± `uncertainty`.
 
     `name` is a node or WORKSTATION.
     """

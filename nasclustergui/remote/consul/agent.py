@@ -47,7 +47,7 @@ class ConsulRequest:
 
 @dataclass(frozen=True)
 class ConsulResponse:
-    """The response of the agent on the node `agent_node`. Header names are in lower case."""
+    """The response of one node's agent. Header names are in lower case."""
 
     agent_node: str
     status: int

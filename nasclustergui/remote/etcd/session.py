@@ -283,7 +283,7 @@ class EtcdSession:
         timeout_seconds: float = DEFAULT_TIMEOUT,
         job: Job | None = None,
     ) -> Any:
-        """Call a method such as "KV.Range" on any available member. `key_for_errors` is the key to name in errors."""
+        """Call a method such as "KV.Range" on any available member."""
         return self._call_with_failover(
             attempt=lambda link, remaining: link.unary(method, request, remaining, job=job),
             call_kind=call_kind,

@@ -230,7 +230,7 @@ def read_key_history(
     timeout_seconds: float,
     job: Job | None = None,
 ) -> KeyHistory:
-    """Read all events since revision `start`, or since a later compaction, and keep the `max_events` ones.
+    """Read all events since revision `start`, or since a later compaction, and keep the newest `max_events`.
 
     `until_revision` names an event known to exist, which ends the reading. With 0, as for a deleted key, reading
     ends after `IDLE_TIMEOUT` seconds without events; etcd sends the history within about 0.1 s. Raises RpcFailed, also

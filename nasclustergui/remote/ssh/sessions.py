@@ -216,7 +216,7 @@ def open_session(node: str, transport: SshTransport, deadline: Deadline, window:
 
 
 def connection_lost_error(node: str, transport: SshTransport, error: Exception, command_sent: bool) -> Unreachable:
-    """Build the error for a lost connection. `command_sent` says whether a command had been sent."""
+    """Build the error for a lost connection."""
     reason = transport.drop_reason or transport.disconnect_message
     if command_sent:
         hint = _("The command may still be running on the node. Check its state before you try again.")

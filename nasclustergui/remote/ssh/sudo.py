@@ -79,7 +79,7 @@ class Sudo:
     ) -> Result:
         """Run a command as root, using `execute` to run command lines. Raises SudoRefused and the errors of `execute`.
 
-        With `never_prompt`, never prompt the user and only send a password that was accepted before.
+        With `never_prompt`, only send a password that was accepted before.
         """
         if command.argv not in self._needs_password:
             result = execute(f"sudo -n -- {command.unmasked_command_line()}", command.stdin_with_secret(), None)

@@ -137,9 +137,8 @@ def apply_staged_config(title: str, confirm_seconds: int) -> Command:
 
 confirm_config = partial(_run_change_script, "keep")  # confirms the pending configuration
 revert_config = partial(_run_change_script, "revert")  # rolls back the pending configuration
-revert_config_if_pending = partial(
-    _run_change_script, "undo"
-)  # like `revert_config`, but succeeds if it was already rolled back
+# Like `revert_config`, but succeeds if it was already rolled back.
+revert_config_if_pending = partial(_run_change_script, "undo")
 
 
 def list_versions() -> Command:

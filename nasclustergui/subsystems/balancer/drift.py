@@ -34,7 +34,7 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
     Enforcing a drift restores the desired value; adopting it makes the differing value the desired one.
     Raises NasError at the end if a node was not compared.
     """
-    if state.usable_hosts and not any(host.pending_config for host in state.hosts):
+    if state.configurable_hosts and not any(host.pending_config for host in state.hosts):
         yield from _file_drift(state)
         if not state.hosts_with_config_drift:
             yield from _weight_drift(state)
@@ -47,9 +47,11 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
 
 def _file_drift(state: BalancerState) -> Iterator[Drift]:
     # The most common file is the desired one. On a tie, prefer one that HAProxy has loaded.
-    desired = most_common(host.raw_config for host in sorted(state.usable_hosts, key=lambda host: host.needs_reload))
-    source = next(host.node for host in state.usable_hosts if host.raw_config == desired)
-    for host in state.usable_hosts:
+    desired = most_common(
+        host.raw_config for host in sorted(state.configurable_hosts, key=lambda host: host.needs_reload)
+    )
+    source = next(host.node for host in state.configurable_hosts if host.raw_config == desired)
+    for host in state.configurable_hosts:
         drift = Drift(
             f"balancer/file/{host.node}", "haproxy.cfg", host.node, _("same as on {node}").format(node=source)
         )
@@ -72,7 +74,7 @@ def _file_drift(state: BalancerState) -> Iterator[Drift]:
 
 def _weight_drift(state: BalancerState) -> Iterator[Drift]:
     """Yield the server weights that were changed at runtime."""
-    raw = state.usable_hosts[0].raw_config
+    raw = state.configurable_hosts[0].raw_config
     reason = _("This is a runtime change and is lost at the next restart.")
     configured = {
         (proxy.name, member.name): member.weight for proxy in proxies.parse_balancers(raw) for member in proxy.servers
@@ -106,9 +108,9 @@ def _weight_drift(state: BalancerState) -> Iterator[Drift]:
 
 
 def _server_address_drift(state: BalancerState) -> Iterator[Drift]:
-    if any(host.needs_reload for host in state.usable_hosts):  # reported by `_file_drift`
+    if any(host.needs_reload for host in state.configurable_hosts):  # reported by `_file_drift`
         return
-    for name, server in overridden_servers(state, state.usable_hosts[0].raw_config):
+    for name, server in overridden_servers(state, state.configurable_hosts[0].raw_config):
         yield Drift(
             f"balancer/server-address/{name}",
             _("Address of {server}").format(server=name),

@@ -1,6 +1,6 @@
 """Checks that run before a plan step, and functions that monitor its effect afterwards.
 
-The manager calls `PRECONDITIONS[step.check](step)` and `TASK_WAITERS[step.follow](read, step, job)`.
+The manager calls `PRECONDITIONS[step.precondition](step)` and `TASK_WAITERS[step.background_task](read, step, job)`.
 """
 
 from __future__ import annotations

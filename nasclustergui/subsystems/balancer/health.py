@@ -190,7 +190,7 @@ def _nonlocal_bind_advice(state: BalancerState, host: HaproxyNode) -> tuple[str,
 
 def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
     """Yield at most one configuration problem, since each of them explains the ones after it."""
-    hosts = state.usable_hosts
+    hosts = state.configurable_hosts
     compare = Action("balancer.drift", subject="", label=_("Compare…"))
     if pending := next((host.pending_config for host in hosts if host.pending_config), None):
         title = _("A new HAProxy configuration is pending confirmation until {time}").format(

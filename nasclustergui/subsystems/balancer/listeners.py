@@ -111,7 +111,7 @@ def parse_listening(output: str) -> tuple[str, ...]:
 def non_haproxy_listeners(state: BalancerState) -> list[Listener]:
     """Return the listeners of other processes on the HAProxy nodes. Their `owner` is the node."""
     listeners = []
-    for host in state.usable_hosts:
+    for host in state.configurable_hosts:
         haproxy_listeners = configured_listeners(host.raw_config, host.variables) if host.running else []
         for address in host.listening_addresses:
             # ss prints "*" for a dual-stack socket and "[::]" for an IPv6-only one.

@@ -40,9 +40,8 @@ class ServerStatus(StrEnum):
 
 
 SERVING_STATUSES = (ServerStatus.UP, ServerStatus.UNCHECKED)
-FAULT_PRIORITY_DROP = (
-    255  # As a router's `priority_drop_on_failure`: the router enters the FAULT state and releases the virtual IP.
-)
+# With this `priority_drop_on_failure`, a router enters the FAULT state and releases the virtual IP.
+FAULT_PRIORITY_DROP = 255
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -475,11 +474,13 @@ class BalancerState:
         return tuple(host for host in self.hosts if not host.error)
 
     @property
-    def usable_hosts(self) -> tuple[HaproxyNode, ...]:
+    def configurable_hosts(self) -> tuple[HaproxyNode, ...]:
         """The nodes that can be changed: they responded and have HAProxy installed."""
         return tuple(host for host in self.responding_hosts if host.version)
 
     @property
     def hosts_with_config_drift(self) -> tuple[HaproxyNode, ...]:
         """The usable nodes whose configuration differs from that of the first one."""
-        return tuple(host for host in self.usable_hosts if host.raw_config != self.usable_hosts[0].raw_config)
+        return tuple(
+            host for host in self.configurable_hosts if host.raw_config != self.configurable_hosts[0].raw_config
+        )

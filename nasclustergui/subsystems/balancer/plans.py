@@ -49,7 +49,7 @@ BalancerServers = Sequence[tuple[Balancer, BackendServer]]
 
 def require_common_config(state: BalancerState) -> bytes:
     """Return the configuration that all HAProxy nodes share. Raise InvalidInput if there is none."""
-    hosts = state.usable_hosts
+    hosts = state.configurable_hosts
     others = state.hosts_with_config_drift
     if not hosts:
         reason = next((host.error for host in state.hosts if host.error), _("HAProxy is not installed there."))
@@ -109,7 +109,7 @@ def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk
         raise PartiallyCreated(
             _("Another configuration is still pending confirmation."), hint=_("Confirm it or roll it back first.")
         )
-    hosts = [host for host in state.usable_hosts if host.raw_config != new or host.needs_reload]
+    hosts = [host for host in state.configurable_hosts if host.raw_config != new or host.needs_reload]
     if not hosts:
         raise AlreadyInEffect(_("All HAProxy nodes already run this configuration."))
     if problems := config_errors(new):
@@ -164,7 +164,7 @@ def require_admin_socket(host: HaproxyNode) -> None:
 
 
 def _previous_config(state: BalancerState, new: bytes) -> bytes:
-    return next((host.raw_config for host in state.usable_hosts if host.raw_config != new), new)
+    return next((host.raw_config for host in state.configurable_hosts if host.raw_config != new), new)
 
 
 def _bind_warnings(state: BalancerState, new: bytes) -> Iterator[Consequence]:
@@ -195,14 +195,14 @@ def _config_consequences(state: BalancerState, new: bytes) -> Iterator[Consequen
         "Active connections continue until they close. Idle connections may be closed; their clients then reconnect."
     )
     yield Consequence(Severity.OK, _("HAProxy is reloaded, not restarted"), text)
-    if stopped := ", ".join(host.node for host in state.usable_hosts if not host.running):
+    if stopped := ", ".join(host.node for host in state.configurable_hosts if not host.running):
         yield Consequence(
             INFO,
             _("HAProxy is started on {nodes}").format(nodes=stopped),
             _("HAProxy is not running there at the moment."),
         )
     for host in state.hosts:
-        if host not in state.usable_hosts:
+        if host not in state.configurable_hosts:
             title = _("{node} keeps its old configuration").format(node=host.node)
             yield Consequence(WARN, title, host.error or _("HAProxy is not installed there."))
 
@@ -333,10 +333,10 @@ def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster
 @rebuildable_from_fresh_state
 def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
     """Plan copying the configuration of one node to all nodes. A manually edited file is loaded as well."""
-    text = next((host.raw_config for host in state.usable_hosts if host.node == source), None)
+    text = next((host.raw_config for host in state.configurable_hosts if host.node == source), None)
     if text is None:
         raise NotFound(_("{node} is not an available HAProxy node.").format(node=source), field="node")
-    others = ", ".join(host.node for host in state.usable_hosts if host.raw_config != text)
+    others = ", ".join(host.node for host in state.configurable_hosts if host.raw_config != text)
     overwritten = Consequence(
         WARN,
         _("Changes that exist only on {nodes} are overwritten").format(nodes=others),
@@ -350,7 +350,9 @@ def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
 def plan_confirm(state: BalancerState, cluster: str) -> Plan:
     """Plan the confirmation of the pending configuration."""
     title = _("Confirm the new configuration")
-    steps = [confirm_step(title, host.node, host.raw_config) for host in state.usable_hosts if host.pending_config]
+    steps = [
+        confirm_step(title, host.node, host.raw_config) for host in state.configurable_hosts if host.pending_config
+    ]
     return _end_pending_plan(state, cluster, title, tuple(steps))
 
 
@@ -368,14 +370,14 @@ def plan_revert(state: BalancerState, cluster: str) -> Plan:
         Step(title, host.node, commands.revert_config(), DRIVER).with_postconditions(
             postconditions.config_is_rolled_back(host.node, running=True)
         )
-        for host in state.usable_hosts
+        for host in state.configurable_hosts
         if host.pending_config
     ]
     return _end_pending_plan(state, cluster, title, tuple(steps))
 
 
 def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tuple[Step, ...]) -> Plan:
-    pending = {host.node: host.pending_config.title for host in state.usable_hosts if host.pending_config}
+    pending = {host.node: host.pending_config.title for host in state.configurable_hosts if host.pending_config}
     if not pending:
         raise AlreadyInEffect(_("No configuration is pending confirmation."))
     note = Consequence(INFO, _("Pending change: {change}").format(change=", ".join(dict.fromkeys(pending.values()))))
@@ -391,7 +393,7 @@ def plan_server_state(state: BalancerState, balancer: str, server: str, admin_st
     target_state = AdminState(admin_state_name)
     parent, current = require_server(state, balancer, server)
     servers = [(parent, current)]
-    if current.status is ServerStatus.NOT_LOADED and any(host.running for host in state.usable_hosts):
+    if current.status is ServerStatus.NOT_LOADED and any(host.running for host in state.configurable_hosts):
         raise InvalidInput(_("The running HAProxy has not loaded this server."), field="server")
     title = {
         AdminState.DRAIN: _("Drain {server} in {balancer}"),
@@ -419,7 +421,7 @@ def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, c
     path = f"{balancer}/{server}"
     warnings = tuple(last_server_warnings([(parent, current)])) if weight == 0 else ()
     steps = []
-    for host in state.usable_hosts:
+    for host in state.configurable_hosts:
         before = 0 if host.node in current.zero_weight_hosts else current.weight
         if not host.running or before == weight:
             continue
@@ -436,7 +438,7 @@ def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, c
 def _runtime_plan(
     state: BalancerState, title: str, cluster: str, steps: tuple[Step, ...], *effects: Consequence
 ) -> Plan:
-    if not any(host.running for host in state.usable_hosts):
+    if not any(host.running for host in state.configurable_hosts):
         raise InvalidInput(_("HAProxy is not running on any node."), hint=_("Start HAProxy first."))
     if not steps:
         raise AlreadyInEffect(_("Already in effect: {plan}.").format(plan=title))
@@ -460,7 +462,7 @@ def server_steps(
     """Return one step for each HAProxy node on which a server is not yet in the target state."""
     risk = Risk.CAUTION if target_state is not AdminState.READY and any(last_server_warnings(servers)) else Risk.SAFE
     steps = []
-    for host in state.usable_hosts:
+    for host in state.configurable_hosts:
         before = {}
         for balancer, server in servers:
             status = server.status_on(host.node)

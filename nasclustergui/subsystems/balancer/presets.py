@@ -58,7 +58,9 @@ def preset(
 def _free_port(state: BalancerState, address: str, preferred: int) -> int:
     foreign = non_haproxy_listeners(state)
     haproxy_listeners = [
-        listener for host in state.usable_hosts for listener in configured_listeners(host.raw_config, host.variables)
+        listener
+        for host in state.configurable_hosts
+        for listener in configured_listeners(host.raw_config, host.variables)
     ]
     candidates: list[int] = [preferred, *range(preferred + 10_000, preferred + 10_100)]
     for port in candidates:

@@ -108,7 +108,7 @@ def _bad_configuration(
     """
     healthy = (
         other.node
-        for other in state.usable_hosts
+        for other in state.configurable_hosts
         if other.running and not other.needs_reload and other.raw_config != host.raw_config
     )
     source = next(healthy, "")

@@ -49,7 +49,7 @@ def plan_start(state: BalancerState, node: str, cluster: str) -> Plan:
 
 
 def _start_consequences(state: BalancerState, host: HaproxyNode) -> Iterator[Consequence]:
-    if any(other.running and other.raw_config != host.raw_config for other in state.usable_hosts):
+    if any(other.running and other.raw_config != host.raw_config for other in state.configurable_hosts):
         title = _("The configuration of {node} differs from that of the running HAProxy nodes").format(node=host.node)
         yield Consequence(
             Severity.WARN, title, _("Clients are served differently depending on which HAProxy node they reach.")

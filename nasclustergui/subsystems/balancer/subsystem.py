@@ -131,7 +131,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
         return text.format(n=format_count(len(state.balancers))) if state.balancers else ""
 
     def version(self, state: BalancerState) -> str:
-        versions = sorted({host.version for host in state.usable_hosts})
+        versions = sorted({host.version for host in state.configurable_hosts})
         return f"HAProxy {'/'.join(versions)}" if versions else ""
 
     def settings(self, state: BalancerState) -> Mapping[str, str]:

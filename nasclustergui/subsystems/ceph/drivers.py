@@ -1,6 +1,7 @@
 """The modules that check, wait for and verify Ceph's plan steps.
 
-The manager calls `PRECONDITIONS[step.check](manager, step, job)`, `TASK_WAITERS[step.follow](manager, step, job)` and
+The manager calls `PRECONDITIONS[step.precondition](manager, step, job)`,
+`TASK_WAITERS[step.background_task](manager, step, job)` and
 `VERIFIERS[condition.verifier](manager, condition.args, job)`.
 """
 

@@ -14,7 +14,7 @@ _HEALTH_STATES = {HealthStatus.WARNING: DisplayState.WARNING, HealthStatus.ERROR
 
 
 class Figure(NamedTuple):
-    """A named value. `display_state` is a `DisplayState` if it needs attention."""
+    """A named value. `display_state` is set if it needs attention."""
 
     name: str
     value: str

@@ -1,8 +1,7 @@
 """Monitor Docker after a command until the change has converged or is certain to fail.
 
 `Step.background_task` names the function in `TASK_WAITERS` that waits for a step's work.
-`DockerManager` calls it after the step's
-command, passing `read`, which returns a fresh state.
+`DockerManager` calls it after the step's command, passing `read`, which returns a fresh state.
 """
 
 from __future__ import annotations
@@ -179,7 +178,7 @@ def wait_until_drained(read: StateReader, step: Step, job: Job) -> None:
 def wait_for_swarm_node(read: StateReader, step: Step, job: Job) -> None:
     """Wait until the node is a "manager", a "worker", "active" in either role, or "gone" from the swarm.
 
-    `step.args["is"]` says which of these is expected.
+    `step.driver_args["is"]` says which of these is expected.
     """
     for state in _poll_states(read, job, ROLE_CHANGE_TIMEOUT):
         engine = state.engine(step.driver_args["node"])

@@ -96,7 +96,7 @@ class SplitOptions(NamedTuple):
 
 
 def split_options(text: str, *, known_keys: Sequence[str], default_key: str = "") -> SplitOptions:
-    """Split options such as "source=/data,target=/data,readonly" into the `known_keys` ones and the rest.
+    """Split options such as "source=/data,target=/data,readonly" into those with `known_keys` and the rest.
 
     A text without "=" is taken as the value of `default_key`.
     """

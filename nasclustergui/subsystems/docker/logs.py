@@ -28,7 +28,7 @@ class ContainerLogQuery(NamedTuple):
     """Which logs to read.
 
     Attributes:
-        api_paths: API paths: "services/web" or "tasks/ID" in the swarm, or "containers/web" on `node`.
+        api_paths: "services/web" or "tasks/ID" in the swarm, or "containers/web" on `node`.
         tail: The number of past lines per log.
     """
 

@@ -386,8 +386,9 @@ class DockerManager(Manager[DockerState]):
     # ---- Plan steps
 
     def run(self, node: str, command: Command, job: Job) -> Result:
-        """Run a step's `api_client` command on its node. Swarm commands fall back to another manager if that node is
-        unavailable.
+        """Run a step's `api_client` command on its node.
+
+        Swarm commands fall back to another manager if that node is unavailable.
 
         Raise CommandFailed if Docker rejects the command, or a NodeError.
         """

@@ -162,7 +162,7 @@ def left_swarm(node: str) -> Postcondition:
 
 
 def join_token_rotated(role: str) -> Postcondition:
-    """Expect a new token. The step must set `check="note_join_token"`, which records the old one before it runs."""
+    """Expect a new token. The step needs the precondition "note_join_token", which records the old one."""
     text = _("The manager join token has changed") if role == "manager" else _("The worker join token has changed")
     return _swarm_condition(text, "join_token_rotated", role=role)
 

@@ -226,7 +226,7 @@ class GlusterManager(Manager[GlusterState]):
         return state
 
     def check_precondition(self, step: Step, job: Job) -> None:
-        """Raise PlanOutdated if a precondition named in `step.check` does not hold now."""
+        """Raise PlanOutdated if a precondition named in `step.precondition` does not hold now."""
         names = step.precondition.split()
         shared_names = [name for name in names if name in PRECONDITIONS]
         # evaluate all preconditions against the same reading

@@ -9,9 +9,8 @@ from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.model import GlusterState, TaskKind, TaskState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.step_conditions import Require
 
-PRECONDITIONS_NEEDING_STATUS = frozenset(
-    {Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.REBALANCE_RUNNING}
-)  # they need `volume status`, and so glusterd's lock
+# These need `volume status`, and so glusterd's lock.
+PRECONDITIONS_NEEDING_STATUS = frozenset({Require.NO_REBALANCE_OR_REMOVAL_RUNNING, Require.REBALANCE_RUNNING})
 CheckArgs = Mapping[str, str]
 
 

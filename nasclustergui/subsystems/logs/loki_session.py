@@ -10,7 +10,7 @@ from nasclustergui.core.errors import Cancelled, InvalidInput, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.remote.http import HttpService
 from nasclustergui.remote.ssh.nodes import SshNodes
-from nasclustergui.subsystems.logs.manager import PAGE_SIZE, RETRY_DELAY, LogPhase, LogSession
+from nasclustergui.subsystems.logs.manager import PAGE_SIZE, RETRY_DELAY, LogPhase, LogQuerySession
 from nasclustergui.subsystems.logs.model import LOKI_SOURCE_ID, LogPage, LogPosition, LogQuery
 from nasclustergui.subsystems.logs.read.following import LogBatch
 from nasclustergui.subsystems.logs.read.logql import match_all_logql
@@ -27,8 +27,8 @@ MAX_COUNT_RANGE = 29 * 86400 * 10**6  # microseconds; the longest range for the 
 COUNT_INTERVAL = 30.0  # seconds
 
 
-class LokiSession(LogSession):
-    """A `LogSession` whose only node is the one that runs Loki.
+class LokiSession(LogQuerySession):
+    """A `LogQuerySession` whose only node is the one that runs Loki.
 
     Attributes:
         logql: The query. If it is empty, all lines are selected.

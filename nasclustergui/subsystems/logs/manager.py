@@ -89,7 +89,7 @@ class LogUpdate:
     older_loaded: bool = False
 
 
-class LogSession:
+class LogQuerySession:
     """Runs one log query from `start` to `close`. Fetching updates and the status never blocks; do both from one
     thread.
 

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import format_decimal, format_duration, format_percent
 from nasclustergui.subsystems.scaling.history import PolicyPreview
-from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngine, ScalingPolicy, ScalingState
+from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngineStatus, ScalingPolicy, ScalingState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -121,7 +121,7 @@ def decision_columns() -> tuple[Column[ScalingDecision], ...]:
     )
 
 
-def engine_columns() -> tuple[Column[ScalingEngine], ...]:
+def engine_columns() -> tuple[Column[ScalingEngineStatus], ...]:
     return (
         Column(
             _("Node"),
@@ -135,7 +135,7 @@ def engine_columns() -> tuple[Column[ScalingEngine], ...]:
     )
 
 
-def _engine_badge(engine: ScalingEngine) -> tuple[str, str]:
+def _engine_badge(engine: ScalingEngineStatus) -> tuple[str, str]:
     if not engine.installed_version:
         return (DisplayState.UNKNOWN, _("Not read")) if engine.error else (DisplayState.STOPPED, _("None"))
     if not engine.running:

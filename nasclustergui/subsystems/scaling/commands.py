@@ -13,7 +13,7 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat.files import store_module_text
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
-from nasclustergui.subsystems.scaling.model import ScalingEngine
+from nasclustergui.subsystems.scaling.model import ScalingEngineStatus
 
 UNIT = "nascluster-scaling"
 INSTALL_DIR = f"/usr/local/lib/{UNIT}"
@@ -102,14 +102,14 @@ def shipped_version() -> int:
     return int(match[1])
 
 
-def parse_engine_status(node: str, result: Result, store: StoreKind) -> ScalingEngine:
+def parse_engine_status(node: str, result: Result, store: StoreKind) -> ScalingEngineStatus:
     """Parse the output of `status_command`. Raises UnexpectedOutput."""
     if "swarm" not in (tags := parse_tagged_lines(result)):
         raise unexpected_output_error(node, result)
     fields = {tag: values[0] for tag, values in tags.items()}
     version = fields.get("version", "0")
     swarm_state, _space, is_manager = fields["swarm"].strip().partition(" ")
-    return ScalingEngine(
+    return ScalingEngineStatus(
         node,
         installed_version=int(version) if version.isdigit() else 0,
         up_to_date=fields.get("digest") == engine_digest(node, store),

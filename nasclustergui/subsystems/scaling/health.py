@@ -9,7 +9,7 @@ from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import format_duration
-from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngine, ScalingState
+from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngineStatus, ScalingState
 
 # Another node is suggested when all nodes exceed this CPU percentage for this many seconds
 BUSY_CPU_PERCENT = 80.0
@@ -200,7 +200,7 @@ def _capacity_problems(state: ScalingState) -> Iterator[Problem]:
         )
 
 
-def _may_drop_service_settings(engine: ScalingEngine) -> bool:
+def _may_drop_service_settings(engine: ScalingEngineStatus) -> bool:
     return not engine.up_to_date and 0 < engine.installed_version < FIRST_VERSION_WITH_API_NEGOTIATION
 
 

@@ -35,7 +35,7 @@ from nasclustergui.subsystems.scaling.model import (
     PeakUsage,
     PolicyStatus,
     ScalingDecision,
-    ScalingEngine,
+    ScalingEngineStatus,
     ScalingPause,
     ScalingPolicy,
     ScalingState,
@@ -56,7 +56,7 @@ class ScalingManager(Manager[ScalingState]):
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
-        self._engines: tuple[ScalingEngine, ...] = ()
+        self._engines: tuple[ScalingEngineStatus, ...] = ()
         self._next_node_read = 0.0  # Monotonic time
         self._load = ClusterLoadTracker()
         self._state = ScalingState()
@@ -85,7 +85,9 @@ class ScalingManager(Manager[ScalingState]):
                 {name: partial(self._read_engine, name) for name in self._cluster.nodes}, job
             ).items()
             engines = (
-                item if isinstance(item, ScalingEngine) else ScalingEngine(name, error=str(item), store=self._store)
+                item
+                if isinstance(item, ScalingEngineStatus)
+                else ScalingEngineStatus(name, error=str(item), store=self._store)
                 for name, item in results
             )
             self._engines = tuple(engines)
@@ -130,7 +132,7 @@ class ScalingManager(Manager[ScalingState]):
             return ""
         return _("etcd still lists that permission.") if is_granted else _("etcd does not list that permission.")
 
-    def _read_engine(self, name: str, job: Job) -> ScalingEngine:
+    def _read_engine(self, name: str, job: Job) -> ScalingEngineStatus:
         return parse_engine_status(name, self._cluster.nodes[name].run(status_command(self._store), job), self._store)
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
@@ -144,7 +146,7 @@ class ScalingManager(Manager[ScalingState]):
 
 
 def build_state(
-    values: Mapping[str, str], engines: tuple[ScalingEngine, ...], store: StoreKind = StoreKind.ETCD
+    values: Mapping[str, str], engines: tuple[ScalingEngineStatus, ...], store: StoreKind = StoreKind.ETCD
 ) -> ScalingState:
     """Build the state from the values under `KEY_PREFIX` and the engine status read from the nodes."""
     policies: list[ScalingPolicy] = []
@@ -182,7 +184,7 @@ def build_state(
     )
 
 
-def _with_report(engine: ScalingEngine, report: Mapping[str, Any]) -> ScalingEngine:
+def _with_report(engine: ScalingEngineStatus, report: Mapping[str, Any]) -> ScalingEngineStatus:
     """Merge in the engine's report. It may be running even if its node is too busy to respond over SSH."""
     with suppress(*PARSE_ERRORS):
         engine = engine._replace(reported_at=float(report["at"]))

@@ -87,7 +87,7 @@ class ScalingDecision(NamedTuple):
 
 @stored_as(history_hours="hours", cores_used="busy", memory_used="used")
 class PeakUsage(NamedTuple):
-    """A node's CPU cores and bytes of memory, and their usage in the busiest of the last `history_hours` hours."""
+    """A node's CPU cores and bytes of memory, and their usage in the busiest of the last `history_hours`."""
 
     history_hours: int = 0
     cores: float = 0.0
@@ -108,7 +108,7 @@ class PeakUsage(NamedTuple):
     missing_prerequisites="lacks",
     peak_usage="week",
 )
-class ScalingEngine(NamedTuple):
+class ScalingEngineStatus(NamedTuple):
     """The status of the scaling engine on a node.
 
     Attributes:
@@ -203,7 +203,7 @@ class ScalingState:
         store: The store that holds the cluster's keys.
     """
 
-    engines: tuple[ScalingEngine, ...] = ()
+    engines: tuple[ScalingEngineStatus, ...] = ()
     policies: tuple[ScalingPolicy, ...] = ()
     decisions: tuple[ScalingDecision, ...] = ()
     statuses: tuple[PolicyStatus, ...] = ()
@@ -220,7 +220,7 @@ class ScalingState:
         return [key.removeprefix("policies/") for key in self.invalid_keys if key.startswith("policies/")]
 
     @property
-    def engines_on_old_store(self) -> list[ScalingEngine]:
+    def engines_on_old_store(self) -> list[ScalingEngineStatus]:
         """The engines that still use the store from which the cluster has switched."""
         return [engine for engine in self.engines if engine.installed_version and engine.store is not self.store]
 

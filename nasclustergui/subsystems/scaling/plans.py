@@ -18,7 +18,7 @@ from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.session.shared_settings import put_step as put_setting
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.scaling import commands
-from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, ScalingPolicy, ScalingState
+from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngineStatus, ScalingPolicy, ScalingState
 from nasclustergui.subsystems.scaling.rules import METRIC_NAMES, clamp_to_limits
 
 ICON = "trending-up"
@@ -303,7 +303,7 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
 
 def lifecycle_steps(state: ScalingState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Return the steps that remove the engine from a leaving node, or install it on a joining one if others run it."""
-    target = next((engine for engine in state.engines if engine.node == node), ScalingEngine(node))
+    target = next((engine for engine in state.engines if engine.node == node), ScalingEngineStatus(node))
     if event == LifecycleEvent.LEAVE and target.installed_version:
         plan = plan_remove_engine(state, (node,), cluster="")
         return LifecycleSteps(
@@ -321,7 +321,7 @@ def lifecycle_steps(state: ScalingState, node: str, event: LifecycleEvent) -> Li
     return LifecycleSteps()
 
 
-def _require_prerequisites(engine: ScalingEngine, store: StoreKind) -> None:
+def _require_prerequisites(engine: ScalingEngineStatus, store: StoreKind) -> None:
     hints = {"python3": _("Install Python on the node."), "etcdctl": _("Install etcdctl on the node.")}
     if not engine.in_swarm:
         raise InvalidInput(_("{node} is not in a swarm.").format(node=engine.node), hint=engine.error, field="nodes")
@@ -334,13 +334,13 @@ def _require_prerequisites(engine: ScalingEngine, store: StoreKind) -> None:
         raise InvalidInput(text, hint=hint, field="nodes")
 
 
-def _stop_step(engine: ScalingEngine) -> Step:
+def _stop_step(engine: ScalingEngineStatus) -> Step:
     undo = commands.ENABLE_AND_START_COMMAND if engine.running else None
     step = Step(_("Stop the scaling engine"), engine.node, commands.STOP_COMMAND, driver="nodes", undo_command=undo)
     return step.with_postconditions(commands.stopped_postcondition(), after_undo=[unit_is_active(commands.UNIT)])
 
 
-def _install_steps(engine: ScalingEngine, store: StoreKind) -> list[Step]:
+def _install_steps(engine: ScalingEngineStatus, store: StoreKind) -> list[Step]:
     node = engine.node
     steps = []
     if not engine.up_to_date:

@@ -37,7 +37,7 @@ class VolumeMount:
 @stored_as(is_on_local_disk="is_local")
 @dataclass(frozen=True)
 class ShareDirectory:
-    """The directory of a share on one node. `is_on_local_disk` means that it is on one of the node's own disks."""
+    """The directory of a share on one node."""
 
     path: str
     error: str = ""

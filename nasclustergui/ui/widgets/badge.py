@@ -20,10 +20,7 @@ def badge_width(label: str) -> int:
 def draw_badge(
     painter: QPainter, x: float, center_y: float, state: str, label: str, tinted_background: bool = True
 ) -> float:
-    """Draw a status badge, vertically centred on `center_y`, and return its width.
-
-    `tinted_background` adds a coloured background.
-    """
+    """Draw a status badge, vertically centred on `center_y`, and return its width."""
     icon_name, role = theme.STATE_ICON_AND_COLOR[state]
     color = role_color(role)
     icon_size = theme.px(14)

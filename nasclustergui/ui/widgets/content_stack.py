@@ -31,7 +31,7 @@ class ContentStack(QWidget):
     retry_requested = Signal()
 
     def __init__(self, content: QWidget, loading_text: str, stop: Callable[[], object] | None = None) -> None:
-        """`loading_text` is a text such as "Loading volumes…". With a `stop` callback, loading can be stopped."""
+        """`loading_text` is, for example, "Loading volumes…". With a `stop` callback, loading can be stopped."""
         super().__init__()
         self.content = content
         self._has_content = False

@@ -17,7 +17,7 @@ from nasclustergui.recording import LOGS_STREAM
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.playback_nodes import PlaybackNodes
-from nasclustergui.subsystems.logs.manager import LogSession
+from nasclustergui.subsystems.logs.manager import LogQuerySession
 from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity
 from nasclustergui.subsystems.logs.read import recorded
 from nasclustergui.subsystems.logs.read.reader import read_log_inventory, read_page
@@ -93,7 +93,7 @@ def test_older_pages_are_contiguous(playback: Playback) -> None:
 def test_new_entries_arrive_as_playback_advances(playback: Playback, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(recorded, "TICK_INTERVAL", 0.001)
     playback.clock.seek(112.0)
-    session = LogSession(PlaybackNodes(playback), LogQuery(("nas1", "nas2")))
+    session = LogQuerySession(PlaybackNodes(playback), LogQuery(("nas1", "nas2")))
     with closing(session):
         session.start()
         end = time.monotonic() + 30

@@ -78,7 +78,7 @@ def _config_steps(
     title = _("Add the new nodes to the load balancers")
     confirm_title = _("Confirm the configuration")
     blank = [host.node for host in state.hosts if host.node in new_hosts and not parse_balancers(host.raw_config)]
-    configured = [host for host in state.usable_hosts if host.node not in blank]
+    configured = [host for host in state.configurable_hosts if host.node not in blank]
     for index, host in enumerate(configured):
         if host.pending_config and host.pending_config.title == title:  # left by an interrupted run
             yield plans.confirm_step(confirm_title, host.node, host.raw_config)

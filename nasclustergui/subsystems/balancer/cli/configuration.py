@@ -26,7 +26,7 @@ def show(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     if not options.node:
         plans.require_common_config(state)  # Raises if the nodes' configurations differ.
-    host = next((host for host in state.usable_hosts if options.node in ("", host.node)), None)
+    host = next((host for host in state.configurable_hosts if options.node in ("", host.node)), None)
     if host is None:
         raise NotFound(_("{node} is not an available HAProxy node.").format(node=options.node), field="node")
     text = host.raw_config.decode("utf-8", "replace")
@@ -46,9 +46,9 @@ def show(session: Session, options: Namespace) -> Exit:
 def check(session: Session, options: Namespace) -> Exit:
     text = _read_config_file(options.file)
     state = read_state(session)
-    if unusable := next((host for host in state.hosts if host not in state.usable_hosts), None):
+    if unusable := next((host for host in state.hosts if host not in state.configurable_hosts), None):
         print_stderr(unusable.error or _("HAProxy is not installed on {node}").format(node=unusable.node))
-    nodes = [host.node for host in state.usable_hosts]
+    nodes = [host.node for host in state.configurable_hosts]
     if not nodes:
         raise InvalidInput(_("Load balancers cannot be changed at the moment."))
     run_query(

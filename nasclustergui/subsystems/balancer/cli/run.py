@@ -87,7 +87,7 @@ def drift(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     data = {
         "differing": [host.node for host in state.hosts_with_config_drift],
-        "stale": [host.node for host in state.usable_hosts if host.needs_reload],
+        "stale": [host.node for host in state.configurable_hosts if host.needs_reload],
     }
     code = Exit.FAILED if any(data.values()) else Exit.OK
     unchecked = [host for host in state.hosts if not state.haproxy_runs_on(host.node)]
@@ -98,7 +98,7 @@ def drift(session: Session, options: Namespace) -> Exit:
         return code
     for host in state.hosts_with_config_drift:
         for line in diff_lines(
-            state.usable_hosts[0].raw_config, host.raw_config, state.usable_hosts[0].node, host.node
+            state.configurable_hosts[0].raw_config, host.raw_config, state.configurable_hosts[0].node, host.node
         ):
             print_line(line, keep_nbsp=True)
     if data["stale"]:

@@ -34,7 +34,9 @@ class HaproxyConfigDialog(ValidatingDialog):
     ) -> None:
         self._original = TextFile(plans.require_common_config(state))
         description = _("{files}, identical on all HAProxy nodes. Nothing changes until you run the plan.")
-        description = description.format(files=summarize_names(state.usable_hosts[0].config_files) or "haproxy.cfg")
+        description = description.format(
+            files=summarize_names(state.configurable_hosts[0].config_files) or "haproxy.cfg"
+        )
         super().__init__(
             title=_("Edit the HAProxy configuration"),
             description=description,
@@ -97,7 +99,7 @@ class HaproxyConfigDialog(ValidatingDialog):
         except InvalidInput as error:
             self.report_planning_error(error)
             return
-        nodes = [host.node for host in self._state.usable_hosts]
+        nodes = [host.node for host in self._state.configurable_hosts]
         original = self._original.raw
 
         def check(manager: BalancerManager, job: Job) -> tuple[Certificate, ...]:

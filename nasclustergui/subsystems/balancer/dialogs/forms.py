@@ -58,7 +58,7 @@ class ConfigDriftDialog(FormDialog):
             parent=parent,
         )
         self._state = state
-        self.source = combo((host.node, host) for host in state.usable_hosts)
+        self.source = combo((host.node, host) for host in state.configurable_hosts)
         self.diff_view = OutputView(_("Changes on the other nodes"))
         source = self.add_field(
             "node", _("Source node"), self.source, _("This node's configuration is copied to the other nodes.")
@@ -67,7 +67,7 @@ class ConfigDriftDialog(FormDialog):
 
     def refresh(self) -> None:
         source: HaproxyNode = self.source.currentData()
-        others = (host for host in self._state.usable_hosts if host.raw_config != source.raw_config)
+        others = (host for host in self._state.configurable_hosts if host.raw_config != source.raw_config)
         lines = (diff_lines(other.raw_config, source.raw_config, other.node, source.node) for other in others)
         self.diff_view.set_text("\n\n".join(map("\n".join, lines)))
         super().refresh()

@@ -54,7 +54,7 @@ def service_follower_problems(state: BalancerState) -> Iterator[Problem]:
         settings = state.service_follower_settings(name)
         if settings is not None and settings.uses_former_store(state.cluster_store):
             yield _former_store_problem(name, settings)
-        hosts = (host for host in state.usable_hosts if host.running)
+        hosts = (host for host in state.configurable_hosts if host.running)
         faults = {host.node: fault for host in hosts if (fault := _fault_on(host, name, settings))}
         if not faults:
             continue

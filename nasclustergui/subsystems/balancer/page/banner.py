@@ -35,7 +35,9 @@ class BalancerBanner(ProblemBanner):
         """
         problems = shared_problems(state) if state is not None else []
         pending_configs = (
-            [host.pending_config for host in state.usable_hosts if host.pending_config] if state is not None else []
+            [host.pending_config for host in state.configurable_hosts if host.pending_config]
+            if state is not None
+            else []
         )
         self._pending = max(pending_configs, key=lambda pending: pending.expires_at, default=None)
         self._rollback_button.setVisible(bool(pending_configs))

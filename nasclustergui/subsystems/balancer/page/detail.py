@@ -179,7 +179,7 @@ def _host_fact(host: HaproxyNode) -> Fact:
 
 def _configuration_text(state: BalancerState, balancer: Balancer) -> str:
     """Return the load balancer's sections of haproxy.cfg on the first usable node, with secrets masked."""
-    host = next(iter(state.usable_hosts), None)
+    host = next(iter(state.configurable_hosts), None)
     try:
         config = HaproxyConfig(host.raw_config if host else b"")
         sections = [

@@ -78,9 +78,8 @@ class BalancerPage(ServicePage):
         self.haproxy_menu_button = button("HAProxy", has_menu=True)
         self.haproxy_menu_button.setMenu(HaproxyMenu(self.body, self._show_statistics))
         self.banner = BalancerBanner()
-        self.banner.action_requested.connect(
-            self.command_requested
-        )  # the window routes this page's actions back to `run_action`
+        # The window routes this page's actions back to `run_action`.
+        self.banner.action_requested.connect(self.command_requested)
         self.traffic = TrafficPane(self.body.tree, self.history)
         self.body.details_pane = self.traffic
         tabs = [Tab("balancers", _("Load balancers"), self.body)]
@@ -283,4 +282,4 @@ class BalancerPage(ServicePage):
         if state.hosts_with_config_drift:
             self.body.open_dialog(ConfigDriftDialog)
         else:
-            self.body.propose_plan(plans.plan_copy_config, next(host.node for host in state.usable_hosts))
+            self.body.propose_plan(plans.plan_copy_config, next(host.node for host in state.configurable_hosts))

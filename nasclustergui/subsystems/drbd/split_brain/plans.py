@@ -28,7 +28,7 @@ def require_comparable_replicas(resource: Resource) -> None:
 
 @rebuildable_from_fresh_state
 def plan_resolve_split_brain(state: DrbdState, name: str, surviving_node: str, cluster: str) -> Plan:
-    """Plan to overwrite the nodes that have diverged from the node `surviving_node`. Raises InvalidInput."""
+    """Plan to overwrite the nodes that have diverged from `surviving_node`. Raises InvalidInput."""
     resource = state.resource(name)
     survivor = resource.replica(surviving_node)
     require_comparable_replicas(resource)

@@ -52,7 +52,7 @@ def plan_keep_alive(cluster: str, lease: LeaseInfo) -> Plan:
 
 
 def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, held_by_this_app: bool = False) -> Plan:
-    """Plan revoking a lease, which deletes its keys. `held_by_this_app` means that this window holds the lease."""
+    """Plan revoking a lease, which deletes its keys."""
     foreign_lease_risk = Risk.DESTRUCTIVE if lease.keys else Risk.CAUTION
     risk = Risk.SAFE if held_by_this_app else foreign_lease_risk
     lease_hex = f"{lease.id:x}"

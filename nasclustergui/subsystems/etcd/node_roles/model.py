@@ -107,7 +107,7 @@ class PreflightFinding:
 
 @dataclass(frozen=True)
 class FileUpload:
-    """A file to upload to the node. A `is_secret` file is readable only by root and etcd, and is never displayed."""
+    """A file to upload to the node. A secret file is readable only by root and etcd, and is never displayed."""
 
     path: str
     content: bytes = field(repr=False)

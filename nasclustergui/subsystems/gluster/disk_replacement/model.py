@@ -34,7 +34,7 @@ class MountEntry:
 
 @stored_as(entry_count="entries", directory_state="directory")
 @dataclass(frozen=True)
-class BrickStorage:
+class BrickSnapshotSupport:
     """The state of a brick's directory and file system, as seen on its node.
 
     Attributes:
@@ -131,7 +131,7 @@ class BrickDiagnosis:
     fault: BrickFault
     description: str
     advice: str
-    storage: BrickStorage
+    storage: BrickSnapshotSupport
     online: bool | None
     pending_heal_count: int | None = None
 

@@ -23,7 +23,13 @@ from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal, is_converging
 from nasclustergui.subsystems.gluster.heal.findings import HealCause, HealFinding
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
-from nasclustergui.subsystems.gluster.heal.model import EntryState, HealEntryList, HealProbe, has_redundancy, heal_roles
+from nasclustergui.subsystems.gluster.heal.model import (
+    EntryState,
+    HealEntryList,
+    HealProbeResult,
+    has_redundancy,
+    heal_roles,
+)
 from nasclustergui.subsystems.gluster.heal.plans import require_redundancy
 from nasclustergui.subsystems.gluster.heal.read import read_entries, read_probe
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
@@ -144,7 +150,7 @@ def _monitor_backlog(pool: Pool, history: HealHistory, seconds: float, job: Job)
             return state
 
 
-def _diagnosis_json(volume: Volume, findings: tuple[HealFinding, ...], probe: HealProbe | None) -> dict[str, Any]:
+def _diagnosis_json(volume: Volume, findings: tuple[HealFinding, ...], probe: HealProbeResult | None) -> dict[str, Any]:
     return {
         "volume": volume.name,
         "heal_pending": volume.heal_pending,
@@ -164,7 +170,7 @@ def finding_json(finding: Any) -> dict[str, Any]:
     return {"severity": finding.severity.name.lower(), **pick_fields(finding, "title text")}
 
 
-def _print_findings(volume: Volume, findings: tuple[HealFinding, ...], probe: HealProbe | None) -> None:
+def _print_findings(volume: Volume, findings: tuple[HealFinding, ...], probe: HealProbeResult | None) -> None:
     for finding in findings:
         print_line(f"{finding.severity.name.lower()}: {finding.title}")
         if finding.text:

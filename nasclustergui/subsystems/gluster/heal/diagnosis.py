@@ -14,7 +14,7 @@ from nasclustergui.subsystems.gluster.heal.history import VolumeHealHistory
 from nasclustergui.subsystems.gluster.heal.model import (
     EntryState,
     HealEntryList,
-    HealProbe,
+    HealProbeResult,
     crawl_interval,
     has_redundancy,
 )
@@ -45,8 +45,8 @@ def diagnose_heal(
     history: VolumeHealHistory,
     options: Mapping[str, str] | None = None,
     *,
-    probe: HealProbe | None = None,
-    previous_probe: HealProbe | None = None,
+    probe: HealProbeResult | None = None,
+    previous_probe: HealProbeResult | None = None,
     entries: HealEntryList | None = None,
     now: float | None = None,
 ) -> tuple[HealFinding, ...]:

@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.gluster.heal.history import VolumeHealHistory
-from nasclustergui.subsystems.gluster.heal.model import BrickHealFacts, HealDaemonFacts, HealEntryList, HealProbe
+from nasclustergui.subsystems.gluster.heal.model import BrickHealFacts, HealDaemonFacts, HealEntryList, HealProbeResult
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
 
 
@@ -80,9 +80,9 @@ class HealContext:
     history: VolumeHealHistory
     options: Mapping[str, str]
     now: float
-    probe: HealProbe | None = None
+    probe: HealProbeResult | None = None
     entries: HealEntryList | None = None
-    previous_probe: HealProbe | None = None
+    previous_probe: HealProbeResult | None = None
 
     @property
     def heal_pending(self) -> int | None:

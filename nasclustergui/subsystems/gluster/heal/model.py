@@ -146,7 +146,7 @@ class HealDaemonFacts:
 
 
 @dataclass(frozen=True)
-class HealProbe:
+class HealProbeResult:
     """The result of one lock-free inspection of the bricks' nodes.
 
     `node_errors` maps unreachable nodes to the reason.

@@ -28,7 +28,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
     EntryState,
     HealEntry,
     HealEntryList,
-    HealProbe,
+    HealProbeResult,
 )
 from nasclustergui.subsystems.gluster.heal.probing import parse_probe, probe_command
 from nasclustergui.subsystems.gluster.model import Volume
@@ -275,7 +275,7 @@ def read_crawl_statistics(pool: Pool, volume: Volume, job: Job) -> tuple[CrawlSt
     return pool.query(commands.volume_heal_statistics(volume.name), partial(parse_crawl_statistics, bricks=names), job)
 
 
-def read_probe(pool: Pool, volume: Volume, job: Job) -> HealProbe:
+def read_probe(pool: Pool, volume: Volume, job: Job) -> HealProbeResult:
     """Probe the bricks' nodes in parallel, without a lock. Unreachable nodes are listed in `node_errors`."""
     nodes = dict.fromkeys(brick.node for brick in volume.bricks if brick.node)
     parse = partial(parse_probe, volume)
@@ -283,4 +283,4 @@ def read_probe(pool: Pool, volume: Volume, job: Job) -> HealProbe:
         nodes, lambda node: pool.query_node(node, probe_command(volume, node), parse, job)
     )
     bricks = {name: facts for node_bricks, _daemon in results.values() for name, facts in node_bricks.items()}
-    return HealProbe(wall_time(), bricks, {node: daemon for node, (_bricks, daemon) in results.items()}, errors)
+    return HealProbeResult(wall_time(), bricks, {node: daemon for node, (_bricks, daemon) in results.items()}, errors)

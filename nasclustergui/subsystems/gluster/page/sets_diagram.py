@@ -46,7 +46,7 @@ class SetsDiagram(QWidget):
         self.setAccessibleName(_("Volume sets"))
 
     def show_volume(self, volume: Volume, stale_label: str, peers: tuple[Peer, ...]) -> None:
-        """Show the volume. `stale_label` is a label such as "Last seen 03:02:17" if the brick status is stale."""
+        """Show the volume. `stale_label` is a text such as "Last seen 03:02:17" if the brick status is stale."""
         if (volume, stale_label, peers) != (self._volume, self._stale, self._peers):
             self._volume = volume
             self._stale = stale_label

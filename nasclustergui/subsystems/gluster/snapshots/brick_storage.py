@@ -11,7 +11,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
-from nasclustergui.subsystems.gluster.snapshots.model import BrickStorage
+from nasclustergui.subsystems.gluster.snapshots.model import BrickSnapshotSupport
 
 FIRST_RELEASE_WITH_ZFS = 11
 
@@ -39,7 +39,7 @@ SCRIPT = """for path do
 done"""
 
 
-def parse_brick_storage(node: str, bricks: Sequence[Brick], result: Result) -> tuple[BrickStorage, ...]:
+def parse_brick_storage(node: str, bricks: Sequence[Brick], result: Result) -> tuple[BrickSnapshotSupport, ...]:
     """Parse one entry per brick, in order. Raises UnexpectedOutput if lines are missing."""
     rows = [line.split("\t") for line in result.stdout.splitlines()]
     if result.status or len(rows) != len(bricks) or any(len(row) != 4 for row in rows):
@@ -48,34 +48,38 @@ def parse_brick_storage(node: str, bricks: Sequence[Brick], result: Result) -> t
     return tuple(_classify(brick, *row) for brick, row in zip(bricks, rows, strict=True))
 
 
-def _classify(brick: Brick, kind: str, device: str, filesystem: str, pool: str) -> BrickStorage:
+def _classify(brick: Brick, kind: str, device: str, filesystem: str, pool: str) -> BrickSnapshotSupport:
     """Interpret the four fields of one line of `SCRIPT`. For ZFS, `pool` holds the GlusterFS release instead."""
     match kind:
         case "nopath":
-            return BrickStorage(brick.name, supports_snapshots=None, reason=_("its directory does not exist"))
+            return BrickSnapshotSupport(brick.name, supports_snapshots=None, reason=_("its directory does not exist"))
         case "zfs" | "nozfs" if not pool.isdigit() or int(pool) < FIRST_RELEASE_WITH_ZFS:
             reason = _("{device} is ZFS, which GlusterFS can only snapshot from release {release} on")
         case "zfs":
-            return BrickStorage(brick.name, supports_snapshots=True, device=device, filesystem=filesystem)
+            return BrickSnapshotSupport(brick.name, supports_snapshots=True, device=device, filesystem=filesystem)
         case "nozfs":
             reason = _("{device}: /sbin/zfs is missing on this node")
         case "nolvs":
             reason = _("{device}: LVM is not installed on this node")
         case _ if pool:
-            return BrickStorage(
+            return BrickSnapshotSupport(
                 brick=brick.name, supports_snapshots=True, device=device, filesystem=filesystem, thin_pool=pool
             )
         case _:
             reason = _("{device} is not a thin logical volume")
     reason = reason.format(device=device or filesystem, release=FIRST_RELEASE_WITH_ZFS)
-    return BrickStorage(brick.name, supports_snapshots=False, device=device, filesystem=filesystem, reason=reason)
+    return BrickSnapshotSupport(
+        brick.name, supports_snapshots=False, device=device, filesystem=filesystem, reason=reason
+    )
 
 
-def read_brick_storage(pool: Pool, volumes: Sequence[Volume], job: Job) -> Mapping[str, tuple[BrickStorage, ...]]:
+def read_brick_storage(
+    pool: Pool, volumes: Sequence[Volume], job: Job
+) -> Mapping[str, tuple[BrickSnapshotSupport, ...]]:
     """Read the storage of each brick, in brick order, by volume name. Runs one command per node, in parallel."""
     bricks_by_node = group_by_key((brick.node, brick) for volume in volumes for brick in volume.bricks)
 
-    def read_node(node: str) -> tuple[BrickStorage, ...]:
+    def read_node(node: str) -> tuple[BrickSnapshotSupport, ...]:
         command = shell_command(SCRIPT, *(brick.path for brick in bricks_by_node[node]), timeout=15.0)
         return parse_brick_storage(node, bricks_by_node[node], pool.run_on_node(node, command, job))
 
@@ -84,7 +88,8 @@ def read_brick_storage(pool: Pool, volumes: Sequence[Volume], job: Job) -> Mappi
     errors[""] = _("its node is not in the profile")  # such bricks have "" as their node
     return {
         volume.name: tuple(
-            by_brick.get(brick.name) or BrickStorage(brick.name, supports_snapshots=None, reason=errors[brick.node])
+            by_brick.get(brick.name)
+            or BrickSnapshotSupport(brick.name, supports_snapshots=None, reason=errors[brick.node])
             for brick in volume.bricks
         )
         for volume in volumes

@@ -73,7 +73,7 @@ class SnapshotBrick:
 
 
 @dataclass(frozen=True)
-class BrickStorage:
+class BrickSnapshotSupport:
     """The storage below a brick's file system.
 
     Attributes:
@@ -108,7 +108,7 @@ class SnapshotInventory:
         return next((snapshot for snapshot in self.snapshots if snapshot.name == name), None)
 
 
-def supports_snapshots(storages: tuple[BrickStorage, ...]) -> bool | None:
+def supports_snapshots(storages: tuple[BrickSnapshotSupport, ...]) -> bool | None:
     """Return True if all bricks support snapshots, False if one is known not to, and None if it is unknown."""
     if any(storage.supports_snapshots is False for storage in storages):
         return False

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.snapshots.model import (
-    BrickStorage,
+    BrickSnapshotSupport,
     Snapshot,
     SnapshotInventory,
     supports_snapshots,
@@ -83,7 +83,7 @@ def check_name_unused(name: str, inventory: SnapshotInventory, volume: str = "")
         )
 
 
-def check_brick_storage(volume: str, storages: tuple[BrickStorage, ...]) -> None:
+def check_brick_storage(volume: str, storages: tuple[BrickSnapshotSupport, ...]) -> None:
     """Raise InvalidInput, naming the bricks, if their storage does not support snapshots."""
     if supports_snapshots(storages) is not False:
         return

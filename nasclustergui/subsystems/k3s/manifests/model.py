@@ -56,7 +56,7 @@ class InvalidManifests(InvalidInput):
 
 @dataclass(frozen=True)
 class Manifest:
-    """One object of a file. `line_numbers` has the line numbers of the whole file, in which the object is at `root`."""
+    """One object of a file. `line_numbers` covers the whole file, in which the object is at `root`."""
 
     file: str
     body: JsonObject = field(repr=False)

@@ -17,7 +17,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.cli.printing import EntryFilter, follow_and_print, last_entries, parse_time_us
-from nasclustergui.subsystems.logs.manager import LogSession
+from nasclustergui.subsystems.logs.manager import LogQuerySession
 from nasclustergui.subsystems.logs.model import (
     LogPage,
     LogPosition,
@@ -160,4 +160,4 @@ def _follow(session: Session, query: LogQuery, options: Namespace, match: EntryF
         known = (logs for logs in listed.values() if isinstance(logs, NodeLogInventory))
         ids = [_with_sources(query, logs, options.source).sources for logs in known]
         query = replace(query, sources=frozenset().union(*ids))
-    follow_and_print(LogSession(session.nodes, query, page_size=max(options.number, 1)), options, match, job)
+    follow_and_print(LogQuerySession(session.nodes, query, page_size=max(options.number, 1)), options, match, job)

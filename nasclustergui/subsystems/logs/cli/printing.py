@@ -13,7 +13,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.logs.manager import LogPhase, LogSession, LogUpdate
+from nasclustergui.subsystems.logs.manager import LogPhase, LogQuerySession, LogUpdate
 from nasclustergui.subsystems.logs.model import LogEntry, describe_clock_skew
 from nasclustergui.subsystems.logs.read.formatting import entry_json, format_entry
 from nasclustergui.subsystems.logs.read.timeline import LogTimeline
@@ -56,7 +56,7 @@ def last_entries(entries: Sequence[LogEntry], number: int) -> Sequence[LogEntry]
     return entries[-number:] if number else ()
 
 
-def follow_and_print(reader: LogSession, options: Namespace, match: EntryFilter, job: Job) -> None:
+def follow_and_print(reader: LogQuerySession, options: Namespace, match: EntryFilter, job: Job) -> None:
     """Print entries as they arrive, until the job is cancelled."""
     printer = _EntryPrinter(reader, options, match)
     reader.start()
@@ -71,7 +71,7 @@ def follow_and_print(reader: LogSession, options: Namespace, match: EntryFilter,
 class _EntryPrinter:
     """Prints entries as they arrive, sorted across nodes within a one-second window."""
 
-    def __init__(self, reader: LogSession, options: Namespace, match: EntryFilter) -> None:
+    def __init__(self, reader: LogQuerySession, options: Namespace, match: EntryFilter) -> None:
         self._reader = reader
         self._options = options
         self._match = match

@@ -62,9 +62,7 @@ class NodeLogSetup:
 
 @dataclass(frozen=True)
 class LogCollectionState:
-    """The log collection setup of the cluster. `node_errors` lists the nodes that could not be read, with the
-    error.
-    """
+    """The log collection setup of the cluster. `node_errors` has the nodes that could not be read."""
 
     setups: tuple[NodeLogSetup, ...] = ()
     node_errors: tuple[tuple[str, NasError], ...] = ()

@@ -149,7 +149,7 @@ class FollowedFile(NamedTuple):
 def follow_command(
     query: LogQuery, journal_position: LogPosition | None, files: Sequence[FollowedFile], as_root: bool
 ) -> Command:
-    """Build the follow command. `journal_position` is the position to continue after, or None to skip the journal."""
+    """Build the follow command. It continues after `journal_position`; None skips the journal."""
     journal_command = ""
     if journal_position is not None:
         words = ["journalctl", "-f", "--no-tail", *journal_arguments(query)]

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.logs.dialogs.collect import CollectLogsDialog
 from nasclustergui.subsystems.logs.loki_session import LokiSession
-from nasclustergui.subsystems.logs.manager import LogSession
+from nasclustergui.subsystems.logs.manager import LogQuerySession
 from nasclustergui.subsystems.logs.model import LOKI_SOURCE_ID, LogEntry
 from nasclustergui.subsystems.logs.page.detail import EntryDetail, Fields
 from nasclustergui.subsystems.logs.page.filter_bar import LogFilterBar
@@ -87,7 +87,7 @@ class LogsPage(ServicePage):
         self._jobs = jobs
         self._awaits_loki = False  # switch to Loki as soon as a node reports one
         self._loki_services: dict[str, HttpService] = {}
-        self.session: LogSession | None = None
+        self.session: LogQuerySession | None = None
         self.paused_at: float | None = None
         self._read_at: float | None = None
         self._rounds_left = 0
@@ -184,7 +184,7 @@ class LogsPage(ServicePage):
                 self._nodes, self._loki_services[loki], self.filters.loki_bar.query.text().strip(), query
             )
         else:
-            self.session = LogSession(self._nodes, query)
+            self.session = LogQuerySession(self._nodes, query)
         self._set_paused(None)
         self._read_at = None
         self._rounds_left = 0
@@ -271,7 +271,7 @@ class LogsPage(ServicePage):
         else:
             self.table.scroll_to_time(at)
 
-    def _update_status(self, session: LogSession) -> None:
+    def _update_status(self, session: LogQuerySession) -> None:
         statuses = session.node_statuses()
         last_contact = {status.node: session.last_contact(status.node) for status in statuses}
         status_line = build_status_line(
@@ -309,7 +309,7 @@ class LogsPage(ServicePage):
         )
         self._update_stack(session, bool(total))
 
-    def _update_stack(self, session: LogSession, has_entries: bool) -> None:
+    def _update_stack(self, session: LogQuerySession, has_entries: bool) -> None:
         if has_entries:
             self.stack.show_content()
         elif session.first_pages_loaded:

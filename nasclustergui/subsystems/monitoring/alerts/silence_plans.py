@@ -45,7 +45,7 @@ _EXPIRE_SCRIPT = f"""{" ".join(AMTOOL)} query | grep -F -- "$1" | cut -d' ' -f1 
 def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem_title: str = "") -> Plan:
     """Plan adding a silence, generating an ID if it has none.
 
-    `problem_title` is the title of the problem being silenced. Raises InvalidInput with the field.
+    Raises InvalidInput with the field.
     """
     silence = silence._replace(id=silence.id or f"{plan_time():.3f}", starts_at=silence.starts_at or plan_time())
     silence = silence._replace(problem_title=problem_title or silence.problem_title)

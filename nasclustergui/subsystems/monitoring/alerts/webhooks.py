@@ -50,9 +50,9 @@ def is_valid_url(url: str) -> bool:
 
 
 def with_secret_references(receivers: Receivers, file_name_seed: str = LEGACY_ORIGIN) -> Receivers:
-    """Replace each secret URL with a `UnstoredSecretRef`.
+    """Replace each secret URL with an `UnstoredSecretRef`.
 
-    File names are hashed from the text `file_name_seed`, such as the time of the change, and never from the secret.
+    File names are hashed from `file_name_seed`, such as the time of the change, and never from the secret.
     """
     hooks = tuple(url_to_reference(hook, f"{file_name_seed} {index}") for index, hook in enumerate(receivers.webhooks))
     return receivers._replace(webhooks=hooks)

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.logs.cli import node_logs
 from nasclustergui.subsystems.logs.collect import model
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState, NodeLogSetup, digest
 from nasclustergui.subsystems.logs.collect.plans import plan_collect
-from nasclustergui.subsystems.logs.manager import LogSession
+from nasclustergui.subsystems.logs.manager import LogQuerySession
 from nasclustergui.subsystems.logs.model import (
     JOURNAL_SOURCE_ID,
     LogPage,
@@ -55,7 +55,7 @@ def test_negative_retention_is_refused():
 
 
 def test_end_of_the_journal_stream_is_reported():
-    session = LogSession({}, QUERY)
+    session = LogQuerySession({}, QUERY)
     LogFollower(
         LOGS, QUERY, positions={}, last_entry_by_source={}, sink=partial(session._on_new_entries, "node1")
     ).received(b"j.\n")

@@ -14,7 +14,7 @@ import pytest
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.subsystems.scaling.manager import build_state
-from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, ScalingPolicy, ScalingState
+from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngineStatus, ScalingPolicy, ScalingState
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.support.consul_cluster import ConsulCluster, running_consul
 from tests.support.etcd_cluster import EtcdCluster, Pki, require_etcd
@@ -90,7 +90,7 @@ class EngineCluster:
 
     def state(self) -> ScalingState:
         values = {name: entry.value for name, entry in self.store.read(KEY_PREFIX).items()}
-        return build_state(values, (ScalingEngine("a"), ScalingEngine("b")))
+        return build_state(values, (ScalingEngineStatus("a"), ScalingEngineStatus("b")))
 
 
 @pytest.fixture(params=["etcd", "consul"])

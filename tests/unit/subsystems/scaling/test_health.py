@@ -14,7 +14,7 @@ from nasclustergui.subsystems.scaling import columns, health
 from nasclustergui.subsystems.scaling.history import PolicyPreview
 from nasclustergui.subsystems.scaling.manager import build_state
 from nasclustergui.subsystems.scaling.model import (
-    ScalingEngine,
+    ScalingEngineStatus,
     ScalingPause,
     ScalingPolicy,
     ScalingState,
@@ -81,13 +81,17 @@ def test_service_usage_is_mean_of_its_tasks() -> None:
         "engines/node2": json.dumps({"uses": {"web": [[50, 50]], "b": []}}),
         "engines/node3": json.dumps({"uses": {"web": "?"}}),
     }
-    assert build_state(texts, (ScalingEngine("node1"),)).usage == (ServiceUsage("web", 3, 30.0, 30.0),)
+    assert build_state(texts, (ScalingEngineStatus("node1"),)).usage == (ServiceUsage("web", 3, 30.0, 30.0),)
 
 
 def test_engine_report_counts_when_node_is_unreachable() -> None:
     texts = {"engines/node1": json.dumps({"at": 9.0, "version": 1, "manages": True, "uses": {}})}
     busy_one, off = build_state(
-        texts, (ScalingEngine("node1", error="connection timeout"), ScalingEngine("node2", error="connection timeout"))
+        texts,
+        (
+            ScalingEngineStatus("node1", error="connection timeout"),
+            ScalingEngineStatus("node2", error="connection timeout"),
+        ),
     ).engines
     assert (busy_one.installed_version, busy_one.running, busy_one.is_swarm_manager, busy_one.reported_at) == (
         1,
@@ -131,7 +135,7 @@ def test_manual_scaling_warns_about_active_policy() -> None:
 
 
 def test_store_outage_is_a_problem_only_where_scaling_is_used() -> None:
-    unused = ScalingState(engines=(ScalingEngine("node1"),), store_error="Consul has no leader.")
+    unused = ScalingState(engines=(ScalingEngineStatus("node1"),), store_error="Consul has no leader.")
     assert not list(health.problems(unused, ()))
-    installed = replace(unused, engines=(ScalingEngine("node1", installed_version=1),))
+    installed = replace(unused, engines=(ScalingEngineStatus("node1", installed_version=1),))
     assert next(health.problems(installed, ())).key == "scaling/read"

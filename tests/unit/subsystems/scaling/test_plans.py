@@ -21,7 +21,7 @@ from nasclustergui.subsystems.scaling import plans
 from nasclustergui.subsystems.scaling.commands import engine_files, parse_engine_status, shipped_version
 from nasclustergui.subsystems.scaling.manager import build_state
 from nasclustergui.subsystems.scaling.model import (
-    ScalingEngine,
+    ScalingEngineStatus,
     ScalingPause,
     ScalingPolicy,
     ScalingState,
@@ -32,7 +32,7 @@ from nasclustergui.subsystems.scaling.rules import simulate_policy
 
 MONDAY = calendar.timegm((2026, 1, 5, 0, 0, 0))
 CPU = ScalingPolicy("web", high=70, low=25, seconds=60, cooldown=120, maximum=4)
-ENGINE = ScalingEngine("node1", in_swarm=True, is_swarm_manager=True)
+ENGINE = ScalingEngineStatus("node1", in_swarm=True, is_swarm_manager=True)
 
 
 @pytest.fixture(autouse=True)
@@ -146,7 +146,9 @@ def test_scaling_can_be_paused_only_once() -> None:
 
 
 def test_engine_is_installed_only_where_it_can_run() -> None:
-    now = ScalingState((ENGINE, ScalingEngine("node2", 1, True, True, in_swarm=True), ScalingEngine("node3")))
+    now = ScalingState(
+        (ENGINE, ScalingEngineStatus("node2", 1, True, True, in_swarm=True), ScalingEngineStatus("node3"))
+    )
     plan = plans.plan_install_engine(now, ("node1", "node2"), "office")
     assert plan.nodes == ("node1",)
     scales = replace(now, policies=(CPU, replace(CPU, service="shop", observe_only=False)))
@@ -160,7 +162,7 @@ def test_engine_is_installed_only_where_it_can_run() -> None:
     ]
     assert said == [["Nothing is scaled until there are policies"], ["Scaling starts for: shop"], []]
     assert "node1" in engine_files("node1", StoreKind.ETCD)["/etc/systemd/system/nascluster-scaling.service"]
-    for engine in (ScalingEngine("node1"), ENGINE._replace(missing_prerequisites=("login",))):
+    for engine in (ScalingEngineStatus("node1"), ENGINE._replace(missing_prerequisites=("login",))):
         with pytest.raises(InvalidInput):
             plans.plan_install_engine(ScalingState((engine,)), ("node1",), "office")
 
@@ -179,7 +181,7 @@ def test_heartbeat_role_is_granted_and_revoked_with_last_engine() -> None:
 
 def test_engine_follows_node_join_and_leave() -> None:
     there = tuple(ENGINE._replace(node=f"node{n}", installed_version=1, running=True) for n in (1, 2))
-    new = ScalingEngine(
+    new = ScalingEngineStatus(
         "node3", has_docker_without_swarm=True, missing_prerequisites=("login",)
     )  # Joining provides the login
     now = ScalingState((*there, new))
@@ -208,7 +210,7 @@ def test_engine_status_is_parsed() -> None:
     found = parse_engine_status(
         "node1", Result(0, "".join(f"@{line}\n" for line in (*said, "lacks login", "end"))), StoreKind.ETCD
     )
-    assert found == ScalingEngine(
+    assert found == ScalingEngineStatus(
         "node1",
         shipped_version(),
         is_swarm_manager=True,

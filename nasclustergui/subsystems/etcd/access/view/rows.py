@@ -166,7 +166,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
 
 
 def certificate_rows(tls: TlsState, node_names_by_host: Mapping[str, str], *, stale: bool = False) -> list[Row]:
-    """Return a row for each endpoint and each file of the profile. `node_names_by_host` maps hosts to node names."""
+    """Return a row for each endpoint and each file of the profile."""
     now = wall_time()
     shown = [_endpoint_row(entry, node_names_by_host, now) for entry in tls.endpoints] + [
         _file_row(entry, now) for entry in tls.files

@@ -25,7 +25,7 @@ MAX_CLOCK_OFFSET = 5.0  # a larger clock offset is flagged
 
 
 class QueueEntry(NamedTuple):
-    """The contender behind a row of the lock table. `held_by_this_app` means that it belongs to this window."""
+    """The contender behind a row of the lock table."""
 
     queue: model.ContenderQueue
     contender: model.Contender

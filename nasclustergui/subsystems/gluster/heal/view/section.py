@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction, action_labels
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal
 from nasclustergui.subsystems.gluster.heal.findings import HealAction
-from nasclustergui.subsystems.gluster.heal.model import HealProbe, has_redundancy
+from nasclustergui.subsystems.gluster.heal.model import HealProbeResult, has_redundancy
 from nasclustergui.subsystems.gluster.heal.plans import plan_enable_self_heal
 from nasclustergui.subsystems.gluster.heal.read import read_probe
 from nasclustergui.subsystems.gluster.heal.view.summary import BacklogChart, HealSummaryBar
@@ -35,8 +35,8 @@ CRAWLS_VIEW = 2
 class HealSection(TaskSection):
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
-        self._probe: HealProbe | None = None
-        self._previous_probe: HealProbe | None = None
+        self._probe: HealProbeResult | None = None
+        self._previous_probe: HealProbeResult | None = None
         self._selected_set = 0  # the charted set, starting at 1; 0 selects the one with the largest backlog
         self.summary = HealSummaryBar()
         self.findings_view = FindingsView(_action_labels())
@@ -96,7 +96,7 @@ class HealSection(TaskSection):
 
     # ---- Probing the nodes
 
-    def _read_probe(self, pool: Pool, job: Job) -> HealProbe | None:
+    def _read_probe(self, pool: Pool, job: Job) -> HealProbeResult | None:
         """Probe the bricks' nodes. Runs in a worker thread."""
         volume = self.volume
         if volume is None or not has_redundancy(volume) or volume.status is not VolumeStatus.STARTED:

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
     HealDaemonFacts,
     HealEntry,
     HealEntryList,
-    HealProbe,
+    HealProbeResult,
     HealRole,
     heal_roles,
 )
@@ -112,7 +112,7 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
     )
 
 
-def brick_rows(volume: Volume, stale_label: str, probe: HealProbe | None) -> list[Row]:
+def brick_rows(volume: Volume, stale_label: str, probe: HealProbeResult | None) -> list[Row]:
     """Return a row per brick, grouped by set if there are several. `stale_label` marks outdated values."""
     brick_facts, nodes = (probe.facts_by_brick, probe.daemon_facts_by_node) if probe else ({}, {})
     lost = {name for name, facts in brick_facts.items() if facts.has_heal_index is False}

@@ -1,7 +1,7 @@
 """The rebalance section of a volume: progress per node, remaining time, and the result of the last run.
 
 A section is a tab of the page. `self.reading` is its background query, with the latest `value` and `error`.
-`unreadable` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
+`read_only_reason` says why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
 """
 
 from __future__ import annotations

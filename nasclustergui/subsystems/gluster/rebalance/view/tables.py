@@ -87,7 +87,7 @@ def node_rows(
 ) -> list[Row]:
     """Return a row per node, with nodes that reported nothing last. `estimates` is keyed by `node_key`.
 
-    `task_is_running` is set for a running task. Otherwise the counters are those that each node saved at the end.
+    Unless the task is running, the counters are those that each node saved at the end.
     """
     items = []
     for node in sorted(nodes, key=lambda node: node_name(node, state)):

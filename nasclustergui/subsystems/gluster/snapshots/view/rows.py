@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeS
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.subsystems.gluster.placement import preferred_host_name
 from nasclustergui.subsystems.gluster.snapshots.model import (
-    BrickStorage,
+    BrickSnapshotSupport,
     Snapshot,
     SnapshotInventory,
     supports_snapshots,
@@ -40,7 +40,7 @@ class SnapshotStorageAndSchedules:
         schedules: The status of each schedule.
     """
 
-    storage: Mapping[str, tuple[BrickStorage, ...]] = field(default_factory=dict)
+    storage: Mapping[str, tuple[BrickSnapshotSupport, ...]] = field(default_factory=dict)
     schedules: tuple[ScheduleStatus, ...] = ()
 
     def schedules_of(self, volume: str) -> tuple[ScheduleStatus, ...]:

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard, DiskWizardMode
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage, DirectoryState, MountEntry
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickSnapshotSupport, DirectoryState, MountEntry
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis, diagnose_brick
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
 from nasclustergui.subsystems.gluster.health import find_problems
@@ -35,7 +35,7 @@ from tests.support.storage_page import menu_items
 TIB = scenes.TIB
 FAILED = "node3:/bricks/sdd/data"
 DISK = MountEntry("/dev/sdd1", "/bricks/sdd", "xfs", frozenset({"rw"}))
-BROKEN = BrickStorage(
+BROKEN = BrickSnapshotSupport(
     "node3",
     "/bricks/sdd/data",
     DirectoryState.UNREADABLE,
@@ -46,16 +46,18 @@ BROKEN = BrickStorage(
         "[81.4] XFS (sdd1): Shutting down filesystem",
     ),
 )
-EMPTY = BrickStorage("node3", "/bricks/sdd/data", DirectoryState.ABSENT, mount=DISK, size=12 * TIB, free=12 * TIB)
+EMPTY = BrickSnapshotSupport(
+    "node3", "/bricks/sdd/data", DirectoryState.ABSENT, mount=DISK, size=12 * TIB, free=12 * TIB
+)
 
 
-def make_diagnosis(storage: BrickStorage, volume: Volume | None = None, only: str = "") -> VolumeDiagnosis:
+def make_diagnosis(storage: BrickSnapshotSupport, volume: Volume | None = None, only: str = "") -> VolumeDiagnosis:
     """Return a diagnosis in which all other bricks are healthy."""
     found = volume or scenes.data()
     state = scenes.pool(found)
     seen = []
     for brick in found.bricks:
-        healthy = BrickStorage(
+        healthy = BrickSnapshotSupport(
             brick.node,
             brick.path,
             DirectoryState.PRESENT,
@@ -117,7 +119,7 @@ def answer_inspection(dialog: DiskWizard, requests: Requests, **more: object) ->
         "size": 8 * TIB,
         "free": 8 * TIB,
     }
-    storage = BrickStorage(host, path, **(values | more))  # type: ignore[arg-type]
+    storage = BrickSnapshotSupport(host, path, **(values | more))  # type: ignore[arg-type]
     dialog.show_destination(
         requests.inspections[-1], (BrickSpec(host, path, host, size=storage.size, free=storage.free), storage)
     )
@@ -281,7 +283,7 @@ def test_failed_diagnosis_is_shown_as_unknown(opened: Opened, output: Path) -> N
     dialog.show_diagnosis_error(CommandTimeout("node1", "connection timeout", hint="Warning."))
     dialog.grab().save(str(output / "disk-failed.png"))
     assert not dialog.review_button.isEnabled()
-    unknown = BrickStorage("node3", "/bricks/sdd/data", inspection_error="node3: no answer within 20 s")
+    unknown = BrickSnapshotSupport("node3", "/bricks/sdd/data", inspection_error="node3: no answer within 20 s")
     dialog.show_findings(make_diagnosis(unknown))
     assert any("unknown" in line.text() for line in dialog.diagnosis_panel.message_labels)
     assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
     HealDaemonFacts,
     HealEntry,
     HealEntryList,
-    HealProbe,
+    HealProbeResult,
 )
 from nasclustergui.subsystems.gluster.heal.view.section import CRAWLS_VIEW, ENTRIES_VIEW, HealSection
 from nasclustergui.subsystems.gluster.model import Volume
@@ -157,7 +157,7 @@ def test_disabled_self_heal_offers_to_enable_it(page: StoragePage) -> None:
 def test_probe_results_are_shown_and_expire(page: StoragePage) -> None:
     section = open_section(page, scenes.vm_images())
     node2 = "node2:/bricks/sde/vm-images"
-    probe = HealProbe(
+    probe = HealProbeResult(
         time.time(),
         {node2: BrickHealFacts(directory_exists=False)},
         {"node1": HealDaemonFacts(running=True, suspended=True)},

@@ -22,7 +22,12 @@ from nasclustergui.subsystems.gluster.snapshots.dialogs import (
     TakeSnapshotDialog,
     default_snapshot_name,
 )
-from nasclustergui.subsystems.gluster.snapshots.model import BrickStorage, Snapshot, SnapshotConfig, SnapshotInventory
+from nasclustergui.subsystems.gluster.snapshots.model import (
+    BrickSnapshotSupport,
+    Snapshot,
+    SnapshotConfig,
+    SnapshotInventory,
+)
 from nasclustergui.subsystems.gluster.snapshots.schedule import (
     NodeSchedule,
     RunOutcome,
@@ -76,11 +81,13 @@ def schedule_status(outcome: str, text: str) -> ScheduleStatus:
 
 def node_info(outcome: str = "taken", text: str = "auto-x") -> SnapshotStorageAndSchedules:
     thin = {
-        THIN_VOLUME.name: tuple(BrickStorage(b.name, True, "/dev/vg/lv", "xfs", "pool") for b in THIN_VOLUME.bricks)
+        THIN_VOLUME.name: tuple(
+            BrickSnapshotSupport(b.name, True, "/dev/vg/lv", "xfs", "pool") for b in THIN_VOLUME.bricks
+        )
     }
     flat = {
         PLAIN_VOLUME.name: tuple(
-            BrickStorage(b.name, False, "/dev/sdb1", "xfs", reason="no thin LV") for b in PLAIN_VOLUME.bricks
+            BrickSnapshotSupport(b.name, False, "/dev/sdb1", "xfs", reason="no thin LV") for b in PLAIN_VOLUME.bricks
         )
     }
     return SnapshotStorageAndSchedules(thin | flat, (schedule_status(outcome, text),))

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
     HealDaemonFacts,
     HealEntry,
     HealEntryList,
-    HealProbe,
+    HealProbeResult,
     HealRole,
     heal_roles,
 )
@@ -201,9 +201,9 @@ def test_set_without_quorum() -> None:
     assert top_finding(found) == (HealCause.NO_QUORUM, Severity.CRITICAL, "Set 1 has too few bricks online: 1 of 3")
 
 
-def probe_of(n: int, **values: object) -> HealProbe:
+def probe_of(n: int, **values: object) -> HealProbeResult:
     """Return a probe with these facts for one brick."""
-    return HealProbe(NOW, {f"node{n}:/b/data": BrickHealFacts(**values)}, {})  # type: ignore[arg-type]
+    return HealProbeResult(NOW, {f"node{n}:/b/data": BrickHealFacts(**values)}, {})  # type: ignore[arg-type]
 
 
 def test_missing_or_empty_brick_directory() -> None:
@@ -245,7 +245,7 @@ def test_full_disk() -> None:
 
 def test_failing_disk() -> None:
     said_so = HealDaemonFacts(True, errors=(HealDaemonError("node2:/b/data", "Input/output error", NOW - 60, 4),))
-    found = findings_for(volume(9, 0, 9), probe=HealProbe(NOW, {}, {"node1": said_so}))
+    found = findings_for(volume(9, 0, 9), probe=HealProbeResult(NOW, {}, {"node1": said_so}))
     assert top_finding(found) == (HealCause.DISK_ERROR, Severity.CRITICAL, "The disk of brick node2:/b/data is failing")
 
 
@@ -271,17 +271,17 @@ def test_daemon_not_running() -> None:
     assert [finding.cause for finding in found] == [HealCause.DAEMON_DOWN, HealCause.HEALING]
     assert found[0].title == "The self-heal daemon is not running on node1"
     assert found[0].offered_actions == (HealAction.START_BRICKS,)
-    gone = HealProbe(NOW, {}, {"node2": HealDaemonFacts(running=False)})
+    gone = HealProbeResult(NOW, {}, {"node2": HealDaemonFacts(running=False)})
     assert top_finding(findings_for(volume(9, 0, 9), probe=gone))[0] is HealCause.HEALING  # it may just be restarting
     assert top_finding(findings_for(volume(9, 0, 9), probe=gone, previous_probe=gone))[0] is HealCause.DAEMON_DOWN
-    back = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True)})
+    back = HealProbeResult(NOW, {}, {"node1": HealDaemonFacts(running=True)})
     assert top_finding(findings_for(one, probe=back))[0] is HealCause.HEALING
     away = with_brick(one, 1, online=False)
     assert HealCause.DAEMON_DOWN not in {f.cause for f in findings_for(away, state=state(away, away=(1,)))}
 
 
 def test_suspended_daemon() -> None:
-    halted = HealProbe(NOW, {}, {"node3": HealDaemonFacts(running=True, suspended=True)})
+    halted = HealProbeResult(NOW, {}, {"node3": HealDaemonFacts(running=True, suspended=True)})
     assert top_finding(findings_for(volume(9, 0, 9), probe=halted))[::2] == (
         HealCause.DAEMON_SUSPENDED,
         "The self-heal daemon on node3 is suspended",
@@ -290,7 +290,7 @@ def test_suspended_daemon() -> None:
 
 def test_daemon_not_connected_to_brick() -> None:
     missed = frozenset({"node2:/b/data"})
-    blocked = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True, disconnected_bricks=missed)})
+    blocked = HealProbeResult(NOW, {}, {"node1": HealDaemonFacts(running=True, disconnected_bricks=missed)})
     # it may just be connecting
     assert top_finding(findings_for(volume(9, 0, 9), probe=blocked))[0] is HealCause.HEALING
     found = findings_for(volume(9, 0, 9), probe=blocked, previous_probe=blocked)
@@ -299,7 +299,7 @@ def test_daemon_not_connected_to_brick() -> None:
         "The self-heal daemon on node1 has no connection to brick node2:/b/data",
     )
     assert "port 49002" in found[0].advice[0].replace("49,002", "49002")
-    unknown = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True)})
+    unknown = HealProbeResult(NOW, {}, {"node1": HealDaemonFacts(running=True)})
     assert top_finding(findings_for(volume(9, 0, 9), probe=unknown, previous_probe=unknown))[0] is HealCause.HEALING
 
 

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.snapshots import plans, read, schedule_pla
 from nasclustergui.subsystems.gluster.snapshots.brick_storage import parse_brick_storage
 from nasclustergui.subsystems.gluster.snapshots.cli import parse_config_args, parse_create_args
 from nasclustergui.subsystems.gluster.snapshots.model import (
-    BrickStorage,
+    BrickSnapshotSupport,
     Snapshot,
     SnapshotConfig,
     SnapshotInventory,
@@ -104,7 +104,7 @@ def test_brick_storage_is_classified() -> None:
     assert "LVM is not installed" in found[2].reason
     assert supports_snapshots(found) is False
     assert supports_snapshots(found[:1]) is True
-    assert supports_snapshots((found[0], BrickStorage("node2:/b", None))) is None
+    assert supports_snapshots((found[0], BrickSnapshotSupport("node2:/b", None))) is None
     assert supports_snapshots(()) is None
     with pytest.raises(InvalidInput, match="not on thin LVM") as caught:
         check_brick_storage("data", found)
