@@ -154,7 +154,7 @@ def parse_names(node: str, result: Result) -> dict[str, tuple[str, ...]]:
 
 
 def parse_clock(node: str, result: Result, sent_at: float, received_at: float) -> ClockOffset:
-    """Parse the output of `date`. `sent_at` and `last_output_at` are Unix times on this workstation."""
+    """Parse the output of `date`. `sent_at` and `received_at` are Unix times on this workstation."""
     try:
         node_time = float(result.stdout)
     except ValueError as error:

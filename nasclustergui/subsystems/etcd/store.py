@@ -108,7 +108,6 @@ def etcd_plan(
     """Build a plan. Its title defaults to that of the first step.
 
     `undo_text` describes how to undo the plan, and `cancel_effect_text` what cancelling it midway leaves behind.
-    `locked_resources` lists the resource paths that it locks.
     """
     steps = (step_or_steps,) if isinstance(step_or_steps, Step) else tuple(step_or_steps)
     name = title or steps[0].title

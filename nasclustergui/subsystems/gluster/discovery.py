@@ -77,8 +77,7 @@ def _missing_peer(state: GlusterState, peer: Peer) -> CoverageGap:
     if not volumes:
         return missing_node_gap(GLUSTERFS, name, _("These peers of the trusted storage pool host no bricks."))
     reason = _("The bricks, disks and services of these peers cannot be checked.")
-    # `blocks_reboot_of` are the nodes that the reboot check refuses as a result: those that share a volume with the
-    # peer.
+    # The reboot check then refuses the nodes that share a volume with the peer.
     return missing_node_gap(GLUSTERFS, name, reason, blocks_reboot_of=partners or {state.queried_node})
 
 

@@ -3,7 +3,7 @@
 A plan contains only the remaining steps, in an order that keeps etcd and the pool safe wherever it is interrupted.
 
 "Demotion" is the removal of the node's etcd member. `lifecycle_steps` are what subsystems other than GlusterFS and etcd
-add to a plan, and a plan's `locked_resources` are the resources that it locks.
+add to a plan.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.etcd.access import commands, model
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
-# A plan's `locked_resources` are locked against other plans; "etcd" covers all below it.
+# In a plan's `locked_resources`, "etcd" covers all below it.
 ACCESS_RESOURCE = "etcd/access"
 
 

@@ -2,7 +2,6 @@
 
 A "manager" is a node that is a voting member of etcd, and a "worker" is any other node.
 "Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
-A plan's `locked_resources` are locked against other plans.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Plans that set up and remove central log collection.
 
-Steps with the driver "nodes" are plain commands that run on a node. `locked_resources` lists what a plan
-locks against other plans.
+Steps with the driver "nodes" are plain commands that run on a node.
 """
 
 from __future__ import annotations

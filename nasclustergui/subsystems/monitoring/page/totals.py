@@ -173,7 +173,7 @@ class TotalCard(Panel):
     """A card with title, bar, value, sparkline, detail line and remark."""
 
     def __init__(self, title: str, format_value: Callable[[float], str], min_top: float) -> None:
-        """`smallest_axis_max` is the lowest top of the sparkline's scale."""
+        """`min_top` is the lowest top of the sparkline's scale."""
         self._title = title
         self._format_value = format_value
         self.value = Label("", "heading")
