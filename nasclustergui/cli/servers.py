@@ -18,7 +18,7 @@ from nasclustergui.session.session import Session
 
 def connect(session: Session, options: Namespace) -> Exit:
     """Save the server if it responds, even if it has no data of this cluster yet."""
-    if session.profile.playback_mode_message:
+    if session.profile.is_recording:
         raise ReadOnly(session.profile.playback_mode_message)
     server = ServerProfile(
         url=options.url.strip(),

@@ -12,7 +12,7 @@ from nasclustergui.cluster.discovery.findings import dismissal_text, gap_data, g
 from nasclustergui.cluster.node_status import node_status_label
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -50,7 +50,10 @@ def status_data(state: ClusterState) -> dict[str, Any]:
         "read_at": max(state.read_at.values(), default=None),
         "nodes": [_node_data(state, node) for node in state.nodes.nodes],
         "problems": [
-            {"severity": problem.severity.name.lower(), **pick_fields(problem, "key title text todo subject quiet")}
+            {
+                "severity": problem.severity.name.lower(),
+                **pick_by_json_names(problem, "key title text todo subject quiet"),
+            }
             for problem in current_problems
         ],
         "unchecked": [gap_data(gap, state.discovery.dismissals.get(gap.key)) for gap in state.coverage_gaps],

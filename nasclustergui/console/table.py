@@ -35,7 +35,7 @@ def print_result(options: Namespace, data: Any, table: Sequence[tuple[str, ...]]
     return Exit.OK
 
 
-def pick_fields(source: object, names: str) -> dict[str, Any]:
+def pick_by_json_names(source: object, names: str) -> dict[str, Any]:
     """Return attributes for JSON output.
 
     `names` are the space-separated JSON keys. Each is the attribute's name, unless `@stored_as` declares another one.

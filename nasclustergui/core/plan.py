@@ -79,7 +79,7 @@ def _split_lines(content: bytes) -> list[str]:
     unverified_reason="unverified",
     undo_command="undo",
     driver_args="args",
-    expected_output="expect",
+    export_success_marker="expect",
     background_task="follow",
     precondition="check",
     is_cleanup="closing",
@@ -100,7 +100,7 @@ class Step:
         background_task: The name of the background work that the command starts and the driver waits for.
         auto_confirmed_prompts: The confirmation prompts that the tool's script mode answers with yes.
         driver_args: Plain data for `precondition` and `background_task`, or `SHOW_STDIN`.
-        expected_output: Text that the output must contain, for tools that fail with exit status 0. Only the exported
+        export_success_marker: Text that the output must contain, as some tools fail with status 0. Only the exported
             shell script uses it; a driver parses the output itself.
         is_cleanup: Whether it undoes an earlier, temporary step. If that step was done, it runs
             even when the plan fails or is cancelled. See `core.undo`.
@@ -124,7 +124,7 @@ class Step:
     background_task: str = ""
     auto_confirmed_prompts: tuple[str, ...] = ()
     driver_args: Mapping[str, str] = field(default_factory=dict)
-    expected_output: str = ""
+    export_success_marker: str = ""
     is_cleanup: bool = False
     postconditions: tuple[Postcondition, ...] = ()
     undo_postconditions: tuple[Postcondition, ...] = ()

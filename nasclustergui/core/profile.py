@@ -217,6 +217,11 @@ class Profile:
     share: ServiceProfile = field(default_factory=ServiceProfile)
 
     @property
+    def is_recording(self) -> bool:
+        """Whether it stands for a recording that is played back, not for a real cluster."""
+        return bool(self.playback_mode_message)
+
+    @property
     def read_only_reason(self) -> str:
         """A sentence on why changes are not allowed, or "" if they are."""
         if self.playback_mode_message or not self.read_only:

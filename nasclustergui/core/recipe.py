@@ -88,7 +88,7 @@ class Replanner:
         reader = self._readers.get(type(old))
         return old if reader is None else cast(T, reader(old, self))
 
-    def read_once(self, key: Hashable, read: Callable[[Job], T]) -> T:
+    def read_cached(self, key: Hashable, read: Callable[[Job], T]) -> T:
         """Return the result of `read`, calling it only once per key."""
         if key not in self._cache:
             self._cache[key] = read(self.job)

@@ -107,7 +107,7 @@ def _step_lines(plan: Plan, profile: Profile, number: int, step: Step) -> Iterat
         yield from _comment(_("To undo: {command}").format(command=command_line(step.undo_command, profile, step.node)))
     yield f"printf '%s\\n' {shlex.quote(headline)} >&2"
     line = command_line(step.command, profile, step.node)
-    yield from _run_lines(line, step.expected_output or _expected_txn_output(step))
+    yield from _run_lines(line, step.export_success_marker or _expected_txn_output(step))
     if step.background_task:  # The command starts background work.
         yield from _wait_lines(step, last=number == len(plan.steps))
 

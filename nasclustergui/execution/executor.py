@@ -55,7 +55,7 @@ class Executor:
 
     def require_runnable(self, plan: Plan, *, typed_confirmation: str = "") -> None:
         """Raise ReadOnly, InvalidInput or NotConfirmed if the plan may not run. Does no I/O."""
-        if self.profile.playback_mode_message:
+        if self.profile.is_recording:
             raise ReadOnly(self.profile.playback_mode_message, hint=_("Connect to the cluster to make changes."))
         if self.profile.read_only:
             text = _("The profile of {cluster} is read-only. Nothing was done.").format(cluster=self.profile.name)

@@ -52,7 +52,9 @@ class StoreIdentity:
             return ""
         from nasclustergui.remote.consul import kv_format  # not loaded for etcd
 
-        require_valid = kv_format.require_writable_key if is_new_name else kv_format.require_storable_key
+        require_valid = (
+            kv_format.require_url_addressable_key if is_new_name else kv_format.require_valid_transaction_key
+        )
         try:
             require_valid(key)
         except InvalidInput as error:

@@ -173,15 +173,11 @@ class MainWindow(QWidget):
             self.setWindowTitle(APP_NAME)
             self.status_bar.set_hints([])
             return
-        name = (
-            _("Recording of {cluster}").format(cluster=profile.name) if profile.playback_mode_message else profile.name
-        )
+        name = _("Recording of {cluster}").format(cluster=profile.name) if profile.is_recording else profile.name
         self.setWindowTitle(f"{name} — {APP_NAME}")
         self._set_navigation_visible(True)
-        self.status_bar.set_hints(
-            [] if profile.playback_mode_message else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))]
-        )
-        self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.playback_mode_message))
+        self.status_bar.set_hints([] if profile.is_recording else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))])
+        self.environment_stripe.set_cluster(profile.environment, profile.colour, profile.is_recording)
         self.sidebar.header.set_cluster(profile.name, profile.environment, summary, profile.colour)
         self.restyle()
 
@@ -193,7 +189,7 @@ class MainWindow(QWidget):
     @property
     def is_recording(self) -> bool:
         """Whether the window plays back a recording instead of showing a live cluster."""
-        return self.profile is not None and bool(self.profile.playback_mode_message)
+        return self.profile is not None and self.profile.is_recording
 
     def add_page(self, page: Page) -> None:
         """Add a page with its header, or as a tab of the page that its entry names."""

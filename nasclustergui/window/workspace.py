@@ -86,7 +86,7 @@ class Workspace(QObject):
         self.controller = ClusterController(session, jobs, self, interval_ms)
         self.polling = PollingRate(window, tuple(self.controller.pollers.values()), self)
         self.lock_watcher = ClusterLockWatcher(
-            session.cluster_lock, window.status_bar, self, bool(session.profile.playback_mode_message)
+            session.cluster_lock, window.status_bar, self, session.profile.is_recording
         )
         self.overview = OverviewPage(jobs, self.controller.series_store, session)
         self.nodes_page = NodesPage(self.controller.series_store)
@@ -486,7 +486,7 @@ class Workspace(QObject):
 def _profile_summary(session: Session) -> str:
     n = len(session.profile.nodes)
     parts = [ngettext("{n} node", "{n} nodes", n).format(n=n), session.profile.location]
-    if session.profile.playback_mode_message:
+    if session.profile.is_recording:
         parts.append(_("recording"))
     elif session.profile.read_only:
         parts.append(_("read-only"))

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
-    BrickSnapshotSupport,
+    BrickStorageState,
     DirectoryState,
     MountEntry,
 )
@@ -22,7 +22,7 @@ DOWN = with_bricks(DATA, None, None, {"online": False})
 BRICK = DATA.bricks[2]
 DISK = MountEntry("/dev/sdd", "/bricks/d1", "xfs", frozenset({"rw"}))
 ROOT = MountEntry("/dev/sda1", "/", "ext4", frozenset({"rw"}))
-HEALTHY = BrickSnapshotSupport(
+HEALTHY = BrickStorageState(
     "node3", BRICK.path, DirectoryState.PRESENT, mount=DISK, volume_id=ID, entry_count=7, size=100 * GIB, free=GIB * 50
 )
 EMPTY = replace(HEALTHY, volume_id="", entry_count=0)
@@ -31,7 +31,7 @@ LINE = "present\t-\t439a56e0fdf940dfb3771b82db75676a\t255\t4096\t137216\t128008\
 
 
 def diagnosis_of(
-    storage: BrickSnapshotSupport = GONE, found: Volume = DOWN, pool: GlusterState | None = None
+    storage: BrickStorageState = GONE, found: Volume = DOWN, pool: GlusterState | None = None
 ) -> BrickDiagnosis:
     brick = next(b for b in found.bricks if b.path == storage.path and b.node == storage.node)
     return diagnose_brick(pool or state(found), found, brick, storage)

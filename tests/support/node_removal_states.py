@@ -15,7 +15,7 @@ from nasclustergui.machines.joining.model import MachineInspection
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickSnapshotSupport, DirectoryState, MountEntry
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorageState, DirectoryState, MountEntry
 from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_brick
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume
 from tests.recorded.pools import GIB, peer, state, volume
@@ -55,9 +55,9 @@ def disk(node: str, label: str = "d1", free: int = 80, **more: object) -> Disk:
     )  # type: ignore[arg-type]
 
 
-def brick_storage(node: str, path: str, free: int = 80) -> BrickSnapshotSupport:
+def brick_storage(node: str, path: str, free: int = 80) -> BrickStorageState:
     mount = MountEntry("/dev/sdb", "/".join(path.split("/")[:3]), "xfs", frozenset({"rw"}))
-    return BrickSnapshotSupport(node, path, DirectoryState.ABSENT, mount=mount, size=100 * GIB, free=free * GIB)
+    return BrickStorageState(node, path, DirectoryState.ABSENT, mount=mount, size=100 * GIB, free=free * GIB)
 
 
 def leaving(
@@ -98,7 +98,7 @@ def _held(found: NodeRemovalFacts, volume: Volume, only: dict[str, str], disks: 
     }
     why = only.get(brick.name)
     copy = OnlyGoodCopy(volume.name, brick.name, 1, 1, why) if why else None
-    own = BrickSnapshotSupport(
+    own = BrickStorageState(
         found.node, brick.path, DirectoryState.PRESENT, mount=MountEntry("/dev/sdb", "/bricks/d1", "xfs")
     )
     places = destinations_for(volume, brick, disks, found.gluster, grounds)

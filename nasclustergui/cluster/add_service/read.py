@@ -40,7 +40,7 @@ def read_service_facts(
     """
     installer = find_installer(service)
     profile = session.profile
-    if profile.playback_mode_message:
+    if profile.is_recording:
         raise InvalidInput(profile.playback_mode_message)
     binary = _checked_binary(installer, binary)
     selected = tuple(dict.fromkeys(nodes)) or installer.default_nodes(profile)

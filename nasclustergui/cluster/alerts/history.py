@@ -151,7 +151,7 @@ class EventHistory(QObject):
             *earlier_periods, (watching_since, _heartbeat) = self.writer.watched_periods
             self.unwatched_periods = unwatched_periods((*other_periods, *earlier_periods, (watching_since, math.inf)))
         kept = ngettext("Events are kept for {n} day", "Events are kept for {n} days", RETENTION_DAYS)
-        parts = [kept.format(n=RETENTION_DAYS) if self._is_live else _("Up to the time shown")]
+        parts = [kept.format(n=RETENTION_DAYS) if self._is_live else _("Events up to the playback position")]
         if len(self.events) == MAX_EVENTS:
             parts = [_("Since {time}").format(time=exact_time(self.events[-1].at))]
         if self.writer.error:

@@ -75,7 +75,7 @@ def read_maintenance_facts(
 
 def _reread_facts(session: Session, previous: MaintenanceFacts, replanner: Replanner) -> MaintenanceFacts:
     """Read the same facts again, when the executor rebuilds a plan from fresh state just before it runs."""
-    return replanner.read_once(
+    return replanner.read_cached(
         MaintenanceFacts,
         partial(
             read_maintenance_facts,

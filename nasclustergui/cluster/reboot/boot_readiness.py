@@ -158,6 +158,8 @@ def plan_prepare_reboot(decision: RebootDecision, cluster: str) -> Plan:
         steps=tuple(step for plan in plans for step in plan.steps),
         consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
         undo_text=" ".join(dict.fromkeys(plan.undo_text for plan in plans if plan.undo_text)),
-        locked_resources=tuple(dict.fromkeys(touched for plan in plans for touched in plan.locked_resources)),
+        locked_resources=tuple(dict.fromkeys(resource for plan in plans for resource in plan.locked_resources)),
+        confirmation_name=next((plan.confirmation_name for plan in plans if plan.confirmation_name), ""),
+        rollback_on_failure=any(plan.rollback_on_failure for plan in plans),
         icon="power",
     )

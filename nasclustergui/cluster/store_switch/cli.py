@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from nasclustergui.cluster.store_switch.driver import prepare_copy
+from nasclustergui.cluster.store_switch.driver import register_driver_and_compare_stores
 from nasclustergui.cluster.store_switch.model import StoreComparison
 from nasclustergui.cluster.store_switch.plans import backup_path, plan_copy, plan_switch
 from nasclustergui.console.exit_codes import Exit
@@ -54,4 +54,6 @@ def _run(make_plan: Callable[[StoreComparison, Profile, Path], Plan], session: S
 
 
 def _compare(session: Session, options: Namespace) -> StoreComparison:
-    return run_without_progress(_("Compare"), partial(prepare_copy, session, StoreKind(options.to)))
+    return run_without_progress(
+        _("Compare"), partial(register_driver_and_compare_stores, session, StoreKind(options.to))
+    )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QWidget
 
-from nasclustergui.cluster.store_switch.driver import prepare_copy
+from nasclustergui.cluster.store_switch.driver import register_driver_and_compare_stores
 from nasclustergui.cluster.store_switch.model import StoreComparison
 from nasclustergui.cluster.store_switch.plans import backup_path, plan_copy, plan_switch
 from nasclustergui.core.errors import InvalidInput, NasError
@@ -52,7 +52,9 @@ class CopyKeysDialog(FormDialog):
             self._comparisons[target] = result
             self.refresh()
 
-        self._reader.read(self, lambda session, job: prepare_copy(session, target, job), show, show)
+        self._reader.read(
+            self, lambda session, job: register_driver_and_compare_stores(session, target, job), show, show
+        )
 
     def make_plan(self) -> Plan:
         comparison = self._comparisons.get(self._target, InvalidInput(_("Comparing…")))

@@ -14,7 +14,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.session.session import Session
 
 
-def prepare_copy(session: Session, target: StoreKind, job: Job) -> StoreComparison:
+def register_driver_and_compare_stores(session: Session, target: StoreKind, job: Job) -> StoreComparison:
     """Read what a copy is planned from, and enable the session to run it."""
     session.drivers.builtin[DRIVER] = ComparisonDriver(session)
     return compare_stores(session, target, job)

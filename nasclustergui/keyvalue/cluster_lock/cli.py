@@ -7,7 +7,7 @@ from argparse import Namespace
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields
+from nasclustergui.console.table import pick_by_json_names
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import PlanOutdated, StoreError
@@ -24,7 +24,7 @@ def show(session: Session, options: Namespace) -> Exit:
         holder_data = None
         if holder is not None:
             # In the JSON, "lane" is the first resource that the plan locks, and "more" the number of further plans.
-            holder_data = pick_fields(holder, "who title lane plan more instance") | {
+            holder_data = pick_by_json_names(holder, "who title lane plan more instance") | {
                 "since": holder.started_at or None
             }
         print_json({"state": status.state.value, "holder": holder_data})

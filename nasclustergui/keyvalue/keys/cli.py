@@ -10,7 +10,7 @@ from typing import Any
 from uuid import UUID
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line, print_stderr, write_bytes
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
@@ -122,7 +122,7 @@ def find(command: KeyCommandContext, options: Namespace) -> Exit:
 def key_data(kv: KeyValue, store: StoreIdentity, with_value: bool) -> dict[str, Any]:
     """Return a key as JSON data. Non-UTF-8 content is base64, as indicated by `encoding` and `key_encoding`."""
     key, key_encoding = _encode_for_json(kv.key)
-    data = {"key": key, "key_encoding": key_encoding, **pick_fields(kv, "create_revision mod_revision")}
+    data = {"key": key, "key_encoding": key_encoding, **pick_by_json_names(kv, "create_revision mod_revision")}
     if store.is_consul:
         data |= {"flags": kv.flags, "session": str(UUID(int=kv.lease)) if kv.lease else None}
     else:

@@ -128,7 +128,11 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
 
 
 def no_keys_text(prefix: str) -> str:
-    return _("There are no keys under {prefix}.").format(prefix=prefix) if prefix else _("There are no keys in etcd.")
+    return (
+        _("There are no keys under {prefix}.").format(prefix=prefix)
+        if prefix
+        else _("The key-value store has no keys.")
+    )
 
 
 def _delete_consequences(stats: PrefixStats) -> Iterator[Consequence]:

@@ -1,4 +1,7 @@
-"""Requests to Consul, with fail-over between the agents of a datacenter. Nothing is recorded."""
+"""Requests to Consul, with fail-over between the agents of a datacenter.
+
+Responses are not saved in recordings for playback.
+"""
 
 from __future__ import annotations
 

@@ -45,14 +45,14 @@ def is_url_addressable(key: bytes) -> bool:
     return key != b"/" and url_addressable_prefix(key) == key
 
 
-def require_writable_key(key: str | bytes) -> None:
+def require_url_addressable_key(key: str | bytes) -> None:
     """Raise InvalidInput for a key that Consul's own tools could not read back."""
     if not is_url_addressable(to_bytes(key)):
         raise _invalid_key(key)
 
 
-def require_storable_key(key: str | bytes) -> None:
-    """Like `require_writable_key`, but allow "//" within the key, as in settings that are named after a path."""
+def require_valid_transaction_key(key: str | bytes) -> None:
+    """Like `require_url_addressable_key`, but allow "//" within the key, as in settings that are named after a path."""
     if not is_url_addressable(re.sub(rb"(?<=[^/])/+", b"/", to_bytes(key))):
         raise _invalid_key(key)
 

@@ -23,8 +23,8 @@ from nasclustergui.remote.consul.kv_format import (
     key_api_path,
     lease_to_session_id,
     parse_entry,
-    require_storable_key,
-    require_writable_key,
+    require_url_addressable_key,
+    require_valid_transaction_key,
     translate_parse_errors,
 )
 from nasclustergui.remote.consul.kv_requests import KeyRequests
@@ -161,7 +161,7 @@ def _commit_large_value(
     if not is_single_key or not isinstance(write, Put) or (before and write.lease not in (0, before.lease)):
         text = _("Consul accepts at most {limit} in one transaction.").format(limit=format_size(MAX_REQUEST_BYTES))
         raise InvalidInput(text, hint=_("Nothing was written. Change fewer keys at a time."))
-    require_writable_key(key)
+    require_url_addressable_key(key)
     query = {"cas": before.mod_revision if before else None, "flags": write.flags}
     is_written = requests.put(key_api_path(key), to_bytes(write.value), query=query).json()
     return 0 if is_written else None
@@ -176,7 +176,7 @@ def _check_unchanged(item: KeyValue) -> ConsulOperation:
 def _write_operations(write: Put | Delete, current: Mapping[bytes, KeyValue]) -> list[ConsulOperation]:
     if isinstance(write, Delete):
         return [_operation("delete-tree" if write.prefix else "delete", write.key)]
-    require_storable_key(write.key)
+    require_valid_transaction_key(write.key)
     value = to_bytes(write.value)
     if len(value) > StoreKind.CONSUL.max_value_bytes:
         text = _("Consul accepts values of at most {limit}.").format(

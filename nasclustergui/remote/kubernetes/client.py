@@ -1,4 +1,7 @@
-"""Requests to the API server of one node, with TLS inside a channel of its SSH connection. Nothing is recorded."""
+"""Requests to the API server of one node, with TLS inside a channel of its SSH connection.
+
+Responses are not saved in recordings for playback.
+"""
 
 from __future__ import annotations
 

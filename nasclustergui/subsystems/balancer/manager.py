@@ -186,7 +186,7 @@ class BalancerManager(Manager[BalancerState]):
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return how to read a fresh state when a plan is rebuilt just before it runs."""
         return {
-            BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read),
+            BalancerState: lambda _old, replanner: replanner.read_cached(BalancerState, self.read),
             FollowerPrerequisites: lambda _old, replanner: self.read_follower_prerequisites(replanner.job),
         }
 

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, 
 from nasclustergui.subsystems.balancer.plans import plan_copy_config
 from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.vrrp_agreement import peer_config_mismatches
-from nasclustergui.subsystems.balancer.vrrp_source import with_config_id
+from nasclustergui.subsystems.balancer.vrrp_source import prepend_config_id_marker
 
 MAX_PROBES = 5  # servers without a health check that are probed per load balancer
 
@@ -72,9 +72,7 @@ def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, 
     result = cluster.nodes[host.node].run(commands.check_boot_config(), job)
     if result.status == commands.EXIT_INVALID_CONFIG:
         title = _("HAProxy would not start on {node} after the reboot").format(node=host.node)
-        text = _("HAProxy rejects the configuration on disk: {reason}").format(
-            reason=commands.first_alert(result.stderr)
-        )
+        text = _("The configuration on disk is invalid: {reason}").format(reason=commands.first_alert(result.stderr))
         yield _bad_configuration(state, host, cluster, title, text=text)
     elif result.status == commands.EXIT_OTHER_FILES:
         title = _("HAProxy would start with a different configuration on {node}").format(node=host.node)
@@ -146,7 +144,7 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
     advice = _("Correct the configuration first.")
     if result.status == commands.EXIT_INVALID_CONFIG:
         title = _("keepalived would not start properly on {node} after the reboot").format(node=node)
-        text = _("HAProxy rejects the configuration on disk: {reason}").format(
+        text = _("The configuration on disk is invalid: {reason}").format(
             reason=result.stderr.strip().partition("\n")[0]
         )
         yield FailureEffect(Harm.OUTAGE, title, text, advice)
@@ -166,7 +164,7 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
                 Harm.OUTAGE, title, _("keepalived's configuration on disk differs from the running one."), advice
             )
         config_id, _newline, written = result.stdout.partition("\n")
-        on_disk = with_config_id(written.encode("utf-8", "surrogateescape"), config_id)
+        on_disk = prepend_config_id_marker(written.encode("utf-8", "surrogateescape"), config_id)
         for vip in running:
             yield from _dual_master_effects(state, vip, node, on_disk)
 

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.balancer.commands import checksum, perl_source
 from nasclustergui.subsystems.balancer.listeners import canonical_ip
 from nasclustergui.subsystems.balancer.model import VirtualIp, VrrpRouter
 from nasclustergui.subsystems.balancer.vrrp import parse_instances
-from nasclustergui.subsystems.balancer.vrrp_source import with_config_id, without_config_id
+from nasclustergui.subsystems.balancer.vrrp_source import prepend_config_id_marker, without_config_id
 
 _VRRP_STATES = {1: "backup", 2: "master", 3: "fault"}
 _FILE_SCRIPTS = ("service.pl", "keepalived.pl", "keepalived_files.pl")
@@ -62,7 +62,7 @@ def boot_config_check_command() -> Command:
 def parse_boot_virtual_ips(output: str) -> tuple[VirtualIp, ...]:
     """Return the virtual IPs that keepalived would start with. Raise InvalidInput if the files cannot be parsed."""
     config_id, _newline, text = output.partition("\n")
-    return parse_instances(with_config_id(text.encode("utf-8", "surrogateescape"), config_id))
+    return parse_instances(prepend_config_id_marker(text.encode("utf-8", "surrogateescape"), config_id))
 
 
 @dataclass(frozen=True)
@@ -88,7 +88,7 @@ class KeepalivedReading:
 def parse_keepalived(parts: Mapping[str, bytes]) -> KeepalivedReading:
     """Parse the keepalived parts of read.pl's output. Anything truncated or missing is reported as unknown."""
     routers, running = _parse_dump(parts.get("routers", b""))
-    text = with_config_id(parts.get("vrrp", b""), parts.get("vrrp_id", b"").decode("utf-8", "replace"))
+    text = prepend_config_id_marker(parts.get("vrrp", b""), parts.get("vrrp_id", b"").decode("utf-8", "replace"))
     reading = KeepalivedReading(text, parse_links(parts.get("links", b"")), routers, running)
     try:
         return replace(reading, unknown_reason=_unknown_reason(reading, parts))

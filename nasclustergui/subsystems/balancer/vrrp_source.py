@@ -1,7 +1,7 @@
 """An implementation of keepalived's preprocessor: conditionals (`@id`), parameters (`$NAME=value`), `~SEQ` and `~LST`.
 
 A node sends its configuration as one text, in which each included file follows its `include` line, enclosed in two
-comment lines. `with_config_id` adds the ID that conditionals are compared with as a comment at the top.
+comment lines. `prepend_config_id_marker` adds the ID that conditionals are compared with as a comment at the top.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _PARAMETER_REFERENCE = re.compile(r"\$(?:\{(\w+)\}|(\w+)(?=\s|$))")
 _TEXT_BEFORE_COMMENT = re.compile(r"""(?:"[^"]*"?|'[^']*'?|[^"'#!]+)*""")
 
 
-def with_config_id(raw: bytes, config_id: str) -> bytes:
+def prepend_config_id_marker(raw: bytes, config_id: str) -> bytes:
     """Prepend the config ID if the text may depend on it."""
     depends = re.search(rb"(?:^|[=)])[ \t]*@|_INSTANCE", raw, re.MULTILINE)
     return f"{_ID_MARKER}{config_id}\n".encode() + raw if config_id and depends else raw

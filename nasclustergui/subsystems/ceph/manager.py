@@ -113,7 +113,7 @@ class CephManager(Manager[CephState]):
         return difference
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
-        return {CephState: lambda _old, replanner: replanner.read_once(CephState, self.read_once)}
+        return {CephState: lambda _old, replanner: replanner.read_cached(CephState, self.read_once)}
 
     # ---- The session
 

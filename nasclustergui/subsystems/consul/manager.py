@@ -169,7 +169,7 @@ class ConsulManager(Manager[ConsulState]):
     def _read_again(self, old: ConsulState, replanner: Replanner) -> ConsulState:
         if old.is_remote_datacenter:
             return self.read_datacenter(old.datacenter, replanner.job)
-        return replanner.read_once(ConsulState, self.read_once)
+        return replanner.read_cached(ConsulState, self.read_once)
 
     def check_precondition(self, step: Step, job: Job) -> None:
         if step.precondition:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.subsystems.consul.model import ConsulCheck, ConsulInstance, ConsulNode, ConsulState
@@ -30,12 +30,12 @@ def state_json(state: ConsulState) -> dict[str, Any]:
 
 def read_metadata_json(state: ConsulState) -> dict[str, Any]:
     """Return what a script needs to know whether a list is current and complete."""
-    return pick_fields(state, "datacenter has_leader") | {"restricted": state.token_access.restricted_resources}
+    return pick_by_json_names(state, "datacenter has_leader") | {"restricted": state.token_access.restricted_resources}
 
 
 def servers_json(state: ConsulState) -> dict[str, Any]:
     names = "name profile_node address id status version in_raft is_voter is_leader autopilot_healthy"
-    servers = [pick_fields(server, names) for server in state.servers]
+    servers = [pick_by_json_names(server, names) for server in state.servers]
     return {
         "expected_servers": state.expected_server_count,
         "failure_tolerance": state.failure_tolerance,
@@ -44,14 +44,14 @@ def servers_json(state: ConsulState) -> dict[str, Any]:
 
 
 def member_json(node: ConsulNode) -> dict[str, Any]:
-    fields = pick_fields(node, "name profile_node address status is_server version")
+    fields = pick_by_json_names(node, "name profile_node address status is_server version")
     return fields | {"checks": list(map(health_check_json, node.checks))}
 
 
 def instance_json(instance: ConsulInstance) -> dict[str, Any]:
-    fields = pick_fields(instance, "name id node address port tags status")
+    fields = pick_by_json_names(instance, "name id node address port tags status")
     return fields | {"checks": list(map(health_check_json, instance.checks))}
 
 
 def health_check_json(check: ConsulCheck) -> dict[str, Any]:
-    return pick_fields(check, "node id name status type service_id service_name output notes")
+    return pick_by_json_names(check, "node id name status type service_id service_name output notes")

@@ -486,4 +486,4 @@ class DockerManager(Manager[DockerState]):
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         """Return how to read a fresh state when a plan is rebuilt just before it runs."""
-        return {DockerState: lambda _old, replanner: replanner.read_once(DockerState, self.read)}
+        return {DockerState: lambda _old, replanner: replanner.read_cached(DockerState, self.read)}

@@ -200,7 +200,7 @@ class SwarmTask:
         container_id: The ID of its container on that node.
         spec_hash: A hash of its settings; equal to that of the service if they are the same.
         digest: The digest of its image; "" if the service has none.
-        job_iteration, force_update: The values of its service when the task was created.
+        job_iteration, force_update_count: The values of its service when the task was created.
     """
 
     id: str
@@ -502,7 +502,7 @@ class DockerState:
         has_quorum: Whether the managers have quorum, so that changes are possible. Reading works without
             it, but returns
             old data.
-        manager_count, reachable_managers: The total number of managers, and the number of reachable ones.
+        manager_count, reachable_manager_count: The total number of managers, and the number of reachable ones.
         members: The swarm's nodes. "Node" alone means a machine of the profile, which may or may not be one of them.
         queried_manager: The manager node that reported the swarm's state; "" if none could, in which case `members` and
             the other swarm data are the last known values.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, pgettext
@@ -22,7 +22,7 @@ def status_json(state: DockerState | None) -> JsonRow:
     """Return the JSON data; null if the state could not be read or no node has Docker."""
     if state is None or not any(engine.version for engine in state.engines):
         return {"docker": None}
-    summary = pick_fields(state, "swarm quorum managers")
+    summary = pick_by_json_names(state, "swarm quorum managers")
     # "heard" is the released JSON name for the number of reachable managers
     summary |= {"heard": state.reachable_manager_count, "swarm_read_at": state.swarm_read_at}
     return {"docker": summary | {f"{kind}s": list_rows(state, kind) for kind in ("node", "service", "container")}}
@@ -58,18 +58,20 @@ def list_rows(state: DockerState, kind: str) -> list[JsonRow]:
         for docker_object in state.objects
         if docker_object.kind == kind
     )
-    return [{"name": name} | pick_fields(item, "driver scope stack") for item, name in objects if not item.is_builtin]
+    return [
+        {"name": name} | pick_by_json_names(item, "driver scope stack") for item, name in objects if not item.is_builtin
+    ]
 
 
 def _container_row(node: str, container: Container) -> JsonRow:
     # "said" is the released JSON name for Docker's status text
     row = {"name": f"{node}/{container.name}", "state": container.state, "said": container.status_text}
-    return row | pick_fields(container, "image ports service")
+    return row | pick_by_json_names(container, "image ports service")
 
 
 def _service_row(service: SwarmService) -> JsonRow:
     ports = [f"{port.published or ''}→{port.target}/{port.protocol}" for port in service.published_ports]
-    row = pick_fields(service.spec, "name stack mode") | {
+    row = pick_by_json_names(service.spec, "name stack mode") | {
         "running": len(service.running_tasks),
         "wanted": service.desired_task_count,
     }
@@ -83,14 +85,17 @@ def _member_row(state: DockerState, member: SwarmNode) -> JsonRow:
         "tasks": len(list(state.tasks_on(member.id))),
         "labels": [masked_value("=".join(pair)) for pair in member.labels],
     }
-    return {"name": member.name, "role": member.role} | pick_fields(member, "status availability version") | details
+    return (
+        {"name": member.name, "role": member.role} | pick_by_json_names(member, "status availability version") | details
+    )
 
 
 def task_rows(state: DockerState, service: SwarmService) -> list[JsonRow]:
     """Return the service's tasks, by slot and newest first."""
     pairs = ((task, state.members_by_id.get(task.node_id)) for task in service.tasks)
     return [
-        {"slot": task.slot, "node": member.name if member else task.node_id} | pick_fields(task, "state since error")
+        {"slot": task.slot, "node": member.name if member else task.node_id}
+        | pick_by_json_names(task, "state since error")
         for task, member in pairs
     ]
 

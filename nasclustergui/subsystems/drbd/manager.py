@@ -107,6 +107,6 @@ class DrbdManager(Manager[DrbdState]):
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
-            DrbdState: lambda _old, replanner: replanner.read_once(DrbdState, self.read_fresh),
+            DrbdState: lambda _old, replanner: replanner.read_cached(DrbdState, self.read_fresh),
             InspectedResource: lambda old, replanner: self.inspect(old.name, replanner.job),
         }

@@ -161,7 +161,7 @@ def with_undo(step: Step, opposite: Step) -> Step:
     return replace(step, undo_command=opposite.command, undo_postconditions=opposite.postconditions)
 
 
-def with_configuration_check(steps: Sequence[Step]) -> list[Step]:
+def with_valid_config_precondition(steps: Sequence[Step]) -> list[Step]:
     """Make the first step check that drbdadm accepts the configuration on the nodes of all steps."""
     first, *rest = steps
     nodes = "\n".join(dict.fromkeys(step.node for step in steps))

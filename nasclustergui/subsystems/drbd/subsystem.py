@@ -19,7 +19,7 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     name = "DRBD"
     problems = lazy_hook("health")
     events = lazy_hook("events")
-    settings = lazy_hook("events")
+    settings = lazy_hook("events")  # The configured values, for comparing two points in time.
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

@@ -252,10 +252,10 @@ def plan_input_readers(store: Callable[[], EtcdHandle]) -> Mapping[type, PlanInp
     """
 
     def state(_old: EtcdState, replanner: Replanner) -> EtcdState:
-        return replanner.read_once(EtcdState, lambda job: store().read_state(job))
+        return replanner.read_cached(EtcdState, lambda job: store().read_state(job))
 
     def member(old: Member, replanner: Replanner) -> Member:
-        members = replanner.read_once(EtcdState, lambda job: store().read_state(job)).members
+        members = replanner.read_cached(EtcdState, lambda job: store().read_state(job)).members
         current = next((member for member in members if member.id == old.id), None)
         if current is None:
             raise InvalidInput(_("{member} is no longer an etcd member.").format(member=old.label))
@@ -264,6 +264,6 @@ def plan_input_readers(store: Callable[[], EtcdHandle]) -> Mapping[type, PlanInp
     def access(_old: AccessState, replanner: Replanner) -> AccessState:
         from nasclustergui.subsystems.etcd.access.read import read_access
 
-        return replanner.read_once(AccessState, lambda job: read_access(store(), job))
+        return replanner.read_cached(AccessState, lambda job: read_access(store(), job))
 
     return {EtcdState: state, Member: member, AccessState: access}

@@ -45,7 +45,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
     """Return the function that re-reads each input type. `read` returns the full state including brick status."""
 
     def state(replanner: Replanner) -> GlusterState:
-        return replanner.read_once(GlusterState, read)
+        return replanner.read_cached(GlusterState, read)
 
     def volume(name: str, replanner: Replanner, uuid: str = "") -> Volume:
         current = _require(state(replanner).volume(name), _("Volume {volume} no longer exists.").format(volume=name))
@@ -70,7 +70,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         )
 
     def inventory(replanner: Replanner) -> SnapshotInventory:
-        return replanner.read_once(SnapshotInventory, partial(read_inventory, pool))
+        return replanner.read_cached(SnapshotInventory, partial(read_inventory, pool))
 
     def snapshot(old: Snapshot, replanner: Replanner) -> Snapshot:
         current = inventory(replanner).by_name(old.name)

@@ -146,7 +146,7 @@ class K3sManager(Manager[K3sState]):
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
-            K3sState: lambda _old, replanner: replanner.read_once(K3sState, self.read_once),
+            K3sState: lambda _old, replanner: replanner.read_cached(K3sState, self.read_once),
             **plan_input_readers(self.find_ready_client, self.cluster.nodes),
         }
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -42,7 +42,9 @@ _JSON_FIELDS = {
 
 
 def state_json(state: K3sState) -> dict[str, Any]:
-    data: dict[str, Any] = {"servers": [pick_fields(server, "profile_node error") for server in state.api_servers]}
+    data: dict[str, Any] = {
+        "servers": [pick_by_json_names(server, "profile_node error") for server in state.api_servers]
+    }
     for listing in (TableKind.NODES, TableKind.WORKLOADS):
         data[listing.value] = [entry_json(entry) for entry in list_entries(state, listing)]
     return data
@@ -68,8 +70,8 @@ def text_table(listing: TableKind, entries: Sequence[TableEntry]) -> list[tuple[
 def entry_json(entry: TableEntry) -> dict[str, Any]:
     item = entry.kube_object
     if isinstance(item, KubeEvent):
-        return item.subject._asdict() | pick_fields(item, "is_warning reason message count last_seen_at")
-    data = pick_fields(item, f"kind namespace name created_at {_JSON_FIELDS[type(item)]}")
+        return item.subject._asdict() | pick_by_json_names(item, "is_warning reason message count last_seen_at")
+    data = pick_by_json_names(item, f"kind namespace name created_at {_JSON_FIELDS[type(item)]}")
     data |= {"status": entry.diagnosis.code, "explanation": entry.diagnosis.explanation}
     if isinstance(item, Pod | Workload):
         ready, desired = ready_and_desired(entry)

@@ -19,7 +19,7 @@ class K3sSubsystem(Subsystem["K3sState", "K3sManager"]):
     name = "K3s"
     problems = lazy_hook("health")
     events = lazy_hook("events")
-    settings = lazy_hook("events")
+    settings = lazy_hook("events")  # The configured values, for comparing two points in time.
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     lifecycle_steps = lazy_hook("lifecycle")

@@ -131,7 +131,7 @@ class MonitoringManager(Manager[MonitoringState]):
             self.invalidate_cache()
             return self.read(job)
 
-        return {MonitoringState: lambda _old, replanner: replanner.read_once(MonitoringState, read_again)}
+        return {MonitoringState: lambda _old, replanner: replanner.read_cached(MonitoringState, read_again)}
 
     @cached_property
     def history(self) -> MetricHistory:

@@ -65,12 +65,12 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
 
     def status_json(self, state: MonitoringState | None) -> dict[str, Any]:
         """Return the JSON status, or null in it if there is no state. "top" is the node with the central Prometheus."""
-        from nasclustergui.console.table import pick_fields
+        from nasclustergui.console.table import pick_by_json_names
 
         if state is None:
             return {"monitoring": None}
         alerts = [
-            pick_fields(alert, "rule subject value since firing") | {"labels": dict(alert.labels)}
+            pick_by_json_names(alert, "rule subject value since firing") | {"labels": dict(alert.labels)}
             for alert in state.alerts
         ]
         return {"monitoring": {"top": state.central_node, "alerts": alerts}}

@@ -142,7 +142,7 @@ class ScalingManager(Manager[ScalingState]):
             self.invalidate_cache()
             return self.read_or_raise(job)
 
-        return {ScalingState: lambda _old, replanner: replanner.read_once(ScalingState, read_again)}
+        return {ScalingState: lambda _old, replanner: replanner.read_cached(ScalingState, read_again)}
 
 
 def build_state(

@@ -77,5 +77,5 @@ class ShareManager(Manager[ShareState]):
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
-            ShareState: lambda _old, replanner: replanner.read_once(ShareState, self.read_fresh),
+            ShareState: lambda _old, replanner: replanner.read_cached(ShareState, self.read_fresh),
         }

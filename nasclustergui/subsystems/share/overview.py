@@ -67,7 +67,7 @@ def node_components(state: ShareState, profile: Profile) -> Iterator[NodeCompone
         yield NodeComponent(
             node.name,
             node_severity=DisplayState.WARNING if is_faulty else DisplayState.OK,
-            status_text=_("Shares offline") if is_faulty else "",
+            status_text=_("Not serving shares") if is_faulty else "",
             name="Samba",
             icon="share-2",
             key="share/smb",

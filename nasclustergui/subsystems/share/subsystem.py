@@ -22,7 +22,7 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     pending_recovery = lazy_hook("lifecycle")
     problems = lazy_hook("health")
     events = lazy_hook("events")
-    settings = lazy_hook("events")
+    settings = lazy_hook("events")  # The configured values, for comparing two points in time.
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

@@ -22,7 +22,7 @@ def protected_paths(state: ClusterState) -> dict[str, tuple[NodeComponent, ...]]
 
 def terminal_blocker(state: ClusterState, node: NodeState) -> str:
     """Return why no terminal can be opened on the node, or "" if one can."""
-    if state.profile.playback_mode_message:
+    if state.profile.is_recording:
         return state.profile.playback_mode_message
     if state.profile.read_only:
         return _("Terminals are disabled because this cluster's profile is read-only.")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from nasclustergui.cluster.store_switch.driver import prepare_copy
+from nasclustergui.cluster.store_switch.driver import register_driver_and_compare_stores
 from nasclustergui.cluster.store_switch.plans import plan_switch
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import PlanOutdated
@@ -100,7 +100,9 @@ def test_change_in_the_source_prevents_the_switch(
     consul.api().put("/kv/cluster/config/smb/workgroup", "OLD")
     backup = tmp_path / "backup.json"
     with cli.session() as session:
-        plan = plan_switch(prepare_copy(session, StoreKind.CONSUL, Job("test")), session.profile, backup)
+        plan = plan_switch(
+            register_driver_and_compare_stores(session, StoreKind.CONSUL, Job("test")), session.profile, backup
+        )
         etcd.put("/cluster/app/late", "1")
         with pytest.raises(PlanOutdated, match="/cluster/app/late"):
             session.executor.run(plan, Job("test"))

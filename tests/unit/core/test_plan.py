@@ -41,7 +41,7 @@ steps = st.builds(
     background_task=texts,
     auto_confirmed_prompts=st.lists(texts, max_size=2).map(tuple),
     driver_args=st.dictionaries(texts, texts, max_size=2),
-    expected_output=texts,
+    export_success_marker=texts,
 )
 plans = st.builds(
     Plan,

@@ -67,7 +67,7 @@ class FakeCluster:
         return Usage(self.users)
 
     def replan(self, plan: Plan, job: Job) -> Plan:
-        return Replanner({Usage: lambda _old, anew: anew.read_once(Usage, self.read)}, job).replan(plan)
+        return Replanner({Usage: lambda _old, anew: anew.read_cached(Usage, self.read)}, job).replan(plan)
 
 
 def test_plan_is_rebuilt_from_current_state() -> None:

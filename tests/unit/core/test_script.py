@@ -132,7 +132,7 @@ def test_script_stops_at_first_failure(shell: Shell) -> None:
 
 
 def test_script_stops_at_rejection_with_status_0(shell: Shell) -> None:
-    script = to_script(_plan(_step("first", expected_output="<opRet>0</opRet>"), _step("second")), PROFILE)
+    script = to_script(_plan(_step("first", export_success_marker="<opRet>0</opRet>"), _step("second")), PROFILE)
     refused = shell.run(script, said="<opRet>-1</opRet><opErrstr>no</opErrstr>")
     assert refused.returncode == 1
     assert b"<opErrstr>no" in refused.stdout

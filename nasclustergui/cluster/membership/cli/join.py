@@ -19,7 +19,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.host_keys import confirm_host_key
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import (
     ask_secret,
     is_interactive,
@@ -301,7 +301,7 @@ def _report_data(report: JoinReport) -> dict[str, Any]:
                 "hint": finding.hint,
                 "check": finding.check,
                 "blocks": finding.is_blocking,
-                **pick_fields(finding, "text fix"),
+                **pick_by_json_names(finding, "text fix"),
             }
             for finding in report.findings
         ],
@@ -346,14 +346,14 @@ def _heartbeat_data(
         "node": name,
         "registered": None if registrations is None else registration is not None,
         "registered_error": reason or None,
-        **(pick_fields(registration, field_names) if registration else dict.fromkeys(field_names.split())),
+        **(pick_by_json_names(registration, field_names) if registration else dict.fromkeys(field_names.split())),
     }
     if isinstance(heartbeat, NasError):
         return {**data, "error": str(heartbeat)}
     return {
         **data,
         "installed": heartbeat.version is not None,
-        **pick_fields(heartbeat, "version current running since restarts endpoints"),
+        **pick_by_json_names(heartbeat, "version current running since restarts endpoints"),
         "user": heartbeat.settings.get("ETCDCTL_USER") or None,
         "error": None,
     }

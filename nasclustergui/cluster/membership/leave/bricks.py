@@ -28,7 +28,7 @@ from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.gluster.bricks import plans as brick_plans
 from nasclustergui.subsystems.gluster.bricks.removal import assess_space, find_remove_brick_task
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorageState
 from nasclustergui.subsystems.gluster.disk_replacement.plans import create_directory_step, plan_replace
 from nasclustergui.subsystems.gluster.disk_replacement.validation import require_usable_storage, required_bytes
 from nasclustergui.subsystems.gluster.model import (
@@ -268,7 +268,7 @@ def destinations_for(
     brick: Brick,
     disks: Sequence[Disk],
     state: GlusterState,
-    inspected_storage: Mapping[tuple[str, str], BrickSnapshotSupport],
+    inspected_storage: Mapping[tuple[str, str], BrickStorageState],
 ) -> tuple[BrickDestination, ...]:
     """Return the possible destinations of a brick, best first.
 
@@ -288,7 +288,7 @@ def destinations_for(
 
 
 def _destination_on(
-    volume: Volume, disk: Disk, state: GlusterState, inspected: Mapping[tuple[str, str], BrickSnapshotSupport]
+    volume: Volume, disk: Disk, state: GlusterState, inspected: Mapping[tuple[str, str], BrickStorageState]
 ) -> BrickDestination | None:
     """Return the first unused directory on the disk as a destination."""
     for path in candidate_paths(disk, volume.name):
@@ -298,7 +298,7 @@ def _destination_on(
     return None
 
 
-def _is_unsuitable(volume: Volume, brick: Brick, storage: BrickSnapshotSupport) -> bool:
+def _is_unsuitable(volume: Volume, brick: Brick, storage: BrickStorageState) -> bool:
     try:
         require_usable_storage(storage)
     except InvalidInput:

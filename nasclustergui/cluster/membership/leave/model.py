@@ -15,7 +15,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickStorageState
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, Volume
 
@@ -31,7 +31,7 @@ class BrickDestination:
     """
 
     spec: BrickSpec
-    storage: BrickSnapshotSupport
+    storage: BrickStorageState
     warning: str = ""
 
     @property

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.read import read_demotion_candidate
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending_heals
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorageState
 from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_brick, inspect_destination
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_paths
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, PeerState, Volume
@@ -37,7 +37,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
 LIST_MOUNTS = Command(("sh", "-c", "grep ' fuse.glusterfs ' /proc/mounts || true"), timeout=8.0)
 
-InspectedPaths = Mapping[tuple[str, str], BrickSnapshotSupport]
+InspectedPaths = Mapping[tuple[str, str], BrickStorageState]
 
 
 def current_user() -> str:
@@ -208,7 +208,7 @@ def _hosted_brick(
     inspected: InspectedPaths,
     pending: Mapping[str, Any],
 ) -> HostedBrick:
-    unknown = BrickSnapshotSupport(
+    unknown = BrickStorageState(
         facts.node, brick.path, inspection_error=facts.login_error or _("The node is not responding.")
     )
     storage = inspected.get((facts.node, brick.path), unknown)

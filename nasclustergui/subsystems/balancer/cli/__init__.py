@@ -1,6 +1,6 @@
 """The parser for `balancer …`. It is built on every command-line run, so it must stay cheap to import.
 
-A handler is named as "module:function". `change=True` marks a command that builds a plan and can change the cluster.
+A handler is named as "module:function". `runs_plan=True` marks a command that builds a plan and can change the cluster.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from functools import partial
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
@@ -76,7 +76,7 @@ def versions(session: Session, options: Namespace) -> Exit:
         (_("Version"), _("Replaced"), _("Replaced by")),
         *((version.id, exact_time(version.replaced_at), version.title) for version in history),
     ]
-    data = [pick_fields(version, "id at title") for version in history]
+    data = [pick_by_json_names(version, "id at title") for version in history]
     return print_result(options, data, rows, _("There are no previous configurations yet."))
 
 
@@ -233,7 +233,9 @@ def _initial_spec(options: Namespace, profile: Profile, state: BalancerState) ->
 
 def _apply_options(spec: BalancerSpec, options: Namespace) -> BalancerSpec:
     """Return the spec with the command-line options applied."""
-    specified = pick_fields(options, "mode path frontend balance check expect certificate redirect sticky comment")
+    specified = pick_by_json_names(
+        options, "mode path frontend balance check expect certificate redirect sticky comment"
+    )
     specified["sticky"] = "" if options.sticky == "no" else options.sticky
     specified["binds"] = options.binds and tuple(options.binds)
     specified["servers"] = options.servers and tuple(

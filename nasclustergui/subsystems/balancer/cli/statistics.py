@@ -5,7 +5,7 @@ from __future__ import annotations
 from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
@@ -36,8 +36,8 @@ def frontends(session: Session, options: Namespace) -> Exit:
 def queues(session: Session, options: Namespace) -> Exit:
     state = _read_statistics(session)
     data = [
-        pick_fields(balancer, _QUEUE_FIELDS)
-        | {"servers": [pick_fields(server, f"{_QUEUE_FIELDS} limit") for server in balancer.servers]}
+        pick_by_json_names(balancer, _QUEUE_FIELDS)
+        | {"servers": [pick_by_json_names(server, f"{_QUEUE_FIELDS} limit") for server in balancer.servers]}
         for balancer in state.balancers
     ]
     return print_result(options, data, tables.queues_table(state), _("There are no load balancers."))

@@ -62,7 +62,7 @@ class BalancerPage(ServicePage):
         self._state: BalancerState | None = None
         self._error: NasError | None = None
         self.history = MetricHistory(COUNTERS, GAUGES)
-        self._needs_recorded_traffic = bool(profile.playback_mode_message)
+        self._needs_recorded_traffic = profile.is_recording
         self._traffic_job = Job("read")
         self.body = BalancersSection(profile, reader or BackgroundReader(), self.history)
         self.body.open_requested.connect(self.open_balancer)

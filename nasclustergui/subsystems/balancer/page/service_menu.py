@@ -50,7 +50,7 @@ class HaproxyMenu(QMenu):
                 text = _("Start HAProxy on {node}…")
                 planner = plan_start
             disabled_reason = section.disabled_reason or section.planning_error(
-                partial(planner, section.state, host.node, "")
+                partial(planner, section.state, host.node, cluster="")
             )
             yield MenuEntry(
                 icon, text.format(node=host.node), partial(section.propose_plan, planner, host.node), disabled_reason

@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_line, print_stderr
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _, join_sentences
@@ -71,13 +71,13 @@ def list_sessions(session: Session, options: Namespace) -> Exit:
         session, _("Read the Consul state"), partial(session.require_manager(CONSUL).read_sessions_with_locks, state)
     )
     names = "id name node ttl behavior lock_delay_seconds checks locks"
-    data = {"sessions": [pick_fields(entry, names) for entry in sessions]}
+    data = {"sessions": [pick_by_json_names(entry, names) for entry in sessions]}
     return _print_list(options, state, ConsulTab.SESSIONS, data, build_text_rows(tables.session_columns(), sessions))
 
 
 def list_datacenters(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
-    data = {"datacenters": [pick_fields(entry, "name servers alive_servers") for entry in state.datacenters]}
+    data = {"datacenters": [pick_by_json_names(entry, "name servers alive_servers") for entry in state.datacenters]}
     table = build_text_rows(tables.datacenter_columns(), state.datacenters)
     return _print_list(options, state, ConsulTab.NODES, data, table)
 

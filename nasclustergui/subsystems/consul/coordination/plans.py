@@ -13,7 +13,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.locks.plans import election_plan, lock_plan
 from nasclustergui.keyvalue.locks.validation import validate_name, validate_value
 from nasclustergui.remote.consul.kv import MIN_SESSION_TTL
-from nasclustergui.remote.consul.kv_format import require_writable_key
+from nasclustergui.remote.consul.kv_format import require_url_addressable_key
 from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, to_bytes
@@ -54,7 +54,7 @@ def plan_transaction(cluster: str, transaction: Txn, datacenter: str = "") -> Pl
 def lock_key(name: str) -> str:
     """Return the key that Consul's own `consul lock NAME` uses. Raises InvalidInput."""
     key = f"/{name.strip('/')}/.lock"
-    require_writable_key(key)
+    require_url_addressable_key(key)
     return key
 
 
@@ -71,7 +71,7 @@ def election_key(name: str) -> str:
     """Return the key for a name with or without a leading slash. Raises InvalidInput."""
     key = "/" + validate_name(name).removeprefix("/")
     try:
-        require_writable_key(key)
+        require_url_addressable_key(key)
     except InvalidInput as error:
         raise InvalidInput(str(error), hint=error.hint, field="name") from error
     return key

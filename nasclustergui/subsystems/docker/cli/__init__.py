@@ -208,7 +208,7 @@ def _add_access_commands(commands: CommandGroup) -> None:
     unlock = commands.add_nested_command(
         "swarm", "unlock", _("unlock locked managers with the unlock key"), "access:unlock", runs_plan=True
     )
-    unlock.add_argument("nodes", nargs="*", metavar="NODE", help=_("the services to rebalance (default: all)"))
+    unlock.add_argument("nodes", nargs="*", metavar="NODE", help=_("the managers to unlock (default: all)"))
     text = _("read the key from this file instead of the terminal or standard input")
     unlock.add_argument("--key-file", dest="secret_file", default="", metavar="FILE", help=text)
 

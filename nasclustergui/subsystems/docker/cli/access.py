@@ -59,7 +59,7 @@ def shell(session: Session, options: Namespace) -> Exit:
     As with terminals in the window, a read-only profile forbids it, and keystrokes are not logged.
     """
     profile = session.profile
-    if profile.playback_mode_message or profile.read_only:
+    if profile.is_recording or profile.read_only:
         raise ReadOnly(
             profile.playback_mode_message or _("Terminals are disabled because this cluster's profile is read-only.")
         )

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.drbd.guards import require_known_state
 from nasclustergui.ui.widgets.parts import Label, side_by_side
 
 
-class InspectingDialog(ResourceDialog):
+class DiskInspectionDialog(ResourceDialog):
     """A dialog that inspects the resource's backing disks and lists them in `disks_label`."""
 
     def __init__(self, context: DrbdDialogContext, name: str, *, title: str, description: str) -> None:
@@ -41,7 +41,7 @@ class InspectingDialog(ResourceDialog):
         self.disks_label.set_text("\n".join(lines))
 
 
-class ResizeDialog(InspectingDialog):
+class ResizeDialog(DiskInspectionDialog):
     def __init__(self, context: DrbdDialogContext, name: str, _node: str) -> None:
         description = _("The resource grows to the size of its smallest backing disk, and stays online.")
         super().__init__(context, name, title=_("Resize {resource}"), description=description)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.drbd.dialogs import DrbdDialogContext, ResourceDialog
-from nasclustergui.subsystems.drbd.disks.dialogs import InspectingDialog
+from nasclustergui.subsystems.drbd.disks.dialogs import DiskInspectionDialog
 from nasclustergui.subsystems.drbd.dual_primary.plans import (
     dual_primary_warning,
     plan_disable_dual_primary,
@@ -15,7 +15,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Banner
 
 
-class EnableDualPrimaryDialog(InspectingDialog):
+class EnableDualPrimaryDialog(DiskInspectionDialog):
     def __init__(self, context: DrbdDialogContext, name: str, _node: str) -> None:
         description = _("Both nodes become primary (active-active).")
         super().__init__(context, name, title=_("Enable dual-primary mode for {resource}"), description=description)

@@ -21,8 +21,8 @@ from nasclustergui.subsystems.drbd.steps import (
     is_bind_mount,
     ordered_mounts,
     resource_plan,
-    with_configuration_check,
     with_undo,
+    with_valid_config_precondition,
 )
 
 
@@ -158,7 +158,7 @@ def plan_demote(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         resource,
         cluster,
         title=steps[-1].title,
-        steps=with_configuration_check(steps),
+        steps=with_valid_config_precondition(steps),
         consequences=[demotion_warning(replica)],
         undo_text=_("Promote the node and mount its file systems again."),
         icon="circle-arrow-down",
@@ -201,7 +201,7 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
         resource,
         cluster,
         title=_("Switch {resource} over to {node}").format(resource=name, node=node),
-        steps=with_configuration_check(steps),
+        steps=with_valid_config_precondition(steps),
         consequences=[demotion_warning(source), *_difference_warnings(target), rollback],
         undo_text=_("Switch back to {node}.").format(node=source.node),
         icon="arrow-left-right",

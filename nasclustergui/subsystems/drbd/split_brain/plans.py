@@ -15,7 +15,12 @@ from nasclustergui.subsystems.drbd.generations import DataRelation
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource
 from nasclustergui.subsystems.drbd.roles.plans import demotion_warning
 from nasclustergui.subsystems.drbd.split_brain.model import SplitBrainSide, split_brain_sides
-from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, with_configuration_check, with_resync_wait
+from nasclustergui.subsystems.drbd.steps import (
+    ReplicaSteps,
+    resource_plan,
+    with_resync_wait,
+    with_valid_config_precondition,
+)
 
 
 def require_comparable_replicas(resource: Resource) -> None:
@@ -48,7 +53,7 @@ def plan_resolve_split_brain(state: DrbdState, name: str, surviving_node: str, c
         resource,
         cluster,
         title=_("Resolve the split-brain of {resource}, keeping {node}").format(resource=name, node=surviving_node),
-        steps=with_configuration_check(steps),
+        steps=with_valid_config_precondition(steps),
         consequences=_consequences(survivor, victims, sides),
         undo_text=_("The discarded changes cannot be recovered. Copy what you still need first."),
         icon="merge",

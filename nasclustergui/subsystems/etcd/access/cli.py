@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_json, print_line, read_password_file
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Secret
@@ -157,7 +157,7 @@ def certs(session: Session, options: Namespace) -> Exit:
             return None
         days_left = round(days_until_expiry(certificate, now), 1)
         # "ends" is the JSON name of the expiry time
-        return pick_fields(certificate, "subject issuer ends") | {
+        return pick_by_json_names(certificate, "subject issuer ends") | {
             "names": list(certificate.alt_names),
             "days_left": days_left,
         }
@@ -173,12 +173,12 @@ def certs(session: Session, options: Namespace) -> Exit:
         return {"fault": source.read_error or None, "certificate": certificate_data(source.certificate)}
 
     endpoints = [
-        pick_fields(endpoint, "url encrypted")
+        pick_by_json_names(endpoint, "url encrypted")
         | {"client_certificate": endpoint.requires_client_cert}
         | source_data(endpoint)
         for endpoint in tls.endpoints
     ]
-    files = [pick_fields(file, "kind path") | source_data(file) for file in tls.files]
+    files = [pick_by_json_names(file, "kind path") | source_data(file) for file in tls.files]
     yes_no = {True: _("yes"), False: _("no"), None: DASH}
     rows = [(_("Location"), _("Encrypted"), _("Subject"), _("Days left"), _("Client certificate"), _("Problem"))]
     rows += [

@@ -67,7 +67,7 @@ _USES = {
 
 def read_inventory(nodes: Nodes, profile: Profile, job: Job) -> CertificateInventory:
     """Read the files of all nodes and of this workstation, and the stored CA. Raises InvalidInput for a recording."""
-    if profile.playback_mode_message:
+    if profile.is_recording:
         raise InvalidInput(_("A recording does not contain the nodes' certificate files."))
     inventory = read_node_files(nodes, job)
     authority = StoredAuthority.for_profile(profile)

@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
@@ -62,13 +62,13 @@ def history(session: Session, options: Namespace) -> Exit:
 def _history_data(key_history: KeyHistory) -> dict[str, Any]:
     versions = []
     for version in key_history.versions:
-        data = pick_fields(version, "revision deleted life")  # "life" is the JSON name of `generation`
+        data = pick_by_json_names(version, "revision deleted life")  # "life" is the JSON name of `generation`
         if version.value is not None:
             data |= {**encode_field("value", version.value), "version": version.number, "lease": f"{version.lease:x}"}
         versions.append(data)
     return (
         encode_field("key", key_history.key)
-        | pick_fields(key_history, "exists revision compacted more")
+        | pick_by_json_names(key_history, "exists revision compacted more")
         | {"versions": versions}
     )
 

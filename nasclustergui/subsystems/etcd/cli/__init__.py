@@ -2,7 +2,7 @@
 
 The handlers (`handler(session, options) -> Exit`) are imported on demand.
 
-A command with `change=True` modifies etcd, so it also gets the options for reviewing and confirming a plan.
+A command with `runs_plan=True` modifies etcd, so it also gets the options for reviewing and confirming a plan.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job, run_without_progress
 from nasclustergui.console.plan_command import print_plan, run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NotFound
@@ -190,7 +190,7 @@ def heartbeats(session: Session, options: Namespace) -> Exit:
 
 def _heartbeat_data(heartbeat: NodeHeartbeat, age: HeartbeatAge) -> dict[str, Any]:
     return {
-        **pick_fields(heartbeat, "node ip role status"),
+        **pick_by_json_names(heartbeat, "node ip role status"),
         "last_heartbeat": heartbeat.timestamp,
         "age": None if age.estimated_seconds is None else round(age.estimated_seconds, 1),
         "clock_ahead": None if age.clock_offset is None else round(age.clock_offset, 1),

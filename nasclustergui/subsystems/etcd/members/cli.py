@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result, print_table
+from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -72,9 +72,9 @@ def _state_data(state: EtcdState) -> dict[str, Any]:
         "leader": state.leader.label if state.leader else None,
         "has_leader": state.has_leader,
         "hidden": root_only_info_text(state) or None,
-        **pick_fields(quorum, "voters answering majority"),  # "answering" is the JSON name of `online_voters`
+        **pick_by_json_names(quorum, "voters answering majority"),  # "answering" is the JSON name of `online_voters`
         "may_be_lost": max(0, quorum.spare_voters) if quorum.has_quorum else None,
-        "alarms": [pick_fields(alarm, "kind member") for alarm in state.alarms],
+        "alarms": [pick_by_json_names(alarm, "kind member") for alarm in state.alarms],
         "members": [_member_data(member, state) for member in state.members],
     }
 
@@ -84,13 +84,13 @@ def _member_data(member: Member, state: EtcdState) -> dict[str, Any]:
         "id": f"{member.id:x}",
         "name": member.name or None,
         "node": member.node or None,
-        **pick_fields(member, "healthy hidden"),
+        **pick_by_json_names(member, "healthy hidden"),
         "error": member.error or None,
-        **pick_fields(member, "leader learner"),
+        **pick_by_json_names(member, "leader learner"),
         "version": member.version or None,
-        **pick_fields(member, "db_size db_in_use raft_term raft_index"),
+        **pick_by_json_names(member, "db_size db_in_use raft_term raft_index"),
         "behind": raft_lag(member, state.leader),
-        **pick_fields(member, "revision seconds"),
+        **pick_by_json_names(member, "revision seconds"),
         "client_urls": list(member.client_urls),
         "peer_urls": list(member.peer_urls),
     }
@@ -129,7 +129,9 @@ def alarm_list(session: Session, options: Namespace) -> Exit:
     """List the alarms. Exit with FAILED if there are any."""
     alarms = require_visible_alarms(_read_state(session))
     rows = [(_("Alarm"), _("Member")), *((alarm.kind, alarm.member) for alarm in alarms)]
-    print_result(options, [pick_fields(alarm, "kind member") for alarm in alarms], rows, _("No alarm is active."))
+    print_result(
+        options, [pick_by_json_names(alarm, "kind member") for alarm in alarms], rows, _("No alarm is active.")
+    )
     return Exit.FAILED if alarms else Exit.OK
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
@@ -105,9 +105,10 @@ def _status_json(scrub: ScrubStatus | None) -> dict[str, Any]:
         return {"enabled": False, "corrupted": []}
     return {
         "enabled": True,
-        **pick_fields(scrub, "running paused frequency throttle"),
+        **pick_by_json_names(scrub, "running paused frequency throttle"),
         "nodes": [
-            pick_fields(node, "node scrubbed skipped errors") | {"last": node.last_run_at} for node in scrub.nodes
+            pick_by_json_names(node, "node scrubbed skipped errors") | {"last": node.last_run_at}
+            for node in scrub.nodes
         ],
-        "corrupted": [pick_fields(file, "path gfid brick") for file in scrub.corrupted_files],
+        "corrupted": [pick_by_json_names(file, "path gfid brick") for file in scrub.corrupted_files],
     }

@@ -1,6 +1,6 @@
 """Verify the copies of a file on their nodes, and plan the repair of corrupted copies from good ones.
 
-`expected_output=""` means that the output need not contain a success marker.
+`export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
 from __future__ import annotations
@@ -232,7 +232,7 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
         driver_args=args,
         undo_text=_("Cannot be undone"),
         risk=risk,
-        expected_output="",
+        export_success_marker="",
     )
     good_copies = {copy.brick for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)}
     brick = next(brick for brick in volume.bricks if brick.name in good_copies and brick.node)
@@ -246,7 +246,7 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
         precondition=Require.VOLUME_STARTED,
         driver_args=args,
         undo_text=_("Nothing to undo"),
-        expected_output="",
+        export_success_marker="",
     )
 
 
@@ -265,7 +265,7 @@ def _heal_step(volume: Volume, corrupted_files: Sequence[CorruptedFile], state: 
         driver_args=args,
         undo_text=text,
         background_task=background_task,
-        expected_output="",
+        export_success_marker="",
     )
 
 

@@ -1,6 +1,6 @@
 """Plans that enable, disable and configure bitrot detection and the scrubber.
 
-`expected_output=""` means that the output need not contain a success marker.
+`export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
 from __future__ import annotations
@@ -209,7 +209,7 @@ def _bitrot_step(
         undo_text=undo_text,
         undo=undo_command,
         risk=risk,
-        expected_output="",
+        export_success_marker="",
     )
     if subcommand == "scrub ondemand":
         return replace(

@@ -1,6 +1,6 @@
 """Steps that rename an old directory before a brick is created at its path.
 
-`expected_output=""` means that the output need not contain a success marker.
+`export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def _rename_step(brick_path: BrickPath, new_path: str) -> Step:
         undo_text=undo_text,
         undo=undo,
         risk=Risk.CAUTION,
-        expected_output="",
+        export_success_marker="",
     )
     return step.with_postconditions(path_is_free(path), after_undo=[path_is_free(new_path)])
 

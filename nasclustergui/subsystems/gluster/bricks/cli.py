@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields
+from nasclustergui.console.table import pick_by_json_names
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import InvalidInput
@@ -20,7 +20,11 @@ from nasclustergui.subsystems.gluster.bricks import plans
 from nasclustergui.subsystems.gluster.bricks.only_copy import PendingHeals, read_pending_heals
 from nasclustergui.subsystems.gluster.bricks.removal import find_remove_brick_task, migration_summary
 from nasclustergui.subsystems.gluster.bricks.replica_plans import plan_reduce_replicas
-from nasclustergui.subsystems.gluster.cli.pool import raise_if_bricks_in_place, read_pool_and_volume, run_query
+from nasclustergui.subsystems.gluster.cli.pool import (
+    raise_if_brick_change_already_applied,
+    read_pool_and_volume,
+    run_query,
+)
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 
 ACTIONS = ("start", "status", "stop", "commit", "force")
@@ -59,7 +63,7 @@ def remove(session: Session, options: Namespace) -> Exit:
         return _print_status(volume, options)
     if arguments.action in ("", "start", "force"):
         # With --ensure, there is nothing to do if the bricks are already gone.
-        raise_if_bricks_in_place(options, volume, to_remove=arguments.bricks)
+        raise_if_brick_change_already_applied(options, volume, to_remove=arguments.bricks)
     pending = None
     if arguments.replica:
         print_stderr(_("Comparing the pending heals on all bricks…"))
@@ -140,7 +144,9 @@ def _plan_reduce_replicas(
 def _print_status(volume: Volume, options: Namespace) -> Exit:
     task = find_remove_brick_task(volume.tasks)
     if options.json:
-        print_json(pick_fields(task, "id state bricks") | {"nodes": to_json_data(task.node_progress)} if task else None)
+        print_json(
+            pick_by_json_names(task, "id state bricks") | {"nodes": to_json_data(task.node_progress)} if task else None
+        )
         return Exit.OK
     if task is None:
         print_line(_("No bricks are being removed from {volume}.").format(volume=volume.name))

@@ -48,7 +48,7 @@ def require_volume(state: GlusterState, name: str) -> Volume:
     return volume
 
 
-def raise_if_bricks_in_place(
+def raise_if_brick_change_already_applied(
     options: Namespace, volume: Volume, to_add: Collection[str] = (), to_remove: Collection[str] = ()
 ) -> None:
     """With `--ensure`, raise AlreadyInEffect if all bricks to add are present and all bricks to remove are absent."""

@@ -58,7 +58,7 @@ class VolumeClient:
         mount_point: The mount point, if known.
         min_process_count: The minimum number of processes.
         bricks: The bricks that it is connected to.
-        sent, received: Bytes, summed over all bricks.
+        bytes_sent, bytes_received: Bytes, summed over all bricks.
     """
 
     host: str

@@ -132,7 +132,7 @@ def _disk_tooltip(disk: Disk) -> str:
 
 
 def _disk_summary(disk: Disk) -> str:
-    """Summarise the disk's type and use, e.g. "HDD, empty" or "SSD, holds data, 3.5 TiB free"."""
+    """Summarise the disk's type and use, e.g. "HDD, blank" or "SSD, 3.5 TiB free"."""
     parts = [disk.kind] if disk.kind else []
     if disk.used_by_volumes:
         parts.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by_volumes)))
@@ -140,8 +140,6 @@ def _disk_summary(disk: Disk) -> str:
         parts.append(disk.warning)
     elif disk.is_blank:
         parts.append(_("blank"))
-    elif disk.free < 0.9 * disk.size:
+    elif disk.free < 0.9 * disk.size or not disk.used_by_volumes:
         parts.append(_("{size} free").format(size=format_size(disk.free)))
-    elif not disk.used_by_volumes:
-        parts.append(_("empty"))
     return ", ".join(parts)

@@ -13,7 +13,7 @@ from nasclustergui.machines.block_devices.steps import resolve_spec
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
     BrickFault,
-    BrickSnapshotSupport,
+    BrickStorageState,
     DirectoryState,
     MountEntry,
 )
@@ -31,14 +31,14 @@ def blank_disks_for_same_path(diagnosis: BrickDiagnosis, disks: Iterable[Disk]) 
     ]
 
 
-def expected_storage(disk: BlankDisk, path: str, *, thin: bool) -> BrickSnapshotSupport:
+def expected_storage(disk: BlankDisk, path: str, *, thin: bool) -> BrickStorageState:
     """Return the state that the path will have once the disk is prepared. Raises InvalidInput.
 
     The step that creates the brick directory checks it against the node.
     """
     device, preparation = resolve_spec(disk.survey, disk.spec(thin=thin))
     usable_bytes = disk.size * THIN_USABLE_PERCENT // 100 if thin else disk.size
-    return BrickSnapshotSupport(
+    return BrickStorageState(
         node=disk.node,
         path=path,
         directory_state=DirectoryState.ABSENT,

@@ -8,14 +8,14 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, format_count
 from nasclustergui.session.drains import reject_drained_nodes
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.gluster.cli.pool import raise_if_bricks_in_place, run_query
+from nasclustergui.subsystems.gluster.cli.pool import raise_if_brick_change_already_applied, run_query
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.plans import ResetPhase, plan_reset
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis, diagnose_volume, inspect_destination
@@ -55,7 +55,7 @@ def replace_brick(session: Session, options: Namespace) -> Exit:
     if options.rest not in ([], ["commit", "force"]):
         raise _unexpected_arguments(options, "gluster volume replace-brick NAME OLD NEW commit force")
     findings, destination = _diagnose(session, options.name, options.old, options.new)
-    raise_if_bricks_in_place(options, findings.volume, to_add=[options.new], to_remove=[options.old])
+    raise_if_brick_change_already_applied(options, findings.volume, to_add=[options.new], to_remove=[options.old])
     return _run_remedy(
         session,
         options,
@@ -181,11 +181,13 @@ def _diagnosis_json(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dic
         "brick": diagnosis.brick,
         "set": diagnosis.set_number,
         "online": diagnosis.online,
-        **pick_fields(diagnosis, "trouble sentence advice"),  # the JSON keys of `fault`, `description` and `advice`
+        **pick_by_json_names(
+            diagnosis, "trouble sentence advice"
+        ),  # the JSON keys of `fault`, `description` and `advice`
         "advised": recommend_remedy(findings, diagnosis),
         "only_copy": only_copy.reason if only_copy else "",
         "to_heal": diagnosis.pending_heal_count,
         "mount": storage.mount.mount_point if storage.mount else DASH,
         "device": storage.mount.device if storage.mount else DASH,
-        **pick_fields(storage, "directory volume_id size free"),
+        **pick_by_json_names(storage, "directory volume_id size free"),
     }

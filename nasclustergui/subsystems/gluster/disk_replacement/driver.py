@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.commands.heal import parse_crawls, parse_h
 from nasclustergui.subsystems.gluster.commands.response import failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.disk_replacement.meter import BrickHealMeter, healed_fraction
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickSnapshotSupport, DirectoryState
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorageState, DirectoryState
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_path
 from nasclustergui.subsystems.gluster.follow import (
     BRICK_START_TIMEOUT,
@@ -314,7 +314,7 @@ def disk_ready(pool: Pool, step: Step, job: Job) -> str:
     return _describe_disk_change(storage, step.driver_args) or ("" if empty else text)
 
 
-def _describe_disk_change(storage: BrickSnapshotSupport, args: Mapping[str, str]) -> str:
+def _describe_disk_change(storage: BrickStorageState, args: Mapping[str, str]) -> str:
     mount = storage.mount
     text = ""
     if storage.directory_state is DirectoryState.UNREADABLE:

@@ -34,7 +34,7 @@ class MountEntry:
 
 @stored_as(entry_count="entries", directory_state="directory")
 @dataclass(frozen=True)
-class BrickSnapshotSupport:
+class BrickStorageState:
     """The state of a brick's directory and file system, as seen on its node.
 
     Attributes:
@@ -131,7 +131,7 @@ class BrickDiagnosis:
     fault: BrickFault
     description: str
     advice: str
-    storage: BrickSnapshotSupport
+    storage: BrickStorageState
     online: bool | None
     pending_heal_count: int | None = None
 

@@ -1,6 +1,6 @@
 """Plans that replace a brick, reset it on a new disk, restart it, or finish and verify its heal.
 
-`expected_output=""` means that the output need not contain a success marker.
+`export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.disk_replacement import validation
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
 from nasclustergui.subsystems.gluster.layout import BrickSpec, check_bricks
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
@@ -53,7 +53,7 @@ fi
 UNDO_PREPARE_SCRIPT = 'rmdir -- "$1" && { [ -z "$2" ] || mv -T -- "$2" "$1"; }'
 
 
-def create_directory_step(node: str, storage: BrickSnapshotSupport, backup_path: str) -> Step:
+def create_directory_step(node: str, storage: BrickStorageState, backup_path: str) -> Step:
     """Return the step that creates an empty brick directory.
 
     An existing one is renamed to the backup path, if given.
@@ -83,7 +83,7 @@ def create_directory_step(node: str, storage: BrickSnapshotSupport, backup_path:
         undo_text=undo_text,
         undo=undo,
         risk=risk,
-        expected_output="",
+        export_success_marker="",
     )
     return step.with_postconditions(directory_exists(path))
 
@@ -124,7 +124,7 @@ def healing_steps(volume: Volume, node: str, brick: str, *, full: bool = True) -
         driver_args=args,
         undo_text=undo_text,
         background_task=background_task,
-        expected_output="",
+        export_success_marker="",
     )
     return start, heal, verify
 
@@ -238,7 +238,7 @@ def _plan_stop(
 def plan_replace(
     diagnosis: BrickDiagnosis,
     target: BrickSpec,
-    storage: BrickSnapshotSupport,
+    storage: BrickStorageState,
     state: GlusterState,
     cluster: str,
     *,
@@ -387,7 +387,7 @@ def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyGoodCopy | 
     return replace(step, undo_text=_("Undo: start the brick")).with_postconditions(brick_stopped(volume.name, brick))
 
 
-def _storage_args(new: str, storage: BrickSnapshotSupport) -> dict[str, str]:
+def _storage_args(new: str, storage: BrickStorageState) -> dict[str, str]:
     assert storage.mount is not None
     mount = storage.mount
     return {

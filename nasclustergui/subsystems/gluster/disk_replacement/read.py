@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
     BrickFault,
-    BrickSnapshotSupport,
+    BrickStorageState,
     DirectoryState,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_path, inspect_paths
@@ -87,9 +87,7 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "
     )
 
 
-def inspect_destination(
-    pool: Pool, state: GlusterState, brick: str, job: Job
-) -> tuple[BrickSpec, BrickSnapshotSupport]:
+def inspect_destination(pool: Pool, state: GlusterState, brick: str, job: Job) -> tuple[BrickSpec, BrickStorageState]:
     """Parse a new brick's name ("node4:/bricks/d2/data") and inspect its path.
 
     Raises InvalidInput for an invalid name or a node outside the profile, and NasError if the node is unreachable.
@@ -111,7 +109,7 @@ def inspect_destination(
     return BrickSpec(host, path, node, mount_point=mount, size=storage.size, free=storage.free), storage
 
 
-def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: BrickSnapshotSupport) -> BrickDiagnosis:
+def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorageState) -> BrickDiagnosis:
     """Diagnose a brick, reporting its most severe known fault."""
     brick_set = volume.brick_set_of(brick.name)
     number = volume.brick_sets.index(brick_set) + 1 if brick_set else 1
@@ -135,7 +133,7 @@ def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: B
     )
 
 
-def _find_fault(state: GlusterState, volume: Volume, brick: Brick, storage: BrickSnapshotSupport) -> BrickFault:
+def _find_fault(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorageState) -> BrickFault:
     if brick.online is not True and brick.host_uuid in state.disconnected_uuids:
         return BrickFault.NODE_OFFLINE
     if storage.inspection_error or storage.directory_state is DirectoryState.UNKNOWN:
@@ -156,7 +154,7 @@ def _find_fault(state: GlusterState, volume: Volume, brick: Brick, storage: Bric
     return BrickFault.PROCESS_DOWN if brick.online is False else BrickFault.NONE
 
 
-def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickSnapshotSupport) -> tuple[str, str]:
+def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickStorageState) -> tuple[str, str]:
     names = {
         "node": brick.node_or_host,
         "path": brick.path,

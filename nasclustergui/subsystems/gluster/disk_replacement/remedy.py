@@ -7,7 +7,7 @@ from enum import StrEnum
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
 from nasclustergui.subsystems.gluster.disk_replacement.plans import (
     plan_heal_and_verify,
     plan_replace,
@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnos
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 
-BrickDestination = tuple[BrickSpec, BrickSnapshotSupport]  # a new brick and the current state of its path
+BrickDestination = tuple[BrickSpec, BrickStorageState]  # a new brick and the current state of its path
 
 
 class BrickRemedy(StrEnum):

@@ -14,7 +14,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     SYSTEM_MOUNTS,
-    BrickSnapshotSupport,
+    BrickStorageState,
     DirectoryState,
     MountEntry,
 )
@@ -63,7 +63,7 @@ MAX_KERNEL_MESSAGES = 3  # kernel messages kept per brick
 
 def inspect_paths(
     pool: Pool, paths_by_node: Mapping[str, Sequence[str]], job: Job
-) -> Mapping[tuple[str, str], BrickSnapshotSupport]:
+) -> Mapping[tuple[str, str], BrickStorageState]:
     """Inspect the paths of each node and return the results by (node, path). Raises Cancelled.
 
     For a node that can't be queried, the result contains the reason.
@@ -72,23 +72,23 @@ def inspect_paths(
     results, errors = query_in_parallel(known, lambda node: _inspect_on_node(pool, node, paths_by_node[node], job))
     errors |= {node: _("This node is not in the profile.") for node in paths_by_node if node not in known}
     unknown = {
-        (node, path): BrickSnapshotSupport(node, path, inspection_error=reason)
+        (node, path): BrickStorageState(node, path, inspection_error=reason)
         for node, reason in errors.items()
         for path in paths_by_node[node]
     }
     return unknown | {(node, storage.path): storage for node, storages in results.items() for storage in storages}
 
 
-def inspect_path(pool: Pool, node: str, path: str, job: Job) -> BrickSnapshotSupport:
+def inspect_path(pool: Pool, node: str, path: str, job: Job) -> BrickStorageState:
     """Inspect one path. Raises NasError if the node can't be queried, or Cancelled."""
     return _inspect_on_node(pool, node, [path], job)[0]
 
 
-def _inspect_on_node(pool: Pool, node: str, paths: Sequence[str], job: Job) -> tuple[BrickSnapshotSupport, ...]:
+def _inspect_on_node(pool: Pool, node: str, paths: Sequence[str], job: Job) -> tuple[BrickStorageState, ...]:
     return parse_storage(node, paths, pool.run_on_node(node, shell_command(INSPECT_SCRIPT, *paths, timeout=20.0), job))
 
 
-def parse_storage(node: str, paths: Sequence[str], result: Result) -> tuple[BrickSnapshotSupport, ...]:
+def parse_storage(node: str, paths: Sequence[str], result: Result) -> tuple[BrickStorageState, ...]:
     """Parse the script's output into one result per path. Raises UnexpectedOutput if it is incomplete."""
     lines = result.stdout.splitlines()
     try:
@@ -117,13 +117,13 @@ def _parse_path_line(
     mounts: Mapping[str, MountEntry],
     fstab: Sequence[str],
     kernel_lines: Sequence[str],
-) -> BrickSnapshotSupport:
+) -> BrickStorageState:
     state, error, volume_id_hex, entries, *space = fields
     block, total, free, inodes, inodes_free = (None if number == "-" else int(number) for number in space)
     mount = mounts.get(find_mount_point(path, mounts) or "")
     device = mount.device.rsplit("/", 1)[-1] if mount and mount.device.startswith("/dev/") else ""
     device_messages = [line for line in kernel_lines if device and re.search(rf"\b{re.escape(device)}\b", line)]
-    return BrickSnapshotSupport(
+    return BrickStorageState(
         node,
         path,
         DirectoryState(state),

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickSnapshotSupport, DirectoryState
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickStorageState, DirectoryState
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import timestamp_suffix
@@ -31,7 +31,7 @@ class AcceptedRisks:
     data_loss: bool = False
 
 
-def require_usable_storage(storage: BrickSnapshotSupport) -> None:
+def require_usable_storage(storage: BrickStorageState) -> None:
     """Raise InvalidInput unless a brick directory can be created at the path, on a dedicated disk."""
     location = {"path": storage.path, "node": storage.node}
     if storage.inspection_error:
@@ -87,9 +87,7 @@ def require_separate_nodes(
         raise InvalidInput(text.format(set=set_number, node=target.node_or_host), hint=hint)
 
 
-def require_sufficient_size(
-    volume: Volume, brick: Brick, storage: BrickSnapshotSupport, accepted: AcceptedRisks
-) -> None:
+def require_sufficient_size(volume: Volume, brick: Brick, storage: BrickStorageState, accepted: AcceptedRisks) -> None:
     needed_bytes = required_bytes(volume, brick)
     if (
         not accepted.risky_placement
@@ -105,7 +103,7 @@ def require_sufficient_size(
         raise InvalidInput(text, hint=hint)
 
 
-def backup_path_for(storage: BrickSnapshotSupport, accepted: AcceptedRisks) -> str:
+def backup_path_for(storage: BrickStorageState, accepted: AcceptedRisks) -> str:
     """Return the timestamped name to which an occupied path is renamed, or "" if the path is free."""
     if not storage.has_old_content:
         return ""

@@ -8,7 +8,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
@@ -108,9 +108,9 @@ def _print_sessions(sessions: Sequence[GeoSession], options: Namespace) -> Exit:
 
 def session_json(geo_session: GeoSession) -> dict[str, Any]:
     workers = [
-        pick_fields(worker, "node brick")
+        pick_by_json_names(worker, "node brick")
         | {"status": worker.status.value or worker.raw_status}
-        | pick_fields(worker, "crawl last_synced entry data meta failures")
+        | pick_by_json_names(worker, "crawl last_synced entry data meta failures")
         for worker in geo_session.workers
     ]
     return {"secondary": str(geo_session.target), "user": geo_session.target.user, "workers": workers}

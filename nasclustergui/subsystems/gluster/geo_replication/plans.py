@@ -1,6 +1,6 @@
 """Plans that create, start, stop, pause, resume, configure and delete geo-replication sessions.
 
-`expected_output=""` means that the output need not contain a success marker.
+`export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
 from __future__ import annotations
@@ -61,7 +61,13 @@ def plan_create(
     title = _("Generate SSH keys on all nodes")
     steps = [
         gluster_step(
-            title, node, command, precondition, driver_args=args, undo_text=_("Nothing to undo"), expected_output=""
+            title,
+            node,
+            command,
+            precondition,
+            driver_args=args,
+            undo_text=_("Nothing to undo"),
+            export_success_marker="",
         )
     ]
     title = _("Create the session and push the keys to {target}")

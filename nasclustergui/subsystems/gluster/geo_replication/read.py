@@ -97,7 +97,7 @@ def parse_config(response: GlusterResponse) -> dict[str, str]:
 
 
 def _require_installed(response: GlusterResponse) -> None:
-    """Raise NotInstalled if gsyncd is missing, in which case the CLI does not recognize the subcommand."""
+    """Raise GsyncdNotInstalled if gsyncd is missing, in which case the CLI does not recognize the subcommand."""
     raise_if_glusterd_down(response)
     if NOT_INSTALLED_PATTERN.search(response.result.stdout + response.result.stderr):
         text = _("{node}: geo-replication is not installed").format(node=response.node)
@@ -170,7 +170,7 @@ printf '%s %s %s %s\\n%s\\n' $gsyncd $rsync $login "$error" "$said" """
 def read_sessions(pool: Pool, volume: str, job: Job) -> tuple[GeoSession, ...]:
     """Read all sessions of a volume, with their counters.
 
-    Raises NotInstalled, LockBusy if gluster repeatedly fails to list them, or the same errors as `Pool.query`.
+    Raises GsyncdNotInstalled, LockBusy if gluster repeatedly fails to list them, or the same errors as `Pool.query`.
     """
     for attempt in range(MAX_ATTEMPTS):
         sessions = pool.query(status_command(volume), parse_sessions, job)

@@ -8,7 +8,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result, print_table
+from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
@@ -93,7 +93,7 @@ def _entries_json(volume: Volume, listed: HealEntryList) -> dict[str, Any]:
         ],
         "entries": [
             {"path": entry.name if entry.path_known else None, "gfid": entry.gfid or None, "set": entry.set_number}
-            | pick_fields(entry, "state kind size bricks")
+            | pick_by_json_names(entry, "state kind size bricks")
             for entry in listed.entries
         ],
     }
@@ -102,7 +102,7 @@ def _entries_json(volume: Volume, listed: HealEntryList) -> dict[str, Any]:
 def _print_summary(session: Session, volume: Volume, options: Namespace) -> Exit:
     command = commands.volume_heal_info(volume.name, "summary")
     bricks: tuple[BrickHealInfo, ...] = run_query(session, Pool.query, command, parse_heal_info)
-    data = [pick_fields(brick, "brick connected entries pending split_brain healing") for brick in bricks]
+    data = [pick_by_json_names(brick, "brick connected entries pending split_brain healing") for brick in bricks]
     headers = (_("Brick"), _("Connected"), _("Entries"), _("Waiting"), _("Split-brain"), _("Healing"))
     yes_no = {True: _("yes"), False: _("no")}
     rows = [
@@ -167,7 +167,7 @@ def _diagnosis_json(volume: Volume, findings: tuple[HealFinding, ...], probe: He
 
 def finding_json(finding: Any) -> dict[str, Any]:
     """Return a heal or rebalance finding as JSON data."""
-    return {"severity": finding.severity.name.lower(), **pick_fields(finding, "title text")}
+    return {"severity": finding.severity.name.lower(), **pick_by_json_names(finding, "title text")}
 
 
 def _print_findings(volume: Volume, findings: tuple[HealFinding, ...], probe: HealProbeResult | None) -> None:

@@ -59,7 +59,7 @@ def plan_enable_self_heal(volume: Volume, state: GlusterState, cluster: str) -> 
         undo_advice=_("Disable it again: gluster volume heal {volume} disable.").format(volume=volume.name),
         estimated_seconds=2.0,
         cancel_effect_text=_("Even if you cancel, self-heal may already have been enabled."),
-        expected_output="successful",
+        export_success_marker="successful",
         postconditions=[option_is(volume.name, option, "enable")],
         undo_postconditions=[option_is(volume.name, option, "disable")],
     )

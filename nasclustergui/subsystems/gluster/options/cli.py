@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result, print_table
+from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, pgettext
@@ -48,7 +48,7 @@ def listing(session: Session, options: Namespace) -> Exit:
     if options.json:
         print_json(
             [
-                pick_fields(option, "name value default") | {"set": option.is_set, "help": option.description}
+                pick_by_json_names(option, "name value default") | {"set": option.is_set, "help": option.description}
                 for option in selected
             ]
         )

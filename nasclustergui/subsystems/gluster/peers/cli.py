@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.events import Severity
@@ -140,7 +140,7 @@ def _peer_json(peer: Peer, state: GlusterState, survey: PoolSurvey, diagnosis: P
     return {
         "id": peer.uuid,
         "node": peer.node or None,
-        **pick_fields(peer, "hostnames connected state"),
+        **pick_by_json_names(peer, "hostnames connected state"),
         "version": config.version if config is not None else None,
         "op_version": config.op_version if config is not None else None,
         "bricks": [f"{volume.name} {brick.name}" for volume, brick in plans.bricks_on(peer, state)],
@@ -160,5 +160,5 @@ def _diagnosis_json(diagnosis: PeerDiagnosis) -> dict[str, Any]:
         for difference in diagnosis.volume_differences
     ]
     # "unread", "agree" and "majority" are the JSON keys of `node_errors`, `agreeing_nodes` and `has_majority`.
-    details = pick_fields(diagnosis, "versions op_versions unread") | {"does_not_see": diagnosis.unseen_peers}
-    return pick_fields(diagnosis, "agree majority rejected") | {"volumes": volumes} | details
+    details = pick_by_json_names(diagnosis, "versions op_versions unread") | {"does_not_see": diagnosis.unseen_peers}
+    return pick_by_json_names(diagnosis, "agree majority rejected") | {"volumes": volumes} | details

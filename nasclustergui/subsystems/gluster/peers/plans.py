@@ -216,7 +216,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
         precondition=Require.GLUSTERD_UNRESPONSIVE,
         driver_args=args,
         undo_text=undo_text,
-        expected_output="",
+        export_success_marker="",
     )
     title = _("Restart glusterd on {node}").format(node=node)
     command = commands.RESTART_GLUSTERD
@@ -231,7 +231,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
         undo_text=undo_text,
         risk=risk,
         background_task=background_task,
-        expected_output="",
+        export_success_marker="",
     )
     volumes = dict.fromkeys(volume.name for volume, _brick in bricks)
     touches = (
@@ -279,7 +279,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
             undo_text=undo_text,
             undo=undo,
             risk=risk,
-            expected_output="",
+            export_success_marker="",
         )
 
     start = commands.START_GLUSTERD

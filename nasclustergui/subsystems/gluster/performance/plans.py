@@ -74,6 +74,6 @@ def plan_top_clear(volume: Volume, state: GlusterState, cluster: str) -> Plan:
         undo_advice=_("The previous counts cannot be restored."),
         estimated_seconds=2.0,
         cancel_effect_text=_("Even if you cancel, the change may already have been applied."),
-        expected_output="Cleared stats",
+        export_success_marker="Cleared stats",
         unverified_reason=_("The counters start increasing again with the next client operations."),
     )

@@ -38,7 +38,7 @@ def plan_change(
     estimated_seconds: float | None = 3.0,
     cancel_effect_text: str = "",
     locked_resources: tuple[str, ...] = (),
-    expected_output: str = SUCCESS_MARKER,
+    export_success_marker: str = SUCCESS_MARKER,
     postconditions: Sequence[Postcondition] = (),
     undo_postconditions: Sequence[Postcondition] = (),
     unverified_reason: str = "",
@@ -56,7 +56,7 @@ def plan_change(
         estimated_seconds: The estimated duration.
         cancel_effect_text: A sentence on what cancelling the plan leaves behind.
         locked_resources: The resource paths locked against other plans. Defaults to the volume's settings.
-        expected_output: Text that the output must contain when the plan is exported as a script.
+        export_success_marker: Text that the output must contain when the plan is exported as a script.
         postconditions: The command's postconditions.
         undo_postconditions: The postconditions of its undo.
         unverified_reason: Why there can be no postcondition.
@@ -74,7 +74,7 @@ def plan_change(
         risk=risk,
         background_task=background_task,
         auto_confirmed_prompt=auto_confirmed_prompt,
-        expected_output=expected_output,
+        export_success_marker=export_success_marker,
     )
     step = replace(
         step.with_postconditions(*postconditions, after_undo=undo_postconditions), unverified_reason=unverified_reason

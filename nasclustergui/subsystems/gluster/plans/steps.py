@@ -79,7 +79,7 @@ def gluster_step(
     risk: Risk = Risk.SAFE,
     background_task: str = "",
     auto_confirmed_prompt: str = "",
-    expected_output: str = SUCCESS_MARKER,
+    export_success_marker: str = SUCCESS_MARKER,
 ) -> Step:
     """Create a `Step` for the gluster driver.
 
@@ -88,7 +88,7 @@ def gluster_step(
         driver_args: The data that `precondition` and `background_task` need.
         background_task: The name of the function that waits for the work that the command starts.
         auto_confirmed_prompt: The confirmation that script mode answers with yes.
-        expected_output: Text that the output must contain when the plan is exported as a script.
+        export_success_marker: Text that the output must contain when the plan is exported as a script.
     """
     prompts = (auto_confirmed_prompt,) if auto_confirmed_prompt else ()
     step = Step(
@@ -103,7 +103,7 @@ def gluster_step(
         background_task=background_task,
         auto_confirmed_prompts=prompts,
         driver_args=driver_args,
-        expected_output=expected_output,
+        export_success_marker=export_success_marker,
     )
     return (
         step.with_postconditions(postconditions.task_postcondition(background_task, driver_args))
@@ -258,7 +258,7 @@ def heal_step(
         driver_args=args,
         undo_text=undo_text,
         background_task=background_task,
-        expected_output="successful",
+        export_success_marker="successful",
     )
 
 

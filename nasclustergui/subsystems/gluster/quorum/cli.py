@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -91,12 +91,12 @@ def _status_json(volume: Volume, status: QuorumStatus) -> dict[str, Any]:
     return {
         "volume": volume.name,
         "client_quorum": effective_quorum_type(volume) if replicated else None,
-        "server_quorum": pick_fields(status.server_quorum, "enforced peers connected needed"),
+        "server_quorum": pick_by_json_names(status.server_quorum, "enforced peers connected needed"),
         "now": status.current_impact.availability,
         "sets": [_brick_set_json(set_quorum) for set_quorum in status.sets],
         "losses": [
             {"what": loss.name, "brick_of": loss.parent_node or None, "gone_already": loss.already_down}
-            | pick_fields(loss.impact, "reach lost_share server_quorum_lost")
+            | pick_by_json_names(loss.impact, "reach lost_share server_quorum_lost")
             | {"unhealed_lost": loss.impact.loses_unhealed_files}
             for loss in status.simulated_losses
         ],
@@ -109,7 +109,7 @@ def _brick_set_json(set_quorum: BrickSetQuorum) -> dict[str, Any]:
         "bricks": [brick.name for brick in set_quorum.bricks],
         "up": set_quorum.up_count,
         "not_known": set_quorum.unknown_count,
-        **pick_fields(set_quorum, "needed needed_with_first"),
+        **pick_by_json_names(set_quorum, "needed needed_with_first"),
         "access": set_quorum.access.name.lower(),
         "access_to_unhealed": set_quorum.unhealed_file_access.name.lower(),
         "heal_pending": set_quorum.heal_pending,

@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
@@ -87,5 +87,9 @@ def _directory_json(directory: DirectoryQuota) -> dict[str, Any]:
 def _limit_json(limit: QuotaLimit | None) -> dict[str, Any] | None:
     if limit is None:
         return None
-    data = pick_fields(limit, "hard soft") | {"soft_percent": limit.soft_percent} | pick_fields(limit, "used available")
+    data = (
+        pick_by_json_names(limit, "hard soft")
+        | {"soft_percent": limit.soft_percent}
+        | pick_by_json_names(limit, "used available")
+    )
     return data | {"rounded": limit.rounded}

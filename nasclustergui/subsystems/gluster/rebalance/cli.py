@@ -9,7 +9,7 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
@@ -165,7 +165,7 @@ def _status_json(
             _node_json(node, state) | _estimate_json(by_node.get(node_key(node), ProgressEstimate()))
             for node in task.node_progress
         ]
-        data["task"] = pick_fields(task, "kind state id") | _estimate_json(estimate) | {"nodes": nodes}
+        data["task"] = pick_by_json_names(task, "kind state id") | _estimate_json(estimate) | {"nodes": nodes}
     elif (last := model.last_run_state(survey)) is not None:
         data["last"] = {"state": last, "nodes": [_node_json(node, state) for node in model.last_run_progress(survey)]}
     stuck_nodes = {"left_over": model.nodes_with_orphaned_process(volume, survey), "held": survey.stale_record_nodes}
@@ -182,4 +182,4 @@ def _estimate_json(estimate: ProgressEstimate) -> dict[str, Any]:
 
 def _node_json(node: NodeProgress, state: GlusterState) -> dict[str, Any]:
     names = "state files bytes lookups failures skipped seconds"
-    return {"node": node_name(node, state), **pick_fields(node, names)}
+    return {"node": node_name(node, state), **pick_by_json_names(node, names)}

@@ -284,7 +284,7 @@ def _wait_step(volume: Volume, node: str) -> Step:
         driver_args=args,
         undo_text=text,
         background_task=WaitFor.ORPHANED_REBALANCE_FINISHED,
-        expected_output="",
+        export_success_marker="",
     )
 
 
@@ -300,7 +300,7 @@ def _terminate_step(volume: Volume, node: str) -> Step:
     text = _("The rebalance can be started again")
     risk = Risk.CAUTION
     step = gluster_step(
-        title, node, command, precondition, driver_args=args, undo_text=text, risk=risk, expected_output=""
+        title, node, command, precondition, driver_args=args, undo_text=text, risk=risk, export_success_marker=""
     )
     description = _("No rebalance process for {volume} is running on {node}").format(volume=volume.name, node=node)
     return step.with_postconditions(Postcondition(description, "rebalance_process_ended"))
@@ -323,7 +323,7 @@ def _restart_step(volume: Volume, node: str) -> Step:
         undo_text=text,
         risk=Risk.CAUTION,
         background_task=WaitFor.BRICKS_ONLINE,
-        expected_output="",
+        export_success_marker="",
     )
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result, print_table
+from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.i18n import _
@@ -196,7 +196,7 @@ def show_list(session: Session, options: Namespace) -> Exit:
     names = [options.volume] if options.volume else sorted({snapshot.volume for snapshot in inventory.snapshots})
     snapshots = [snapshot for name in names for snapshot in inventory.of_volume(name)]
     data = [
-        {"id": snapshot.uuid, **pick_fields(snapshot, "name volume active created description")}
+        {"id": snapshot.uuid, **pick_by_json_names(snapshot, "name volume active created description")}
         for snapshot in snapshots
     ]
     headers = (_("Snapshot"), _("Volume"), _("Status"), _("Created"), _("Description"))
@@ -229,7 +229,7 @@ def show_info(session: Session, options: Namespace) -> Exit:
         for volume in volumes
     ]
     if options.json:
-        pool = pick_fields(inventory.config, "hard_limit soft_percent auto_delete activate_on_create")
+        pool = pick_by_json_names(inventory.config, "hard_limit soft_percent auto_delete activate_on_create")
         print_json({"pool": pool, "volumes": data})
         return Exit.OK
     labels = {True: _("supported"), False: _("not supported"), None: _("unknown")}
@@ -247,7 +247,7 @@ def show_status(session: Session, options: Namespace) -> Exit:
     bricks = run_query(session, read_bricks, options.snapshot)
     labels = {True: _("running"), False: _("offline")}
     rows = [(brick.name, labels[brick.running], brick.used_percent or DASH, brick.size or DASH) for brick in bricks]
-    data = [pick_fields(brick, "name running used_percent size") for brick in bricks]
+    data = [pick_by_json_names(brick, "name running used_percent size") for brick in bricks]
     return print_result(options, data, [(_("Brick"), _("Status"), _("Used %"), _("Size")), *rows])
 
 
@@ -283,7 +283,7 @@ def _schedule_json(status: ScheduleStatus) -> dict[str, Any]:
         "same_on_all_nodes": status.is_consistent,
         "without": status.missing_on,
         "nodes": [
-            {"last": node.last_run_at, "outcome": node.outcome or None, **pick_fields(node, "node active text")}
+            {"last": node.last_run_at, "outcome": node.outcome or None, **pick_by_json_names(node, "node active text")}
             for node in status.node_schedules
         ],
     }

@@ -92,7 +92,7 @@ def _install_step(
         undo_text=undo_text,
         undo=undo,
         risk=risk,
-        expected_output="",
+        export_success_marker="",
     )
     unit = f"{schedule.unit_name}.timer"
     return step.with_postconditions(unit_is_active(unit), unit_is_enabled(unit))
@@ -117,7 +117,7 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
             precondition="",
             driver_args=args,
             undo_text=undo_text,
-            expected_output="",
+            export_success_marker="",
         ).with_postconditions(removed)
         for entry in status.node_schedules
     )

@@ -8,7 +8,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result, print_table
+from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -97,7 +97,7 @@ def _print_list(split_brains: SplitBrainList, options: Namespace) -> Exit:
         print_line(compare.summary_text(split_brains))
         if not split_brains.entries:
             return Exit.OK
-    data = pick_fields(split_brains, "volume total unread estimated") | {
+    data = pick_by_json_names(split_brains, "volume total unread estimated") | {
         "entries": [_entry_json(entry) for entry in split_brains.entries]
     }
     headers = (_("Path"), _("Split-brain"), _("Differs in"), _("Set"))
@@ -150,7 +150,7 @@ def _entry_json(entry: SplitBrainEntry) -> dict[str, Any]:
         "names": entry.bricks_lacking_name,
         "copies": [_copy_json(copy) for copy in entry.copies],
     }
-    return {"path": entry.path, "shown": entry.display_path, **pick_fields(entry, "item kind"), **details}
+    return {"path": entry.path, "shown": entry.display_path, **pick_by_json_names(entry, "item kind"), **details}
 
 
 def _copy_json(copy: BrickCopy) -> dict[str, Any]:
@@ -159,7 +159,7 @@ def _copy_json(copy: BrickCopy) -> dict[str, Any]:
     return {
         "brick": copy.brick,
         "there": copy.exists,
-        **pick_fields(copy, "gfid type owner group"),
+        **pick_by_json_names(copy, "gfid type owner group"),
         "size": None if copy.arbiter else copy.size,
         "mode": f"{copy.mode:04o}",
         "mtime_ns": copy.mtime_ns,

@@ -130,7 +130,7 @@ def _backup_steps(
                 Require.SPLIT_BRAIN_UNCHANGED,
                 driver_args=args,
                 undo_text=text,
-                expected_output="kept in",
+                export_success_marker="kept in",
             )
 
 
@@ -163,7 +163,7 @@ def _resolve_step(volume: Volume, decision: Resolution, node: str, *, follow: bo
         undo_text=undo_text,
         risk=risk,
         background_task=background_task,
-        expected_output="",
+        export_success_marker="",
     )
 
 
@@ -182,7 +182,7 @@ def _heal_step(volume: Volume, resolvable: Sequence[Resolution], node: str) -> S
         driver_args=args,
         undo_text=text,
         background_task=follow,
-        expected_output="successful",
+        export_success_marker="successful",
     )
 
 

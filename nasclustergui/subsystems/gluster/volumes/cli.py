@@ -30,7 +30,7 @@ from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec
 from nasclustergui.subsystems.gluster.bricks.replica_plans import plan_increase_replicas
 from nasclustergui.subsystems.gluster.cli.brick_arguments import BrickArguments, parse_brick_arguments
 from nasclustergui.subsystems.gluster.cli.pool import (
-    raise_if_bricks_in_place,
+    raise_if_brick_change_already_applied,
     read_pool,
     read_pool_and_volume,
     require_volume,
@@ -108,7 +108,7 @@ def _plan_add_bricks(
         text = _("This command adds complete sets of bricks and cannot change the disperse count.")
         hint = _("Omit disperse and specify complete sets of {n} bricks.").format(n=volume.set_size)
         raise InvalidInput(text, field="type", hint=hint)
-    raise_if_bricks_in_place(options, volume, to_add=[brick.name for brick in bricks])
+    raise_if_brick_change_already_applied(options, volume, to_add=[brick.name for brick in bricks])
     if arguments.replica and (requested := _requested_replicas(volume, arguments)) is not None:
         return plan_increase_replicas(volume, requested, bricks, state, cluster, force=arguments.force)
     return plans.plan_add_brick(volume, bricks, state, cluster, rebalance=options.rebalance, force=arguments.force)

@@ -30,7 +30,7 @@ class _SurveyForm(PlanForm):
     _survey: HostSurvey | NasError | None = None
 
     def start_survey(self, context: _Context) -> None:
-        if context.profile.playback_mode_message:
+        if context.profile.is_recording:
             self._on_read(InvalidInput(context.profile.playback_mode_message))
             return
         context.reader.read(

@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result
+from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
@@ -33,7 +33,7 @@ def list_files(session: Session, options: Namespace) -> Exit:
     handles = file_handles(state)
     data = [
         to_json_data(handle.file)
-        | pick_fields(handle.session, "node user client")
+        | pick_by_json_names(handle.session, "node user client")
         | {"id": handle.id, "shares": handle.shares}
         for handle in handles
     ]

@@ -41,7 +41,7 @@ _OLDER_VFS_PACKAGES = {"debian-12": "samba-vfs-modules", "ubuntu-24.04": "samba-
 
 def read_facts_for_plan(session: Session, job: Job) -> SmbSetupFacts:
     """Read the nodes and the central configuration. The session reads them again before the plan runs."""
-    if session.profile.playback_mode_message:
+    if session.profile.is_recording:
         raise InvalidInput(session.profile.playback_mode_message)
     session.plan_input_readers[SmbSetupFacts] = lambda _old, replanner: read_facts_for_plan(session, replanner.job)
     central = read_central_config(session, job)

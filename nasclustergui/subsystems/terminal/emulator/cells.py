@@ -11,7 +11,7 @@ from wcwidth import wcwidth  # type: ignore[import-untyped,unused-ignore]
 
 MAX_CELL_CHARACTERS = 12  # further combining marks are dropped
 DEFAULT_COLOR = -1  # the theme's default colour
-TRUE_COLOR_FLAG = 1 << 24  # RGB | 0xRRGGBB is a true colour; 0 to 255 are palette indices
+TRUE_COLOR_FLAG = 1 << 24  # TRUE_COLOR_FLAG | 0xRRGGBB is a true colour; 0 to 255 are palette indices
 
 BOLD, DIM, ITALIC, UNDERLINE, BLINK, REVERSE, HIDDEN, STRIKE = (1 << n for n in range(8))
 
@@ -44,7 +44,7 @@ class TerminalLine:
     Attributes:
         cells: One string per column, or a single str if every cell is one character. "" is the second half of a wide
             character, or the last column of a line that a wide character did not fit into.
-        style_runs: The styled ranges; everything else is PLAIN. Trailing blank plain columns are omitted.
+        style_runs: The styled ranges; everything else is DEFAULT_STYLE. Trailing blank plain columns are omitted.
         wrapped: Whether the text continues on the next line because it did not fit.
     """
 

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.balancer.specs import VirtualIpSpec
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.balancer.vrrp_nodes import parse_keepalived, virtual_ips
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_delete_vip, plan_move_vip, plan_set_vip
-from nasclustergui.subsystems.balancer.vrrp_source import with_config_id
+from nasclustergui.subsystems.balancer.vrrp_source import prepend_config_id_marker
 from tests.recorded.balancer_troubles import healthy, with_host
 from tests.support.balancer_scenes import PROFILE, api
 
@@ -45,7 +45,9 @@ def cluster(*texts: str, holder: int = 1, **first_node: bytes) -> BalancerState:
     nodes = {}
     for number, text in enumerate(texts, 1):
         name = f"node{number}"
-        found = vrrp.parse_instances(with_config_id(text.encode(), name)) if not first_node or number > 1 else ()
+        found = (
+            vrrp.parse_instances(prepend_config_id_marker(text.encode(), name)) if not first_node or number > 1 else ()
+        )
         dump = [
             dump_entry(ip.name, ip.router_id, ip.addresses[0], ip.routers[0].base_priority, number == holder)
             for ip in found
@@ -104,7 +106,7 @@ def written_configs(plan: Plan) -> dict[str, str]:
     ids=["parameters", "conditions", "several lines", "hexadecimal"],
 )
 def test_text_is_expanded_as_keepalived_does(text: str, expected: list[tuple[str, int, str]]) -> None:
-    found = vrrp.parse_instances(with_config_id(text.encode(), "right"))
+    found = vrrp.parse_instances(prepend_config_id_marker(text.encode(), "right"))
     assert [(ip.name, ip.router_id, *ip.addresses) for ip in found] == expected
 
 

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.balancer.parse import build_state, parse_reading
 from nasclustergui.subsystems.balancer.proxies import config_errors, parse_balancers, parse_frontends
 from nasclustergui.subsystems.balancer.specs import ServerSpec
 from nasclustergui.subsystems.balancer.vrrp_nodes import parse_keepalived, virtual_ips
-from nasclustergui.subsystems.balancer.vrrp_source import with_config_id
+from nasclustergui.subsystems.balancer.vrrp_source import prepend_config_id_marker
 from tests.unit.subsystems.balancer.generated_configs import generate_config
 from tests.unit.subsystems.balancer.test_parse import output_part
 
@@ -138,7 +138,7 @@ def keepalived_text(rng: random.Random) -> tuple[bytes, dict[str, tuple[int, int
             ["# priority 1"],
         ]
         lines += [line for option in rng.sample(options, len(options)) for line in option] + ["}"]
-    return with_config_id(rng.choice(["\n", "\r\n"]).join([*lines, ""]).encode(), "here"), expected
+    return prepend_config_id_marker(rng.choice(["\n", "\r\n"]).join([*lines, ""]).encode(), "here"), expected
 
 
 def parsed_instances(raw: bytes) -> dict[str, tuple[int, int, str]]:

@@ -40,7 +40,7 @@ def replan(plan: Plan, state: GlusterState, known: SnapshotInventory | None = No
         table[SnapshotInventory] = lambda _old, _anew: known
     replanner = Replanner(table, Job("t"))
     if known is not None:
-        replanner.read_once(SnapshotInventory, lambda _job: known)
+        replanner.read_cached(SnapshotInventory, lambda _job: known)
     return replanner.replan(plan)
 
 

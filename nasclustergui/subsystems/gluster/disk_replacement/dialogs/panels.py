@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.meter import healed_fract
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
     BrickFault,
-    BrickSnapshotSupport,
+    BrickStorageState,
     DirectoryState,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
@@ -188,7 +188,7 @@ class DestinationWarnings:
 def destination_warnings(
     volume: Volume,
     diagnosis: BrickDiagnosis,
-    storage: BrickSnapshotSupport | None,
+    storage: BrickStorageState | None,
     disk: Disk | None = None,
     disks: Sequence[Disk] = (),
 ) -> DestinationWarnings:
@@ -249,7 +249,7 @@ def disk_badge(diagnosis: BrickDiagnosis) -> tuple[str, str]:
     return states[diagnosis.fault], disk_status_label(diagnosis.fault)
 
 
-def _directory_text(storage: BrickSnapshotSupport, volume_id: str) -> str:
+def _directory_text(storage: BrickStorageState, volume_id: str) -> str:
     if storage.directory_state is not DirectoryState.PRESENT:
         return {
             DirectoryState.ABSENT: _("missing"),
@@ -313,7 +313,7 @@ class BrickDiagnosisPanel(QWidget):
         self.kernel_log.set_text("\n".join(lines))
 
 
-def _mount_text(storage: BrickSnapshotSupport) -> str:
+def _mount_text(storage: BrickStorageState) -> str:
     mount = storage.mount
     if mount is None:
         return DASH

@@ -27,7 +27,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
     disk_badge,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.remedy_choice import RemedyChoice
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     BrickDestination,
@@ -321,7 +321,7 @@ class DiskWizard(FooterPlanDialog):
         brick = BrickSpec(host, path, disk.node, mount_point=disk.planned_mount, size=storage.size, free=storage.free)
         self._destination = (brick, storage)
 
-    def _destination_storage(self) -> BrickSnapshotSupport | None:
+    def _destination_storage(self) -> BrickStorageState | None:
         if self._destination is None:
             return None
         _brick, storage = self._destination

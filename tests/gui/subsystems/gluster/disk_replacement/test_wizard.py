@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard, DiskWizardMode
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickSnapshotSupport, DirectoryState, MountEntry
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorageState, DirectoryState, MountEntry
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis, diagnose_brick
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
 from nasclustergui.subsystems.gluster.health import find_problems
@@ -35,7 +35,7 @@ from tests.support.storage_page import menu_items
 TIB = scenes.TIB
 FAILED = "node3:/bricks/sdd/data"
 DISK = MountEntry("/dev/sdd1", "/bricks/sdd", "xfs", frozenset({"rw"}))
-BROKEN = BrickSnapshotSupport(
+BROKEN = BrickStorageState(
     "node3",
     "/bricks/sdd/data",
     DirectoryState.UNREADABLE,
@@ -46,18 +46,16 @@ BROKEN = BrickSnapshotSupport(
         "[81.4] XFS (sdd1): Shutting down filesystem",
     ),
 )
-EMPTY = BrickSnapshotSupport(
-    "node3", "/bricks/sdd/data", DirectoryState.ABSENT, mount=DISK, size=12 * TIB, free=12 * TIB
-)
+EMPTY = BrickStorageState("node3", "/bricks/sdd/data", DirectoryState.ABSENT, mount=DISK, size=12 * TIB, free=12 * TIB)
 
 
-def make_diagnosis(storage: BrickSnapshotSupport, volume: Volume | None = None, only: str = "") -> VolumeDiagnosis:
+def make_diagnosis(storage: BrickStorageState, volume: Volume | None = None, only: str = "") -> VolumeDiagnosis:
     """Return a diagnosis in which all other bricks are healthy."""
     found = volume or scenes.data()
     state = scenes.pool(found)
     seen = []
     for brick in found.bricks:
-        healthy = BrickSnapshotSupport(
+        healthy = BrickStorageState(
             brick.node,
             brick.path,
             DirectoryState.PRESENT,
@@ -119,7 +117,7 @@ def answer_inspection(dialog: DiskWizard, requests: Requests, **more: object) ->
         "size": 8 * TIB,
         "free": 8 * TIB,
     }
-    storage = BrickSnapshotSupport(host, path, **(values | more))  # type: ignore[arg-type]
+    storage = BrickStorageState(host, path, **(values | more))  # type: ignore[arg-type]
     dialog.show_destination(
         requests.inspections[-1], (BrickSpec(host, path, host, size=storage.size, free=storage.free), storage)
     )
@@ -283,7 +281,7 @@ def test_failed_diagnosis_is_shown_as_unknown(opened: Opened, output: Path) -> N
     dialog.show_diagnosis_error(CommandTimeout("node1", "connection timeout", hint="Warning."))
     dialog.grab().save(str(output / "disk-failed.png"))
     assert not dialog.review_button.isEnabled()
-    unknown = BrickSnapshotSupport("node3", "/bricks/sdd/data", inspection_error="node3: no answer within 20 s")
+    unknown = BrickStorageState("node3", "/bricks/sdd/data", inspection_error="node3: no answer within 20 s")
     dialog.show_findings(make_diagnosis(unknown))
     assert any("unknown" in line.text() for line in dialog.diagnosis_panel.message_labels)
     assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()

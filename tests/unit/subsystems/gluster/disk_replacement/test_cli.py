@@ -8,7 +8,7 @@ from argparse import Namespace
 import pytest
 
 from nasclustergui.subsystems.gluster.disk_replacement import cli
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from tests.recorded.pools import state, volume
 
@@ -22,7 +22,7 @@ def failed_disk() -> VolumeDiagnosis:
         fault=BrickFault.DISK_ERRORS,
         description="The disk has failed.",
         advice="",
-        storage=BrickSnapshotSupport("node1", brick.path),
+        storage=BrickStorageState("node1", brick.path),
         online=False,
     )
     return VolumeDiagnosis(state(volume()), volume(), bricks=(diagnosis,), only_good_copy_by_brick={})

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.commands.changes import require_change_suc
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickFault,
-    BrickSnapshotSupport,
+    BrickStorageState,
     DirectoryState,
     MountEntry,
 )
@@ -181,7 +181,7 @@ def test_inspection_script_runs_and_changes_nothing(tmp_path: Path) -> None:
             False,
         ),
         (
-            BrickSnapshotSupport("node3", BRICK.path, inspection_error="node3: no answer"),
+            BrickStorageState("node3", BRICK.path, inspection_error="node3: no answer"),
             None,
             BrickFault.UNKNOWN,
             False,
@@ -189,7 +189,7 @@ def test_inspection_script_runs_and_changes_nothing(tmp_path: Path) -> None:
     ],
 )
 def test_brick_fault_is_diagnosed(
-    ground: BrickSnapshotSupport, up: bool | None, fault: BrickFault, same_place: bool
+    ground: BrickStorageState, up: bool | None, fault: BrickFault, same_place: bool
 ) -> None:
     found = with_bricks(DATA, None, None, {"online": up})
     one = diagnosis_of(ground, found)
@@ -203,13 +203,13 @@ def test_brick_fault_is_diagnosed(
 def test_brick_of_disconnected_peer_is_not_a_failed_disk() -> None:
     pool = state(DOWN, peers=[peer(1), peer(2), peer(3, PeerState.DISCONNECTED)])
     assert (
-        diagnosis_of(BrickSnapshotSupport("node3", BRICK.path, inspection_error="connection timeout"), pool=pool).fault
+        diagnosis_of(BrickStorageState("node3", BRICK.path, inspection_error="connection timeout"), pool=pool).fault
         is BrickFault.NODE_OFFLINE
     )
 
 
 def test_recommended_remedy() -> None:
-    def way(ground: BrickSnapshotSupport, found: Volume = DOWN) -> BrickRemedy:
+    def way(ground: BrickStorageState, found: Volume = DOWN) -> BrickRemedy:
         one = diagnosis_of(ground, found)
         return recommend_remedy(VolumeDiagnosis(state(found), found, (one,), {}), one)
 
@@ -273,12 +273,12 @@ def test_existing_directory_is_renamed_not_deleted() -> None:
     assert any(aside in meaning.text for meaning in plan.consequences)
 
 
-def destination(node: int = 4, path: str = "/bricks/d1/data0", **more: Any) -> tuple[BrickSpec, BrickSnapshotSupport]:
+def destination(node: int = 4, path: str = "/bricks/d1/data0", **more: Any) -> tuple[BrickSpec, BrickStorageState]:
     ground = replace(GONE, node=f"node{node}", path=path, **more)
     return BrickSpec(f"node{node}", path, f"node{node}", size=ground.size, free=ground.free), ground
 
 
-def replace_plan(where: tuple[BrickSpec, BrickSnapshotSupport], found: Volume = DOWN, **more: Any) -> Plan:
+def replace_plan(where: tuple[BrickSpec, BrickStorageState], found: Volume = DOWN, **more: Any) -> Plan:
     one = diagnosis_of(found=found, storage=replace(GONE, path=found.bricks[2].path))
     return plan_replace(one, *where, state(found), "lab", **more)
 
@@ -315,7 +315,7 @@ def test_replace_prepares_destination_first() -> None:
         (destination(9), "not a member"),
     ],
 )
-def test_bad_destinations_are_refused(where: tuple[BrickSpec, BrickSnapshotSupport], words: str) -> None:
+def test_bad_destinations_are_refused(where: tuple[BrickSpec, BrickStorageState], words: str) -> None:
     with pytest.raises(InvalidInput, match=words) as caught:
         replace_plan(where)
     assert caught.value.hint or "read-only" in words

@@ -389,7 +389,7 @@ def test_enabling_self_heal_can_be_undone() -> None:
     step = plan.steps[0]
     assert str(step.command).endswith("volume heal data enable")
     assert step.undo_command == gluster_change_command("volume", "heal", "data", "disable")
-    assert (step.expected_output, step.precondition, step.driver_args["id"]) == (
+    assert (step.export_success_marker, step.precondition, step.driver_args["id"]) == (
         "successful",
         "volume_started same_volume",
         one.uuid,

@@ -82,7 +82,7 @@ def options(*explicit: str) -> OptionSet:
 
 def command_lines(plan: Plan) -> list[str]:
     assert from_json(to_json(plan)) == plan
-    assert all(step.expected_output and step.precondition.endswith("option_unchanged") for step in plan.steps)
+    assert all(step.export_success_marker and step.precondition.endswith("option_unchanged") for step in plan.steps)
     return [str(step.command).removeprefix(COMMAND_PREFIX) for step in plan.steps]
 
 

@@ -149,7 +149,7 @@ def test_profiling_plans() -> None:
             plan_set_profiling(wrong, on, pools.state(wrong), "lab")
     with pytest.raises(InvalidInput):
         plan_top_clear(stopped, pools.state(stopped), "lab")
-    assert plan_top_clear(volume, pools.state(volume), "lab").steps[0].expected_output == "Cleared stats"
+    assert plan_top_clear(volume, pools.state(volume), "lab").steps[0].export_success_marker == "Cleared stats"
 
 
 def test_volume_traffic_is_reported_as_clients_see_it() -> None:

@@ -34,7 +34,7 @@ def checked_commands(plan: Plan) -> list[str]:
         assert set(step.precondition.split()) <= PRECONDITIONS.keys() | preconditions_by_name().keys()
         assert step.background_task in ("", "rebalance", "heal", "bricks_up")
         assert step.driver_args["volume"]
-        assert step.expected_output
+        assert step.export_success_marker
         assert step.node == "node1"
     return [str(step.command).removeprefix(OPTIONS) for step in plan.steps]
 
@@ -226,7 +226,7 @@ def test_heal() -> None:
     waiting = with_bricks(volume(), {"heal_pending": 15})
     plan = plans.plan_heal(waiting, state(), "lab")
     assert checked_commands(plan) == ["volume heal data"]
-    assert (plan.steps[0].background_task, plan.steps[0].expected_output) == ("heal", "successful")
+    assert (plan.steps[0].background_task, plan.steps[0].export_success_marker) == ("heal", "successful")
     assert any("15 entries" in m.title for m in plan.consequences)
     full = plans.plan_heal(volume(), state(), "lab", full=True)
     assert checked_commands(full) == ["volume heal data full"]
