@@ -22,7 +22,7 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.core.text import printable_lines
 
 FRESH_SECONDS = 2.0  # Seconds for which a state that was read for a plan counts as fresh.
-# The `args` of a step whose standard input is a file without secrets, which the plan then shows.
+# The `driver_args` of a step whose standard input is a file without secrets, which the plan then shows.
 SHOW_STDIN: Mapping[str, str] = {"input": "shown"}
 
 

@@ -163,7 +163,7 @@ class ClusterState:
 
     @property
     def leader(self) -> str:
-        """The name of the leading node or member, or "" if there is none or it is unknown."""
+        """The name of the etcd or Consul leader, or "" if there is none or it is unknown."""
         return next((node for node, role in self._roles.items() if role.is_leader), "")
 
     def role(self, node: str) -> str:

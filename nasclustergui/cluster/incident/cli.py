@@ -13,7 +13,7 @@ from nasclustergui.cluster.incident.collect import (
     CollectedIncident,
     collect_incident,
     parse_past_time,
-    unreplaced_words_note,
+    unreplaceable_words_note,
 )
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
@@ -79,7 +79,7 @@ def _print_summary(
     sizes = {part_names.get(part.id, part.id): part.size for part in collected.draft.parts()}
     parts = {name: part_size for name, part_size in sizes.items() if name not in options.without}
     names = anonymizer.replacements if anonymizer else {}
-    if anonymizer and (unreplaced_note := unreplaced_words_note(anonymizer)):
+    if anonymizer and (unreplaced_note := unreplaceable_words_note(anonymizer)):
         print_stderr(unreplaced_note)
     if options.json:
         missing = [str(error) for error in collected.log_errors]

@@ -57,7 +57,7 @@ def latest_time(session: Session) -> float:
     return wall_time() + 60 if session.playback is None else session.playback.clock.end_time
 
 
-def unreplaced_words_note(anonymizer: Anonymizer) -> str:
+def unreplaceable_words_note(anonymizer: Anonymizer) -> str:
     """Return a sentence naming the words that could not be replaced, or ""."""
     words = ", ".join(anonymizer.unreplaceable_words)
     return (

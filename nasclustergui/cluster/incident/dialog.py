@@ -14,7 +14,7 @@ from nasclustergui.cluster.incident.collect import (
     CollectedIncident,
     collect_incident,
     parse_past_time,
-    unreplaced_words_note,
+    unreplaceable_words_note,
 )
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -231,7 +231,7 @@ class IncidentDialog(SmallDialog):
             )
             self.copy_button.setVisible(bool(self._name_mapping))
             self.close_button.setText(_("Close"))
-            kept = unreplaced_words_note(anonymizer) if anonymizer else ""
+            kept = unreplaceable_words_note(anonymizer) if anonymizer else ""
             finish("warn" if kept else "ok", _("Saved: {file}").format(file=path), kept or format_size(file_size))
 
         def finish(state: str, title: str, text: str) -> None:

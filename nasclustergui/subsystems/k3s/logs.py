@@ -49,6 +49,7 @@ class PodLogLine(NamedTuple):
 
     @property
     def position(self) -> str:
+        """The label that says which pod and container the line comes from."""
         return f"({self.pod})" if self.is_notice else f"{self.pod} {self.container}"
 
 

@@ -104,4 +104,4 @@ def test_service_that_was_never_read_is_not_live(space: Workspace) -> None:
         state, states_by_subsystem=states, read_errors={"etcd": StoreError("No endpoint answers.")}
     )
     space._on_tick()
-    assert "Partly live" in status_bar_text(space)
+    assert "Partly stale" in status_bar_text(space)

@@ -82,7 +82,7 @@ def test_editor_rejects_exponential_aliases() -> None:
     assert yaml_error("\n".join(lines)).startswith("Line 6: With its aliases expanded, the file has more than")
     assert yaml_error("a: &a [*a]") == "Line 1: The alias *a refers to itself."
     assert yaml_error("a: &a {k: 1}\nb: {<<: *a}\n---\nc: 1\n") == ""
-    assert json_error("[" * 60 + "]" * 60) == "It is nested more than 50 levels deep."
+    assert json_error("[" * 60 + "]" * 60) == "The JSON document is nested more than 50 levels deep."
 
 
 @given(TREES)

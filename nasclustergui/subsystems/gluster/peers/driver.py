@@ -97,7 +97,7 @@ def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
             if any(peer.uuid == uuid and host not in peer.hostnames for peer in peer_list)
         ]
 
-    _wait_for_pool(pool, job, pending_nodes, _("Waiting until the pool knows {peer}").format(peer=host))
+    _wait_for_pool(pool, job, pending_nodes, _("Waiting until all peers list the host name {peer}").format(peer=host))
 
 
 def follow_peer_left(pool: Pool, step: Step, job: Job) -> None:

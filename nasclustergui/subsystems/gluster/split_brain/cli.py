@@ -97,6 +97,7 @@ def _print_list(split_brains: SplitBrainList, options: Namespace) -> Exit:
         print_line(compare.summary_text(split_brains))
         if not split_brains.entries:
             return Exit.OK
+    # "unread" is the JSON name of `unreadable_bricks`, and "estimated" that of `from_indexes_only`.
     data = pick_by_json_names(split_brains, "volume total unread estimated") | {
         "entries": [_entry_json(entry) for entry in split_brains.entries]
     }

@@ -111,7 +111,8 @@ def receivers_missing_secrets(state: MonitoringState, node_state: MonitoringNode
         receiver.name
         for receiver in state.receivers.entries
         if any(
-            not isinstance(reference, webhooks.UnstoredSecretRef) and webhooks.secret_file_name(reference) not in stored
+            not isinstance(reference, webhooks.SecretRefWithValue)
+            and webhooks.secret_file_name(reference) not in stored
             for reference in webhooks.secret_references([receiver])
         )
     ]

@@ -76,7 +76,10 @@ def fields_of(kind: ReceiverKind) -> dict[str, ReceiverField]:
 
 
 def validate_receiver(receiver: NamedReceiver, before: NamedReceiver | None) -> None:
-    """Raise InvalidInput for the first invalid field, without quoting it. References of `before` remain valid."""
+    """Raise InvalidInput for the first invalid field, without quoting it.
+
+    Values that equal those in `before` are not checked, as they may be placeholders for stored secrets.
+    """
     if not re.fullmatch(r"\w[\w .-]{0,49}", receiver.name):
         raise InvalidInput(_("Enter a name of up to 50 letters, digits, spaces, dots and dashes."), field="name")
     fields = fields_of(receiver.kind)

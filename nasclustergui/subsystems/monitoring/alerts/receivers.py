@@ -127,7 +127,7 @@ def _install_teams_relay_step(node: str) -> Step:
     return step.with_postconditions(unit_is_active("nascluster-teams.socket"))
 
 
-def _store_url_step(node: str, hook: webhooks.UnstoredSecretRef) -> Step:
+def _store_url_step(node: str, hook: webhooks.SecretRefWithValue) -> Step:
     title = _("Store the secret for {webhook} in a file that only Alertmanager can read").format(webhook=hook)
     path = f"{WEBHOOKS_DIR}/{webhooks.secret_file_name(hook)}"
     step = Step(title, node, store_secret_command(path, secret=hook.url), driver="nodes")

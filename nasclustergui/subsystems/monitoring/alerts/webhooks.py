@@ -19,7 +19,7 @@ _URL_PATTERN = re.compile(r"(?P<scheme>\w+://)?(?P<login>[^/?#]*@)?(?P<host>[^/?
 _REFERENCE_PATTERN = re.compile(r"https?://[^/]*/\*\*\*#([0-9a-f]{8})")
 
 
-class UnstoredSecretRef(str):
+class SecretRefWithValue(str):
     """A reference whose URL has yet to be stored on the node.
 
     It is printed, compared and serialized as the reference.
@@ -50,7 +50,7 @@ def is_valid_url(url: str) -> bool:
 
 
 def with_secret_references(receivers: Receivers, file_name_seed: str = LEGACY_ORIGIN) -> Receivers:
-    """Replace each secret URL with an `UnstoredSecretRef`.
+    """Replace each secret URL with an `SecretRefWithValue`.
 
     File names are hashed from `file_name_seed`, such as the time of the change, and never from the secret.
     """
@@ -75,8 +75,8 @@ def token_to_reference(token: str, url: str, seed: str) -> str:
     return _pending_reference(mask_url(url + "/token"), token, seed)
 
 
-def _pending_reference(masked_url: str, secret: str, seed: str) -> UnstoredSecretRef:
-    reference = UnstoredSecretRef(f"{masked_url}#{sha256(seed.encode()).hexdigest()[:8]}")
+def _pending_reference(masked_url: str, secret: str, seed: str) -> SecretRefWithValue:
+    reference = SecretRefWithValue(f"{masked_url}#{sha256(seed.encode()).hexdigest()[:8]}")
     reference.url = Secret(secret)
     return reference
 
@@ -91,10 +91,10 @@ def secret_file_names(receivers: Receivers) -> set[str]:
     return set(map(secret_file_name, secret_references(with_secret_references(receivers).entries)))
 
 
-def unstored_secret_refs(receivers: Receivers) -> list[UnstoredSecretRef]:
+def unstored_secret_refs(receivers: Receivers) -> list[SecretRefWithValue]:
     """Return the references whose secret has not been moved to the node yet."""
     return [
         item
         for item in secret_references(with_secret_references(receivers).entries)
-        if isinstance(item, UnstoredSecretRef)
+        if isinstance(item, SecretRefWithValue)
     ]

@@ -302,7 +302,7 @@ def test_script_prints_only_the_script(session: FakeSession, capsys: pytest.Capt
     assert run(session, "delete", "old", "--script") is Exit.OK
     out = capsys.readouterr().out
     assert out.startswith("#!/bin/sh\n")
-    assert "ssh 10.0.0.1 -- 'gluster" in out
+    assert """ssh 10.0.0.1 -- '$([ "$(id -u)" = 0 ] || echo sudo -n --) gluster""" in out
     assert (session.gluster.ran, session.audit.entries) == ([], [])
 
 
