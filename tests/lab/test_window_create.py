@@ -95,7 +95,7 @@ def test_old_bricks_are_reported_and_set_aside(app: App, cluster: Lab, output: P
     app.wait(lambda: len(dialog.directory_inspector.occupied_paths()) == 3, "the directories to be inspected", 20)
     assert not dialog.review_button.isEnabled()
     assert "was a brick of a deleted volume and still contains 1 entry" in dialog.notes.texts()[0]
-    assert "set them aside, reuse them or choose a different" in dialog.hint.text()
+    assert "rename them, reuse them or choose a different" in dialog.hint.text()
     app.shot(output, "lab-create-leftovers", dialog)
     dialog.set_aside_box.setChecked(True)
     plan = app.review(dialog)
@@ -203,7 +203,7 @@ def test_offline_node_with_other_pool_name_keeps_its_bricks(cluster: Lab) -> Non
     finally:
         cluster.poweron(3)
         cluster.wait_healthy()
-    assert "Without it, all files of solo are inaccessible" in " ".join(status.split())
+    assert "Without this node, all files of solo are inaccessible" in " ".join(status.split())
     assert removal.returncode == 2
     assert "solo has no replica" in " ".join(removal.stderr.split())
 

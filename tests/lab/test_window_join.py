@@ -155,7 +155,7 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
         join = window.dialog(JoinDialog)  # opens after the cluster has been reopened
         assert "# the first three\n[etcd]" in cluster.profile_path.read_text()
         window.wait(lambda: join.report is not None, "the look at the node of the profile")
-        assert "Missing: not in the pool, no heartbeat" in visible_texts(join)
+        assert "Join incomplete: not in the pool, no heartbeat" in visible_texts(join)
         assert "etcd requires a user" in check_text(join, JoinCheck.CLUSTER_STORE)
         window.type(join.login_form.user, "nasadmin")
         assert "Enter the password" in join.validation_error()
