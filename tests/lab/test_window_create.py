@@ -165,17 +165,17 @@ def test_volume_can_be_created_by_keyboard_only(app: App, cluster: Lab) -> None:
     QTest.keyClicks(dialog.focusWidget() or dialog.form.name, "keys")
     assert dialog.form.volume_name() == "keys"
     for _n in range(40):
-        if dialog.disks.hasFocus():
+        if dialog.disk_tree.hasFocus():
             break
         QTest.keyClick(dialog.focusWidget(), Qt.Key.Key_Tab)
-    assert dialog.focusWidget() is dialog.disks
+    assert dialog.focusWidget() is dialog.disk_tree
     for key in disks(2):
-        QTest.keyClick(dialog.disks, Qt.Key.Key_Home)
+        QTest.keyClick(dialog.disk_tree, Qt.Key.Key_Home)
         for _n in range(60):
-            if dialog.disks.current_key() == key:
+            if dialog.disk_tree.current_key() == key:
                 break
-            QTest.keyClick(dialog.disks, Qt.Key.Key_Down)
-        QTest.keyClick(dialog.disks, Qt.Key.Key_Return)
+            QTest.keyClick(dialog.disk_tree, Qt.Key.Key_Down)
+        QTest.keyClick(dialog.disk_tree, Qt.Key.Key_Return)
     app.wait(dialog.review_button.isEnabled, f"a complete volume; {dialog.missing_input_text()}", 20)
     QTest.keyClick(dialog, Qt.Key.Key_Return, CTRL)
     plan = app.plan()

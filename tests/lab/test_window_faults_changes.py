@@ -81,7 +81,7 @@ def test_held_lock_fails_change_with_explanation(app: MonitoredApp, cluster: Lab
     texts = wait_for_failure(app, job)
     assert isinstance(job.error, LockBusy)
     assert "another GlusterFS operation is holding the glusterd lock" in texts
-    assert "Wait until the process has finished" in job.error.hint
+    assert "Wait until it has finished" in job.error.hint
     app.shot(output, "fault-locked")
     cluster.exec(4, "kill", "-CONT", brick)
     app.wait_healthy()
