@@ -224,7 +224,7 @@ class Profile:
     @property
     def read_only_reason(self) -> str:
         """A sentence on why changes are not allowed, or "" if they are."""
-        if self.playback_mode_message or not self.read_only:
+        if self.is_recording or not self.read_only:
             return self.playback_mode_message
         return _("The profile of {cluster} is read-only.").format(cluster=self.name)
 

@@ -79,12 +79,12 @@ class BalancerManager(Manager[BalancerState]):
             state = build_state(readings, self._node_of_address())
         return replace(state, cluster_store=cluster_store_kind(self._profile))
 
-    def _read_node(self, name: str, fresh: bool, job: Job) -> HaproxyReading:
+    def _read_node(self, name: str, refresh_vrrp: bool, job: Job) -> HaproxyReading:
         previous = self._last_readings.get(name)
         if previous is None:
-            command = commands.read(refresh_vrrp=fresh)
+            command = commands.read(refresh_vrrp=refresh_vrrp)
         else:
-            command = commands.read(previous.version_marker, baseline=previous.baseline, refresh_vrrp=fresh)
+            command = commands.read(previous.version_marker, baseline=previous.baseline, refresh_vrrp=refresh_vrrp)
         result = self._nodes[name].run(command, job)
         reading = self._last_readings[name] = parse_reading(name, result, previous)
         return reading
@@ -127,9 +127,8 @@ class BalancerManager(Manager[BalancerState]):
 
     def validate(self, text: bytes, nodes: Iterable[str], job: Job) -> None:
         """Have HAProxy on the nodes check a configuration without changing anything. Raise the first error."""
-        for answer in gather_outcomes(
-            {node: partial(self.run, node, commands.validate(text)) for node in nodes}, job
-        ).values():
+        tasks = {node: partial(self.run, node, commands.validate(text)) for node in nodes}
+        for answer in gather_outcomes(tasks, job).values():
             if isinstance(answer, NasError):
                 raise answer
 

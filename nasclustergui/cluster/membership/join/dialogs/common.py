@@ -103,9 +103,9 @@ class InspectionRunner(QObject):
             self,
             job,
             lambda job: inspect(job, on_findings),
-            lambda result: end(ended, result),
-            lambda error: end(failed, error),
-            lambda: end(ended),
+            on_done=lambda result: end(ended, result),
+            on_failed=lambda error: end(failed, error),
+            on_cancelled=lambda: end(ended),
         )
 
     def stop(self) -> None:
@@ -213,7 +213,9 @@ class JoinPlanningDialog(InspectionDialog):
         self._refresh()
         job = Job(self._planning_title, unlisted=True)
         prepare = partial(self._plan_factory, report, login)
-        self._jobs.submit(self, job, prepare, self._on_planned, self._on_planning_failed, self._refresh)
+        self._jobs.submit(
+            self, job, prepare, on_done=self._on_planned, on_failed=self._on_planning_failed, on_cancelled=self._refresh
+        )
 
     def _on_planned(self, plan: Plan) -> None:
         self._is_planning = False
