@@ -37,7 +37,7 @@ TROUBLES = list(troubles())
 class IdleJobs(JobRunner):
     """Accepts jobs without running them, so that nothing is read. Only plan refreshes are run."""
 
-    def submit(self, owner: Any, job: Job, work: Any, on_done: Any = None, *_more: Any) -> Job:
+    def submit(self, owner: Any, job: Job, work: Any, on_done: Any = None, *_more: Any, **_callbacks: Any) -> Job:
         """Return the job, running it only if it refreshes a plan."""
         if isinstance(owner, PlanRefresher):
             on_done(work(job))

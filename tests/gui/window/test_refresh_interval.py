@@ -28,7 +28,7 @@ PAGES = [entry.id for entry in registry_entries() if entry.id and entry.has_page
 class IdleJobs(JobRunner):
     """A job runner that accepts jobs but never runs them."""
 
-    def submit(self, owner: Any, job: Job, work: Any, *_more: Any) -> Job:
+    def submit(self, owner: Any, job: Job, work: Any, *_more: Any, **_callbacks: Any) -> Job:
         return job
 
 
