@@ -259,7 +259,8 @@ class AvailableUpdates:
         held_back_count: Number of packages that are held back.
         package_lists_fetched_at: When the package lists were fetched (Unix time on the node); None if there are none.
         queried_at: When the query ran (Unix time on the node).
-        services_to_restart: Services that needrestart lists; None if needrestart is not installed.
+        services_to_restart: Services that needrestart lists; None if it is not installed or failed.
+        needrestart_failed: Whether needrestart is installed, but failed or timed out.
     """
 
     updates: tuple[PackageUpdate, ...] | None = None
@@ -268,6 +269,7 @@ class AvailableUpdates:
     queried_at: float | None = None
     error: str = ""
     services_to_restart: tuple[str, ...] | None = None
+    needrestart_failed: bool = False
 
     @property
     def package_lists_age(self) -> float | None:

@@ -218,8 +218,14 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
             lists_at = max(lists_at or 0, timestamp)
     text = sections.get("upgrade", "")
     summary = _APT_SUMMARY.search(text)
-    restart = _parse_needrestart(sections.get("needrestart", ""))
-    unknown = AvailableUpdates(package_lists_fetched_at=lists_at, queried_at=now, services_to_restart=restart)
+    needrestart_output = sections.get("needrestart", "")
+    restart = _parse_needrestart(needrestart_output)
+    unknown = AvailableUpdates(
+        package_lists_fetched_at=lists_at,
+        queried_at=now,
+        services_to_restart=restart,
+        needrestart_failed=restart is None and "@installed" in needrestart_output,
+    )
     if summary is None:  # truncated output, interrupted dpkg or no apt
         error = next((line for line in text.splitlines() if line.startswith("E: ")), "")
         return replace(unknown, error=error.removeprefix("E: "))

@@ -8,7 +8,8 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.clock import collect_response_timestamps, wall_time
-from nasclustergui.core.errors import NasError
+from nasclustergui.core.command import Result
+from nasclustergui.core.errors import NasError, NotRecorded
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.details import parse, scripts
@@ -52,9 +53,7 @@ class MachineInspector:
         """Read the available updates, unless a recent result is cached and `force` is not set."""
         cached = self.cached_details(name)
         if force or not cached or not cached.updates_at or wall_time() - cached.updates_at >= UPDATES_MAX_AGE:
-            self._read_and_store(
-                name, "updates", lambda node: parse.parse_updates(name, node.run(scripts.UPDATES, job))
-            )
+            self._read_and_store(name, "updates", lambda node: parse.parse_updates(name, _query_updates(node, job)))
 
     def read_all(self, names: Iterable[str], job: Job) -> None:
         """Read the facts and SMART data of these nodes in parallel, skipping nodes that fail. Raises Cancelled."""
@@ -80,6 +79,13 @@ class MachineInspector:
         with self._lock:
             cached = self._details.get(name, MachineDetails())
             self._details[name] = replace(cached, **parts)  # type: ignore[arg-type]  # the keys are field names
+
+
+def _query_updates(node: Node, job: Job) -> Result:
+    try:
+        return node.run(scripts.UPDATES, job)
+    except NotRecorded:
+        return node.run(scripts.LEGACY_UPDATES_RECORDING_KEY, job)
 
 
 def _error_fields(part: str, message: str, hint: str) -> dict[str, str]:

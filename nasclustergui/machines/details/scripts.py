@@ -2,11 +2,12 @@
 
 `guard SECONDS COMMAND…` copes with a process that can't even be killed, such as one waiting for a dead disk: the
 command holds only a pipe, and the script continues without it. `s NAME` starts a section, and the line `@told` marks
-that the command before it succeeded.
+that the command before it succeeded. It must be printed inside `guard`, which does not return the command's status.
 """
 
 from __future__ import annotations
 
+from nasclustergui.core.command import Command
 from nasclustergui.machines.scripts import shell
 
 _PREAMBLE = r"""LC_ALL=C; export LC_ALL
@@ -115,7 +116,7 @@ if have apt-get; then
   { timeout -k 1 40 nice -n 19 apt-get -s -o Debug::NoLocking=1 -o APT::Get::Show-User-Simulation-Note=no \
     --with-new-pkgs upgrade </dev/null 2>&1 & } | timeout 42 cat
 fi
-s needrestart; have needrestart && guard 15 needrestart -b -r l && echo @told
+s needrestart; have needrestart && echo @installed && guard 15 sh -c 'needrestart -b -r l && echo @told'
 s end
 """
 )
@@ -124,3 +125,5 @@ s end
 FACTS = shell(FACTS_SCRIPT, timeout=45.0)  # seconds; each section has its own shorter timeout
 SMART = shell(SMART_SCRIPT, timeout=240.0)  # an unresponsive disk takes 13 s
 UPDATES = shell(UPDATES_SCRIPT, timeout=75.0)
+# Older recordings store the output of UPDATES under the digest of the script that was used at the time.
+LEGACY_UPDATES_RECORDING_KEY = Command(("sh", "-c", "<b25f1b135acbab42>", "sh"))

@@ -8,6 +8,7 @@ import pytest
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.nodes.machine.software import _outdated_services_fact
 from nasclustergui.cluster.nodes.page import NodesPage
 from nasclustergui.core.command import Result
 from nasclustergui.machines.details import parse
@@ -163,3 +164,10 @@ def test_software_and_hardware_summaries(page: NodesPage, output: Path) -> None:
     assert page.node_page.machine_tabs["hardware"].view.temperature_card.values_by_name() == {
         "Sensors": "None available"
     }
+
+
+def test_failed_needrestart_is_shown_as_unknown() -> None:
+    facts = machine_details().facts
+    assert facts is not None
+    updates = parse.parse_updates("node1", Result(0, "@@needrestart\n@installed\n@@end\n"))
+    assert _outdated_services_fact(facts, updates).state == "unknown"

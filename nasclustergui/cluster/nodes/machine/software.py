@@ -93,6 +93,8 @@ def _outdated_services_fact(facts: MachineFacts, updates: AvailableUpdates | Non
     names = list(dict.fromkeys(name.removesuffix(".service") for name in names))
     if not facts.software.kernel:
         return Fact(_("Outdated processes"), DASH)
+    if not names and updates and updates.needrestart_failed:
+        return Fact(_("Outdated processes"), _("Unknown: needrestart failed or timed out"), "unknown")
     text = ", ".join(names[:8]) + (" …" if len(names) > 8 else "")
     return Fact(_("Outdated processes"), text or _("None found"), "warn" if names else "", "\n".join(names))
 
