@@ -14,6 +14,7 @@ from nasclustergui.subsystems.balancer.listeners import canonical_ip
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
 
 _PASSWORD_LENGTH = 8  # keepalived ignores the rest
+_BOOLEANS = {"on": True, "true": True, "yes": True, "off": False, "false": False, "no": False}
 
 
 def peer_config_mismatches(
@@ -57,10 +58,17 @@ def _settings_of(block: vrrp.KeepalivedBlock, global_defs: vrrp.KeepalivedBlock 
     if version == "2":  # version 3 has no authentication, and backups adopt the master's interval
         settings["advert_int"] = block.number("advert_int", 1)
         authentication = block.child("authentication")
-        # strict mode ignores authentication
-        is_strict = global_defs is not None and global_defs.child("vrrp_strict") is not None
+        is_strict = _is_strict(block, global_defs)  # strict mode ignores authentication
         settings["authentication"] = _credentials(authentication) if authentication and not is_strict else None
     return settings
+
+
+def _is_strict(block: vrrp.KeepalivedBlock, global_defs: vrrp.KeepalivedBlock | None) -> bool:
+    """Return the instance's `strict_mode`, or the global `vrrp_strict` if that is missing or invalid."""
+    default = global_defs is not None and global_defs.child("vrrp_strict") is not None
+    if block.child("strict_mode") is None:
+        return default
+    return _BOOLEANS.get(block.value("strict_mode", "on"), default)
 
 
 def _credentials(authentication: vrrp.KeepalivedBlock) -> tuple[str, str] | None:

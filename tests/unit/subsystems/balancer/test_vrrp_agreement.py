@@ -15,6 +15,8 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.balancer.vrrp_agreement import peer_config_mismatches
 from tests.unit.subsystems.balancer.test_keepalived import cluster, instance
 
+STRICT = "global_defs {\nvrrp_strict\n}\n"
+
 
 def router(*lines: str, addresses: str = "10.0.0.100/24") -> str:
     return instance("web", 7, addresses, *lines)
@@ -31,6 +33,11 @@ def password(text: str) -> str:
         (router(password("apple")), router(password("pear")), ["authentication"]),
         (router(password("apple")), router(), ["authentication"]),
         (router(password("12345678a")), router(password("12345678b")), []),
+        (STRICT + router(password("apple")), router(), []),
+        (router("strict_mode", password("apple")), router(), []),
+        (router("strict_mode on", password("apple")), router(password("apple")), ["authentication"]),
+        (STRICT + router("strict_mode off", password("apple")), router(), ["authentication"]),
+        (STRICT + router("strict_mode invalid", password("apple")), router(), []),
         (router("advert_int 2"), router(), ["advert_int"]),
         (router("version 3"), router(), ["version"]),
         (router("version 3", password("apple")), "global_defs {\nvrrp_version 3\n}\n" + router("advert_int 2"), []),
