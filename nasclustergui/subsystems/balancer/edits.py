@@ -365,8 +365,13 @@ class _BalancerEditor:
         return line
 
     def _update_route(self) -> None:
-        for route in proxies.routes(self.draft.file):
-            if route.backend == self.spec.name and route.line:
+        """Replace the routing rule. Refuse if that would drop anything that the spec does not describe."""
+        routes = [route for route in proxies.routes(self.draft.file) if route.backend == self.spec.name]
+        if self.before.frontend and (len(routes) > 1 or not proxies.tests_only_its_path(routes[0])):
+            message = _("The route to {balancer} has other paths or conditions: edit the file manually.")
+            raise InvalidInput(message.format(balancer=self.spec.name), field="path")
+        for route in routes:
+            if route.line:
                 self.draft.replace_line(route.line.line_index)
         _add_route(self.draft, self.spec)
 

@@ -238,6 +238,17 @@ def _condition_paths(tests: Sequence[str], acl_paths: Mapping[str, list[str]]) -
     return min(path_lists, key=lambda paths: len(_shortest(paths)), default=[])
 
 
+def tests_only_its_path(route: BackendRoute) -> bool:
+    """Return whether the rule and the ACLs that it names contain no other path and no other condition."""
+    if not route.line or not route.path or route.line.if_depth:
+        return False
+    acls: dict[str, list[str]] = defaultdict(list)
+    for line in route.frontend.own_directives("acl"):
+        acls["".join(line.words[1:2])] += line.words[2:]
+    expanded = {word for term in route.line.words[3:] for word in acls.get(term, [term])}
+    return expanded <= {"{", "}", "||", "or", "-i", *PATH_TESTS, route.path, f"{route.path}/"}
+
+
 def _tested_paths(test: Sequence[str]) -> list[str]:
     if not test or test[0] not in PATH_TESTS:
         return []

@@ -109,6 +109,40 @@ def test_path_route_is_added_to_frontend_in_correct_order() -> None:
     assert delete(new, "api") == SPLIT_CONFIG
 
 
+def with_docs_rule(condition: str) -> bytes:
+    acls = "acl is_docs path_beg -i /docs\n\tacl mixed path_beg /docs\n\tacl mixed hdr(host) docs"
+    rule = f"{acls}\n\tuse_backend docs if {condition}"
+    return SPLIT_CONFIG.replace(b"use_backend docs if { path_beg /docs/ }", rule.encode())
+
+
+@pytest.mark.parametrize("condition", ["{ path_beg /docs/ }", "is_docs", "{ path /docs } or is_docs"])
+def test_route_for_one_path_is_rewritten(condition: str) -> None:
+    config = with_docs_rule(condition)
+    spec = replace(read_spec(config, "docs"), path="/help")
+    assert read_spec(change(config, "docs", spec), "docs") == spec
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        "{ path_beg /docs /manual }",
+        "is_docs || { path_beg /manual }",
+        "is_docs\n\tuse_backend docs if { path_beg /manual }",
+        "is_docs\n.if defined(X)\n\tuse_backend docs if is_docs\n.endif",
+        "is_docs { src 10.0.0.0/8 }",
+        "is_docs !{ path /docs }",
+        "is_docs METH_GET",
+        "mixed",
+    ],
+)
+def test_route_with_other_paths_or_conditions_is_not_rewritten(condition: str) -> None:
+    config = with_docs_rule(condition)
+    spec = read_spec(config, "docs")
+    with pytest.raises(InvalidInput, match="edit the file manually"):
+        change(config, "docs", replace(spec, path="/help"))
+    assert condition.encode() in change(config, "docs", replace(spec, balance="leastconn"))
+
+
 def test_new_server_copies_sibling_options() -> None:
     new = add_server(SPLIT_CONFIG, "web", ServerSpec("b", "10.0.0.3:80", backup=True))
     assert diff_lines(SPLIT_CONFIG, new) == ["+ \tserver b 10.0.0.3:80  check inter 2s cookie b backup"]
