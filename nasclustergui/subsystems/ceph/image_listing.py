@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from nasclustergui.core.command import Result, check_result
-from nasclustergui.core.errors import CommandTimeout, NasError, ServiceDown
+from nasclustergui.core.errors import CommandFailed, CommandTimeout, NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import CephProfile
@@ -21,6 +22,7 @@ from nasclustergui.subsystems.ceph.parse import parse_document, parse_documents,
 RBD_TIMEOUT = 15.0  # Seconds
 SECONDS_PER_IMAGE = 0.05  # The additional time for a listing that opens each image
 USAGE_TIMEOUT = 300.0  # Seconds. Without the fast-diff feature, every object of the image is examined.
+MAX_DATA_POOL_QUERIES = 20  # Per listing, because each image needs its own `rbd info`
 
 
 @dataclass(frozen=True)
@@ -64,7 +66,24 @@ class RbdReader:
                 pool_trash = [image for image in previous.trash if image.pool == pool.name]
             images += pool_images
             trash += pool_trash
-        return ImageListing(tuple(images), tuple(trash), errors)
+        listing = ImageListing(tuple(images), tuple(trash), errors)
+        if sum("rbd" in pool.applications for pool in state.pools) > 1:
+            return self._with_data_pools(state, listing, previous)
+        return listing
+
+    def _with_data_pools(self, state: CephState, listing: ImageListing, previous: ImageListing) -> ImageListing:
+        """Add the data pools, largest images first. An image's data pool is read again only if it was renamed."""
+        valid_names = {"", *(pool.name for pool in state.pools)}
+        known = {(image.spec, image.id): image.data_pool for image in previous.images if image.data_pool in valid_names}
+        readable = (image for image in listing.images if not image.error and image.pool not in listing.errors)
+        unread = [image for image in readable if (image.spec, image.id) not in known]
+        unread.sort(key=lambda image: image.size or 0, reverse=True)
+        with suppress(NasError):  # If rbd does not respond, the next listing tries again.
+            for image in unread[:MAX_DATA_POOL_QUERIES]:
+                with suppress(CommandFailed), translate_parse_errors():  # The image may have been deleted.
+                    known[image.spec, image.id] = self.query("info", "--", image.spec).get("data_pool", "")
+        images = (replace(image, data_pool=known.get((image.spec, image.id))) for image in listing.images)
+        return replace(listing, images=tuple(images))
 
     def _list_images(self, pool: str) -> list[RbdImage]:
         names = self.query("ls", f"--pool={pool}")

@@ -301,6 +301,7 @@ class RbdImage:
         parent: For a clone, "POOL/IMAGE@SNAPSHOT".
         is_locked: Whether a client holds its lock.
         error: Why it cannot be opened. Only its pool and name are known then.
+        data_pool: The separate pool for its data; "" if it has none, and None if that has not been read.
     """
 
     pool: str
@@ -311,6 +312,11 @@ class RbdImage:
     parent: str = ""
     is_locked: bool = False
     error: str = ""
+    data_pool: str | None = None
+
+    @property
+    def effective_data_pool(self) -> str:
+        return self.data_pool or self.pool
 
     @property
     def spec(self) -> str:

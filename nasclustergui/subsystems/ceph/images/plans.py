@@ -67,7 +67,7 @@ def can_hold_image_data(pool: Pool) -> bool:
 
 
 def _overcommit_warning(state: CephState, pool: Pool, additional: int) -> Iterator[Consequence]:
-    total = additional + sum(image.size or 0 for image in state.images if image.pool == pool.name)
+    total = additional + sum(image.size or 0 for image in state.images if image.effective_data_pool == pool.name)
     if pool.capacity is not None and total > pool.capacity:
         text = _(
             "The pool's images can grow to {total}, but it has room for {capacity}. Writes stop when the pool is full."
@@ -92,7 +92,7 @@ def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, a
         step = rbd_step(state, title, arguments)
         undo = _("Shrink the image before the new space is used.")
         consequences = [
-            *_overcommit_warning(state, require_pool(state, image.pool), growth),
+            *_overcommit_warning(state, require_pool(state, image.effective_data_pool), growth),
             Consequence(Severity.INFO, _("A file system on the image must be grown separately")),
         ]
     elif allow_shrink:
