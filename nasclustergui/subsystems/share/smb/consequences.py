@@ -45,6 +45,16 @@ def _guest_consequence(spec: ShareSpec, node: ShareNode) -> Consequence:
     return Consequence(Severity.WARN, title, join_sentences(*notes))
 
 
+def common_group_consequence(spec: ShareSpec, path: str) -> Consequence:
+    """Warn that turning the common group on or off leaves the existing permissions as they are."""
+    if spec.common_group:
+        text = _("Give the group “{group}” write access to them so that users can change each other's files.")
+    else:
+        text = _("Users who are not in the group “{group}” lose the access that it grants. Its members keep it.")
+    title = _("The permissions of {path} and its files are not changed").format(path=path)
+    return Consequence(Severity.WARN, title, text.format(group=COMMON_GROUP))
+
+
 def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Consequence]:
     overlapping = [
         share.name for share in state.shares if share.volume == spec.volume and share.overlaps(spec.directory)

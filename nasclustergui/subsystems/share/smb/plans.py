@@ -14,7 +14,11 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
-from nasclustergui.subsystems.share.smb.consequences import directory_consequences, setting_consequences
+from nasclustergui.subsystems.share.smb.consequences import (
+    common_group_consequence,
+    directory_consequences,
+    setting_consequences,
+)
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
 from nasclustergui.subsystems.share.smb.steps import (
@@ -87,6 +91,8 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
     added_modules = set(replace(share, parameters=parameters).vfs_modules) - set(share.vfs_modules)
     _require_modules(state, sorted(added_modules))
     consequences = list(setting_consequences(current, spec, node))
+    if spec.common_group != current.common_group:
+        consequences.append(common_group_consequence(spec, share.path))
     if (spec.read_only or spec.readers) and share.parameter_value("write list"):
         title = _("The share's write list can still write: {users}").format(users=share.parameter_value("write list"))
         consequences.append(Consequence(Severity.WARN, title))

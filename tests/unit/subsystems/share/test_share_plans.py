@@ -116,6 +116,24 @@ def test_new_share_keeps_global_modules_but_not_global_guest_access() -> None:
     assert (parameters["guest ok"], parameters["veto files"]) == ("no", "/*.exe/.ctdb/")
 
 
+@pytest.mark.parametrize(
+    ("parameters", "changes", "warns"),
+    [
+        ({}, {"common_group": True}, True),
+        ({"force group": "users"}, {"common_group": False}, True),
+        ({"force group": "users"}, {"comment": "Hello"}, False),
+    ],
+)
+def test_changing_the_common_group_warns_that_permissions_are_kept(
+    parameters: dict[str, str], changes: dict[str, Any], warns: bool
+) -> None:
+    state = replace(OFFICE, shares=(SmbShare("x", {"path": "/srv/x", **parameters}, nodes=NODES),))
+    plan = plan_edit_share(state, "x", changes, "lab")
+    titles = [consequence.title for consequence in plan.consequences]
+    assert ("The permissions of /srv/x and its files are not changed" in titles) == warns
+    assert len(plan.steps) == 1
+
+
 def test_edit_keeps_what_others_configured() -> None:
     foreign = {"path": "/x/%U", "valid users": "%S, +staff", "vfs objects": "recycle", "recycle:repository": "Trash"}
     assert edit(SmbShare("x", foreign), comment="Hello") == foreign | {"comment": "Hello"}
