@@ -27,7 +27,7 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
-from nasclustergui.registry import configured_subsystems, subsystems
+from nasclustergui.registry import configured_subsystems
 from nasclustergui.remote.node import run_checked
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.route_text import route_lines
@@ -58,6 +58,7 @@ ResultCallback = Callable[["ConnectionResult"], None]
 ConnectionTester = Callable[[Profile, Job, ResultCallback], None]
 """Tests a profile in a worker thread. The callback may be called from any thread. Raises Cancelled."""
 DISCOVERY = ""  # the subject of the discovery result; no node can have this name
+_SERVICE_PREFIX = "service:"  # a node may be named like a service, but its name cannot contain a colon
 _SIZE = QSize(700, 600)
 _NAME_WIDTH = 150
 
@@ -67,7 +68,7 @@ class ConnectionResult:
     """The test result of one node or service.
 
     Attributes:
-        subject: The node's name or the subsystem's id.
+        subject: The node's name, or "service:" and the subsystem's id.
         state: A `DisplayState`; "busy" while the test runs.
         label: The state as a short text.
         text: What happened.
@@ -86,15 +87,23 @@ class ConnectionResult:
     route: tuple[str, ...] = ()
     discovered: DiscoveryResult | None = None
 
+    @property
+    def name(self) -> str:
+        return self.subject.removeprefix(_SERVICE_PREFIX)
+
 
 def subjects_to_test(profile: Profile) -> tuple[str, ...]:
     """Return the nodes and services to test, in display order."""
-    return (*(node.name for node in profile.nodes), *(subsystem.id for subsystem in _testable_services(profile)))
+    return (*(node.name for node in profile.nodes), *map(_service_subject, _testable_services(profile)))
 
 
 def is_service(subject: str) -> bool:
     """Return whether the subject is a service rather than a node."""
-    return any(subject == subsystem.id for subsystem in subsystems())
+    return subject.startswith(_SERVICE_PREFIX)
+
+
+def _service_subject(service: Subsystem[Any, Any]) -> str:
+    return _SERVICE_PREFIX + service.id
 
 
 def _testable_services(profile: Profile) -> list[Subsystem[Any, Any]]:
@@ -115,7 +124,7 @@ def run_connection_test(profile: Profile, credentials: Credentials | None, job: 
     try:
         tasks = {node.name: partial(_test_node, session.nodes, node.name, report) for node in profile.nodes}
         tasks |= {
-            subsystem.id: partial(_test_service, session, subsystem, report)
+            _service_subject(subsystem): partial(_test_service, session, subsystem, report)
             for subsystem in _testable_services(profile)
         }
         tasks[DISCOVERY] = partial(_discover, session, report)
@@ -192,7 +201,8 @@ def _failure_result(name: str, error: NasError) -> ConnectionResult:
 
 
 def _test_service(session: Session, service: Subsystem[Any, Any], report: ResultCallback, job: Job) -> None:
-    report(pending_result(service.id))
+    subject = _service_subject(service)
+    report(pending_result(subject))
     try:
         if service.server_kind:
             is_healthy, text = service.check_server(session.profile, session.nodes, job)
@@ -201,7 +211,7 @@ def _test_service(session: Session, service: Subsystem[Any, Any], report: Result
     except NasError as error:
         report(
             ConnectionResult(
-                subject=service.id,
+                subject=subject,
                 state="critical",
                 label=_("Failed") if service.server_kind else _("Not responding"),
                 text=str(error),
@@ -212,7 +222,7 @@ def _test_service(session: Session, service: Subsystem[Any, Any], report: Result
     else:
         report(
             ConnectionResult(
-                service.id, "ok" if is_healthy else "warn", _("Reachable") if is_healthy else _("Degraded"), text
+                subject, "ok" if is_healthy else "warn", _("Reachable") if is_healthy else _("Degraded"), text
             )
         )
 
@@ -223,7 +233,7 @@ class ConnectionResultRow(QWidget):
     def __init__(self, result: ConnectionResult) -> None:
         super().__init__()
         self.result = result
-        name = ElidedLabel(result.subject, "strong")
+        name = ElidedLabel(result.name, "strong")
         name.setMinimumWidth(_NAME_WIDTH)
         name.setMaximumWidth(_NAME_WIDTH)
         icon = Icon("key-round" if is_service(result.subject) else "server", "text_secondary")
@@ -344,7 +354,7 @@ class ConnectionTestDialog(InspectionDialog):
         results = [widget.result for widget in self.rows.values()]
         nodes = [result for result in results if not is_service(result.subject)]
         ok_count = sum(result.state == "ok" for result in nodes)
-        pending = [result.subject for result in results if result.state == "busy"]
+        pending = [result.name for result in results if result.state == "busy"]
         running = self.runner.running and (bool(pending) or self._discovering)
         if running:
             text = _("Waiting for {names}").format(names=", ".join(pending)) if pending else _("Searching…")

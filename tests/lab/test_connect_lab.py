@@ -276,8 +276,8 @@ def test_profile_is_imported_tested_and_saved(
     assert said["node3"][0] == said["spare"][0] == "Not responding"
     assert UNUSED_ADDRESS in said["spare"][1]
     assert test.rows["spare"].hint.text() != ""
-    assert said["etcd"][0] in ("Reachable", "Degraded")
-    assert "members online" in said["etcd"][1]
+    assert said["service:etcd"][0] in ("Reachable", "Degraded")
+    assert "members online" in said["service:etcd"][1]
     person.qtbot.mouseClick(test.close_button, Qt.MouseButton.LeftButton)
     with person.qtbot.waitSignal(dialog.saved) as saved:
         person.qtbot.mouseClick(dialog.save_button, Qt.MouseButton.LeftButton)

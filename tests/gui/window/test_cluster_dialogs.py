@@ -4,6 +4,7 @@ import re
 import threading
 from collections.abc import Iterator
 from pathlib import Path
+from unittest.mock import MagicMock, Mock
 
 import pytest
 from PySide6.QtCore import Qt
@@ -76,7 +77,7 @@ RESULTS = (
         hint="Check it.",
         error=Unreachable("node5"),
     ),
-    ConnectionResult("etcd", "ok", "Reachable", "3 of 3 members online. Leader is node1."),
+    ConnectionResult("service:etcd", "ok", "Reachable", "3 of 3 members online. Leader is node1."),
 )
 
 
@@ -186,6 +187,28 @@ def test_connection_test_shows_each_nodes_result(
     assert dialog.keys_dialog is not None
     dialog.keys_dialog.accept_button.click()
     qtbot.waitUntil(lambda: kept == [UNKNOWN])
+
+
+def test_node_named_like_a_service_is_tested_separately(
+    qtbot: QtBot, jobs: JobRunner, window: QWidget, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    session = MagicMock()
+    session.require_manager.side_effect = Unreachable("etcd", "no route")
+    monkeypatch.setattr(connection_test, "Session", Mock(return_value=session))
+    monkeypatch.setattr(connection_test, "route_lines", Mock(return_value=()))
+    monkeypatch.setattr(connection_test, "run_checked", Mock())
+    monkeypatch.setattr(connection_test, "_discover", Mock())
+
+    def run_test(profile: Profile, job: Job, report: ResultCallback) -> None:
+        connection_test.run_connection_test(profile, None, job, report)
+
+    nodes = (NodeProfile("etcd", "10.0.0.1"), NodeProfile("ceph", "10.0.0.2"))
+    dialog = ConnectionTestDialog(Profile("lab", nodes, etcd=PROFILE.etcd), run_test, jobs, window)
+    dialog.open()
+    qtbot.waitUntil(lambda: not dialog.runner.running and dialog.retry_button.isVisible())
+    assert [row.badge.label for row in dialog.rows.values()] == ["Reachable", "Reachable", "Not responding"]
+    assert [row.result.name for row in dialog.rows.values()] == ["etcd", "ceph", "etcd"]
+    assert dialog._note.text() == "Login succeeded on 2 of 2 nodes"
 
 
 def test_escape_stops_a_hanging_connection_test(qtbot: QtBot, jobs: JobRunner, window: QWidget) -> None:

@@ -18,4 +18,4 @@ def test_servers_are_edited_and_tested(qtbot: QtBot) -> None:
     assert [problem.field for problem in form.problems] == ["prometheus.user"]
     form.servers[0].edits["url"].clear()
     assert form.problems == ()
-    assert subjects_to_test(form.profile()) == ("a", "logs")
+    assert subjects_to_test(form.profile()) == ("a", "service:logs")
