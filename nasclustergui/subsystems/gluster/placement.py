@@ -53,31 +53,45 @@ def arrange_disks(disks: Sequence[Disk], set_size: int, sets: int = 0) -> tuple[
     """Assign disks to `sets` sets, or to as many as possible if it is 0.
 
     Each set is spread over racks first, then over nodes, and then matched by size. Only usable disks without bricks are
-    used. Fewer sets are returned if there are not enough nodes.
+    used. A preferred disk is passed over if a later set could not be formed without it. Fewer sets are returned if
+    there are not enough nodes.
     """
     unassigned = sorted(
         (disk for disk in disks if disk.usable and disk.mount and not disk.used_by_volumes),
         key=lambda disk: (-disk.free, disk.key),
     )
     arranged: list[tuple[Disk, ...]] = []
-    while not sets or len(arranged) < sets:
+    set_count = sets or len(unassigned) // set_size
+    while _spare_disk_count(unassigned, set_size, set_count) < 0:
+        set_count -= 1
+    for later_sets in reversed(range(set_count)):
         disks_per_node = Counter(disk.node for disk_set in arranged for disk in disk_set)
-        chosen = _choose_set(unassigned, set_size, disks_per_node)
-        if len(chosen) < set_size:
-            break
+        chosen = _choose_set(unassigned, set_size, disks_per_node, later_sets)
         arranged.append(tuple(chosen))
         unassigned = [disk for disk in unassigned if disk not in chosen]
     return tuple(arranged)
 
 
-def _choose_set(unassigned: Sequence[Disk], set_size: int, disks_per_node: dict[str, int]) -> list[Disk]:
+def _spare_disk_count(disks: Sequence[Disk], set_size: int, sets: int) -> int:
+    """Return how many more disks are eligible than these sets need. A node contributes at most one disk per set."""
+    counts = Counter(disk.node for disk in disks)
+    return sum(min(count, sets) for count in counts.values()) - sets * set_size
+
+
+def _choose_set(
+    unassigned: Sequence[Disk], set_size: int, disks_per_node: dict[str, int], later_sets: int
+) -> list[Disk]:
+    """Choose the disks of one set, leaving enough for `later_sets` more."""
+    unassigned_per_node = Counter(disk.node for disk in unassigned)
+    scarce_nodes = {node for node, count in unassigned_per_node.items() if count <= later_sets}
+    spare_count = _spare_disk_count(unassigned, set_size, later_sets)
     chosen: list[Disk] = []
     while len(chosen) < set_size:
         nodes = {disk.node for disk in chosen}
         racks = {disk.rack for disk in chosen}
         candidates = [disk for disk in unassigned if disk.node not in nodes]
-        if not candidates:
-            break
+        if len(nodes & scarce_nodes) == spare_count:
+            candidates = [disk for disk in candidates if disk.node not in scarce_nodes]
         chosen.append(
             min(
                 candidates,

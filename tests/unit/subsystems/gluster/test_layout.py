@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import random
+from collections import Counter
 from dataclasses import replace
 
 import pytest
@@ -219,6 +221,62 @@ def test_sets_are_spread_over_nodes() -> None:
     assert len(sets) == 2
     assert all(len({d.node for d in group}) == 3 for group in sets)
     assert len(arrange_disks(disks, 3, sets=1)) == 1
+
+
+def test_nodes_with_few_disks_are_saved_for_later_sets() -> None:
+    disks = [disk(1), disk(2), disk(3), disk(3, "d2"), disk(4), disk(4, "d2")]
+    nodes = [{member.node for member in group} for group in arrange_disks(disks, 3)]
+    assert nodes == [{"node1", "node3", "node4"}, {"node2", "node3", "node4"}]
+
+
+def count_possible_sets(disks: list[Disk], set_size: int) -> int:
+    """Count the sets formed by always drawing on the nodes with the most disks, which is optimal."""
+    remaining = Counter(member.node for member in disks)
+    count = 0
+    while len(remaining) >= set_size:
+        remaining -= Counter(node for node, _count in remaining.most_common(set_size))
+        count += 1
+    return count
+
+
+def arrange_by_preference(disks: list[Disk], set_size: int) -> tuple[tuple[Disk, ...], ...]:
+    """Arrange the disks by rack, node and size alone, without regard to later sets."""
+    arranged: list[tuple[Disk, ...]] = []
+    while True:
+        used = [member for group in arranged for member in group]
+        used_per_node = Counter(member.node for member in used)
+        chosen: list[Disk] = []
+        for _slot in range(set_size):
+            racks = {member.rack for member in chosen if member.rack}
+            by_rank = {
+                (other.rack in racks, used_per_node[other.node], -other.free, other.key): other
+                for other in disks
+                if other not in used and all(other.node != member.node for member in chosen)
+            }
+            if not by_rank:
+                return tuple(arranged)
+            chosen.append(by_rank[min(by_rank)])
+        arranged.append(tuple(chosen))
+
+
+def test_all_possible_sets_are_formed_and_preferences_yield_only_if_necessary() -> None:
+    for seed in range(500):
+        generator = random.Random(seed)
+        racks = generator.choices(["", "a", "b", "c"], k=generator.randint(0, 7))
+        disks = [
+            disk(node, f"d{number}", rack=rack, free=generator.choice([50, 100]))
+            for node, rack in enumerate(racks)
+            for number in range(generator.randint(1, 4))
+        ]
+        set_size = generator.randint(1, 4)
+        requested = generator.choice([0, 0, 0, 1, 3, 20])
+        expected = min(count_possible_sets(disks, set_size), requested or len(disks))
+        arranged = arrange_disks(disks, set_size, sets=requested)
+        assert [len({member.node for member in group}) for group in arranged] == [set_size] * expected, seed
+        assert len({member.key for group in arranged for member in group}) == set_size * expected, seed
+        preferred = arrange_by_preference(disks, set_size)
+        if len(preferred) >= expected:
+            assert arranged == preferred[:expected], seed
 
 
 def test_rack_diversity_takes_priority_over_size() -> None:
