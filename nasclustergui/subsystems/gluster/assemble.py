@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from nasclustergui.subsystems.gluster.commands.heal import HealIndex
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST
-from nasclustergui.subsystems.gluster.commands.status import SELF_HEAL_DAEMON, StatusReport
+from nasclustergui.subsystems.gluster.commands.status import SELF_HEAL_DAEMON, BrickProcesses, StatusReport
 from nasclustergui.subsystems.gluster.missing_changes import find_missing_changes
 from nasclustergui.subsystems.gluster.model import Brick, Peer, PeerState, Task, Volume, VolumeStatus
 
@@ -171,7 +171,8 @@ def _merge_volume(
         elif (sample := reading.node_samples.get(brick.node)) is not None:
             merged = _with_node_sample(brick, sample)
         key = (volume.name, brick.name)
-        if merged.online is None and (disconnected or key not in reading.queried_bricks):
+        was_queried = brick.node in reading.brick_processes if disconnected else key in reading.queried_bricks
+        if merged.online is None and not was_queried:
             merged = replace(merged, status_pending=True)
         if merged.online is False and not disconnected and key in reading.untracked_bricks:
             merged = replace(merged, has_orphaned_process=True)
@@ -203,14 +204,14 @@ def _merge_volume(
 def _runs_without_glusterd(brick: Brick, reading: StatusReading) -> bool | None:
     if not brick.node:
         return False  # the node is not in the profile, so rely on the peer status
-    running = reading.running_brick_paths.get(brick.node)
-    return None if running is None else brick.path in running
+    processes = reading.brick_processes.get(brick.node)
+    return None if processes is None else processes.is_running(brick.path)
 
 
 def _with_node_sample(brick: Brick, sample: BrickNodeSample) -> Brick:
     """Return the brick with the status and sizes that were read directly from its node."""
     space = sample.space_by_path.get(brick.path)
-    return replace(brick, online=sample.is_brick_running(brick.path), **(vars(space) if space else {}))
+    return replace(brick, online=sample.brick_processes.is_running(brick.path), **(vars(space) if space else {}))
 
 
 def _find_reported(brick: Brick, reported: Sequence[Brick]) -> Brick | None:
@@ -254,7 +255,7 @@ class StatusReading:
         heal_backlog: Each brick's heal index; None if it could not be read.
         previous_heal_backlog: The `heal_backlog` of the previous reading.
         heal_errors: Why part of the backlog is unknown, by volume.
-        running_brick_paths: The paths of the running bricks on each disconnected peer (only its glusterd may be down).
+        brick_processes: The brick processes on each disconnected peer (only its glusterd may be down).
             Empty for an unreachable node.
         untracked_bricks: Bricks that glusterd reports as offline although their processes are running.
         node_samples: Brick status read directly from each node. It is used only until the first report arrives.
@@ -275,7 +276,7 @@ class StatusReading:
     heal_backlog: Mapping[BrickKey, HealIndex | None] = field(default_factory=dict)
     previous_heal_backlog: Mapping[BrickKey, HealIndex | None] = field(default_factory=dict)
     heal_errors: Mapping[str, str] = field(default_factory=dict)
-    running_brick_paths: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    brick_processes: Mapping[str, BrickProcesses] = field(default_factory=dict)
     versions: Mapping[str, str] = field(default_factory=dict)
     untracked_bricks: frozenset[BrickKey] = frozenset()
     node_samples: Mapping[str, BrickNodeSample] = field(default_factory=dict)

@@ -29,7 +29,12 @@ from nasclustergui.subsystems.gluster.commands.node_sample import (
 )
 from nasclustergui.subsystems.gluster.commands.peers import parse_peers
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8
-from nasclustergui.subsystems.gluster.commands.status import StatusReport, parse_brick_processes, parse_status
+from nasclustergui.subsystems.gluster.commands.status import (
+    BrickProcesses,
+    StatusReport,
+    parse_brick_processes,
+    parse_status,
+)
 from nasclustergui.subsystems.gluster.commands.tasks import parse_rebalance, parse_remove_brick, reports_no_task
 from nasclustergui.subsystems.gluster.heal_daemon_watch import find_stopped_heal_daemons
 from nasclustergui.subsystems.gluster.model import Brick, Task, TaskKind, TaskState, Volume, VolumeStatus
@@ -113,7 +118,7 @@ class StatusReader:
         reading = replace(reading, disconnected_peers=dict(self._disconnected_peers))
         if disconnected:
             self.on_partial_reading(reading)  # do not let disconnected nodes delay the result of the others
-        return replace(reading, running_brick_paths=self._read_processes(disconnected, job))
+        return replace(reading, brick_processes=self._read_processes(disconnected, job))
 
     def _read_connected(
         self,
@@ -138,6 +143,7 @@ class StatusReader:
         started_at = time.monotonic()
         if (
             self._is_still_valid(before, fingerprint)
+            and _samples_cover_all_bricks(started, samples)
             and not self._mismatched_bricks(before.reports, started, samples) - before.untracked_bricks
         ):
             reading = replace(before, read_at=wall_time())
@@ -245,7 +251,7 @@ class StatusReader:
         """Add the direct node samples to the reading if the status has never been read under the lock."""
         return before if before.read_at else replace(before, node_samples=dict(self._samples))
 
-    def _read_processes(self, disconnected: Sequence[str], job: Job) -> dict[str, frozenset[str]]:
+    def _read_processes(self, disconnected: Sequence[str], job: Job) -> dict[str, BrickProcesses]:
         command = commands.brick_processes()
         query = self._client.query_node
         result = gather_results_or_errors(
@@ -253,7 +259,7 @@ class StatusReader:
         )
         # Probe glusterd too. The result is not needed: the client records a failure as the node's fault.
         gather_results_or_errors({name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in disconnected})
-        return {name: frozenset() if isinstance(paths, NasError) else paths for name, paths in result.items()}
+        return {name: BrickProcesses() if isinstance(found, NasError) else found for name, found in result.items()}
 
     def _read_versions(self, before: Mapping[str, str], disconnected: Sequence[str], job: Job) -> Mapping[str, str]:
         """Read each node's version, as they differ during an upgrade. An unavailable node keeps its last known one."""
@@ -392,6 +398,12 @@ def _status_fingerprint(volumes: Sequence[Volume], samples: Mapping[str, BrickNo
     return shape, tuple((name, samples[name].fingerprint) for name in sorted(samples))
 
 
+def _samples_cover_all_bricks(started: Sequence[Volume], samples: Mapping[str, BrickNodeSample]) -> bool:
+    """Return whether the samples show each brick's status. Multiplexed bricks start and stop within one process."""
+    bricks = (brick for volume in started for brick in volume.bricks)
+    return all(samples[brick.node].brick_processes.is_running(brick.path) is not None for brick in bricks)
+
+
 def _mismatched_bricks(
     reports: Mapping[str, StatusReport], started: Sequence[Volume], samples: Mapping[str, BrickNodeSample]
 ) -> set[BrickKey]:
@@ -407,8 +419,8 @@ def _mismatched_bricks(
             else {}
         )
         for brick in volume.bricks:
-            is_running = samples[brick.node].is_brick_running(brick.path)
-            if bool(reported.get((brick.host, brick.path))) != is_running:
+            is_running = samples[brick.node].brick_processes.is_running(brick.path)
+            if is_running is not None and bool(reported.get((brick.host, brick.path))) != is_running:
                 mismatched.add((volume.name, brick.name))
     return mismatched
 

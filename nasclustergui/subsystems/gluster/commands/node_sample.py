@@ -19,6 +19,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
     translate_parse_errors,
     unexpected_output_error,
 )
+from nasclustergui.subsystems.gluster.commands.status import BrickProcesses
 
 # Arguments: node_sample.pl, then the brick paths. The gluster CLI and ps cost several times as much as the Perl script,
 # and are only used where that cannot run or cannot reach glusterd.
@@ -75,10 +76,7 @@ class BrickNodeSample:
     space_by_path: Mapping[str, BrickSpace] = field(default_factory=dict)
     paths_with_empty_heal_index: frozenset[str] = frozenset()
     disconnected_peers: frozenset[str] = frozenset()
-
-    def is_brick_running(self, path: str) -> bool:
-        suffix = f" {path}"
-        return any(item.endswith(suffix) for item in self.fingerprint)
+    brick_processes: BrickProcesses = field(default_factory=BrickProcesses)
 
     def without_jitter(self, previous: BrickNodeSample) -> BrickNodeSample:
         """Return this sample with the previous sizes where they are nearly the same."""
@@ -130,6 +128,7 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
         space_by_path=spaces,
         paths_with_empty_heal_index=frozenset(empty_indices),
         disconnected_peers=frozenset(DISCONNECTED_PEER.findall(result.stdout)),
+        brick_processes=BrickProcesses.from_command_lines(result.stdout),
     )
 
 

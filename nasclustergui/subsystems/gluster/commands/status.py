@@ -51,6 +51,24 @@ class StatusReport:
     tasks: tuple[Task, ...] = ()
 
 
+@dataclass(frozen=True)
+class BrickProcesses:
+    """The brick paths on the command lines of a node's processes, and whether any of them multiplexes bricks."""
+
+    paths: frozenset[str] = frozenset()
+    multiplexed: bool = False
+
+    @classmethod
+    def from_command_lines(cls, text: str) -> BrickProcesses:
+        return cls(paths=frozenset(re.findall(r" --brick-name (/\S*)", text)), multiplexed=" --brick-mux" in text)
+
+    def is_running(self, path: str) -> bool | None:
+        """Return whether the brick is running, or None if unknown: a multiplexed process names only its first brick."""
+        if path in self.paths:
+            return True
+        return None if self.multiplexed else False
+
+
 def parse_status(response: GlusterResponse) -> tuple[StatusReport, ...]:
     """Parse `volume status [VOLUME|all] [detail|tasks|shd|clients|mem|…]` into one report per started volume."""
     root = xml_or_raise(response)
@@ -58,11 +76,11 @@ def parse_status(response: GlusterResponse) -> tuple[StatusReport, ...]:
         return tuple(_parse_report(element) for element in find_all(root, "volStatus/volumes/volume"))
 
 
-def parse_brick_processes(response: GlusterResponse) -> frozenset[str]:
-    """Parse `brick_processes` into the paths of the running bricks. `ps` exits with 1 if there are none."""
+def parse_brick_processes(response: GlusterResponse) -> BrickProcesses:
+    """Parse the output of `brick_processes`. `ps` exits with 1 if there are none."""
     if response.result.status not in (0, 1) or response.result.stderr.strip():
         raise rejection_error(response)
-    return frozenset(re.findall(r" --brick-name (/\S*)", response.result.stdout))
+    return BrickProcesses.from_command_lines(response.result.stdout)
 
 
 def _parse_report(element: Element) -> StatusReport:

@@ -161,6 +161,12 @@ def test_bricks_stay_online_when_only_glusterd_is_down(made: ManagerFactory) -> 
     assert [b.online for b in stopped.bricks] == [True, False, False]
 
 
+def test_multiplexed_brick_is_unknown_when_glusterd_is_down(made: ManagerFactory) -> None:
+    running = "/usr/sbin/glusterfsd -s node4 --brick-name /bricks/d1/first -l x --brick-mux\n"
+    brick = read(made(FakePool(ps=replace(VERSION, stdout=running)))).volumes[0].bricks[2]
+    assert (brick.online, brick.status_pending) == (None, False)
+
+
 def test_unreadable_brick_status_is_unknown(made: ManagerFactory) -> None:
     pool = FakePool(status=refused("Quorum not met. Volume operation not allowed."), **ALL_UP)
     state = read(made(pool))

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.gluster import status_reader
 from nasclustergui.subsystems.gluster.assemble import merge_status
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickSpace, parse_node_sample
+from nasclustergui.subsystems.gluster.commands.status import BrickProcesses
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.labels import brick_badge
@@ -210,7 +211,7 @@ def test_disconnected_node_is_queried_last() -> None:
     cluster.reader.on_partial_reading = lambda reading: published.append(("rb" in reading.detail_reports, asked()))
     cluster.read(("node2",))
     assert set(published) == {(True, False)}
-    assert cluster.reading.running_brick_paths == {"node2": frozenset()}
+    assert cluster.reading.brick_processes == {"node2": BrickProcesses()}
 
 
 def test_status_is_read_again_after_change_or_expiry(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -248,3 +249,29 @@ def test_jitter_of_free_space_is_ignored_but_does_not_accumulate() -> None:
 
     assert [reported_blocks(n) for n in (79947, 79942, 79900, 79850)] == [79947, 79947, 79947, 79850]
     assert [reported_blocks(n) for n in (100, 99, 0)] == [100, 99, 0]
+
+
+def multiplexed_cluster() -> FakeCluster:
+    """Return a cluster whose brick on node1 is attached to the process of another brick."""
+    cluster = FakeCluster()
+    cluster.samples["node1"] = SAMPLE.replace("--brick-name /bricks/d1/rb", "--brick-name /bricks/d1/first --brick-mux")
+    return cluster
+
+
+def test_multiplexed_brick_is_unknown_before_first_report() -> None:
+    cluster = multiplexed_cluster()
+    cluster.hung = "node2"
+    cluster.read()
+    (shown,) = merge_status((VOLUME,), (), cluster.reading)
+    assert shown.bricks[0].online is None
+
+
+def test_multiplexed_brick_changes_status_without_a_new_process(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(status_reader, "UNTRACKED_BRICK_DELAY", 0.0)
+    cluster = multiplexed_cluster()
+    cluster.samples["node2"] = cluster.samples["node1"]
+    for online in (False, True, False):
+        cluster.online = "1" if online else "0"
+        cluster.read()
+        (shown,) = merge_status((VOLUME,), (), cluster.reading)
+        assert [(brick.online, brick.has_orphaned_process) for brick in shown.bricks] == [(online, False)] * 2

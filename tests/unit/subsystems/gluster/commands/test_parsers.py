@@ -299,8 +299,9 @@ def test_brick_processes_are_parsed() -> None:
         "/usr/sbin/glusterfsd -s node1 --volfile-id d.node1.b-d -p /run/d.pid --brick-name /bricks/d1/dd -l /x.log\n"
         "/usr/sbin/glusterfsd -s node1 --volfile-id r.node1.b-r -p /run/r.pid --brick-name /bricks/d1/rep --x 5\n"
     )
-    assert status.parse_brick_processes(make_response("ps -C glusterfsd", text)) == {"/bricks/d1/dd", "/bricks/d1/rep"}
-    assert status.parse_brick_processes(make_response("ps -C glusterfsd", status=1)) == frozenset()
+    expected = status.BrickProcesses(frozenset({"/bricks/d1/dd", "/bricks/d1/rep"}))
+    assert status.parse_brick_processes(make_response("ps -C glusterfsd", text)) == expected
+    assert status.parse_brick_processes(make_response("ps -C glusterfsd", status=1)) == status.BrickProcesses()
 
 
 def test_option_help() -> None:
