@@ -87,6 +87,10 @@ def plan_from_arguments(
 
     Raises InvalidInput for anything that GlusterFS would refuse or misinterpret.
     """
+    if options.retry and (arguments.replica or arguments.action not in ("", "start")):
+        word = "replica" if arguments.replica else arguments.action
+        text = _("--retry cannot be used with “{word}”.").format(word=word)
+        raise InvalidInput(text, hint=_("--retry stops the current removal and starts it again."))
     if arguments.replica:
         return _plan_reduce_replicas(state, volume, arguments, cluster, options=options, pending=pending)
     current_removal = find_remove_brick_task(volume.tasks)
