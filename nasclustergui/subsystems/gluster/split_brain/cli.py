@@ -36,7 +36,7 @@ def run(session: Session, options: Namespace) -> Exit:
     split_brains = run_query(session, read_split_brains, volume)
     for brick, reason in split_brains.unreadable_bricks.items():
         print_stderr(_("Could not read {brick}: {reason}").format(brick=brick, reason=reason))
-    if split_brains.total > len(split_brains.entries):
+    if split_brains.is_truncated:
         print_stderr(_("Details are read only for the first {n} entries.").format(n=len(split_brains.entries)))
     if options.operation == "list":
         return _print_list(split_brains, options)
@@ -79,10 +79,15 @@ def decisions_from_options(volume: Volume, split_brains: SplitBrainList, options
 
 def find_entry(split_brains: SplitBrainList, path: str) -> SplitBrainEntry:
     """Find an entry by its raw or displayed path, or by its GFID. Raises InvalidInput."""
-    candidates = (path, "/" + path.lstrip("/"))
+    absolute_path = "/" + path.lstrip("/")
+    candidates = (path, absolute_path)
     for entry in split_brains.entries:
         if entry.path in candidates or entry.display_path in candidates or entry.heal_id == path:
             return entry
+    if split_brains.may_omit(absolute_path):
+        text = _("It is unknown whether {path} is in split-brain, because not all entries were read.").format(path=path)
+        hint = _("Make sure that all bricks are online, and resolve the listed entries first.")
+        raise InvalidInput(text, field="paths", hint=hint)
     text = _("{path} is not in split-brain.").format(path=path)
     raise InvalidInput(text, field="paths", hint=_("Use “list” to see the entries in split-brain."))
 

@@ -9,6 +9,8 @@ from enum import StrEnum
 from nasclustergui.core.stored import stored_as
 from nasclustergui.core.text import printable
 
+GFID_PREFIX = "gfid:"
+
 
 class SplitBrainKind(StrEnum):
     # The values appear in JSON output and must not change.
@@ -152,6 +154,19 @@ class SplitBrainList:
     unreadable_bricks: Mapping[str, str] = field(default_factory=dict)
     from_indexes_only: bool = False
     read_at: float = 0.0
+
+    @property
+    def is_truncated(self) -> bool:
+        """Whether there are more entries than were read."""
+        return self.total > sum(entry.heal_id.startswith(GFID_PREFIX) for entry in self.entries)
+
+    def may_omit(self, path: str) -> bool:
+        """Return whether this absolute path could be in split-brain without being listed."""
+        directory = path.rpartition("/")[0] or "/"
+        partly_compared = any(
+            entry.names_truncated and directory in (entry.path, entry.display_path) for entry in self.entries
+        )
+        return self.is_truncated or partly_compared or bool(self.unreadable_bricks)
 
     def entry(self, heal_id: str) -> SplitBrainEntry | None:
         return next((entry for entry in self.entries if entry.heal_id == heal_id), None)

@@ -25,6 +25,7 @@ from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volu
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 from nasclustergui.subsystems.gluster.split_brain import commands, decode
 from nasclustergui.subsystems.gluster.split_brain.model import (
+    GFID_PREFIX,
     BrickCopy,
     SplitBrainEntry,
     SplitBrainKind,
@@ -32,7 +33,6 @@ from nasclustergui.subsystems.gluster.split_brain.model import (
 )
 
 MAX_ENTRIES = 1000  # entries whose details are read
-GFID_PREFIX = "gfid:"
 
 T = TypeVar("T")
 BrickSet = tuple[Brick, ...]

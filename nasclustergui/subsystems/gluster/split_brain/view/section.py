@@ -309,7 +309,7 @@ class SplitBrainSection(GlusterSection):
 
 def _status_text(split_brains: SplitBrainList) -> str:
     parts = [_("updated {time}").format(time=short_time(split_brains.read_at))]
-    if split_brains.total > len(split_brains.entries):
+    if split_brains.is_truncated:
         parts.append(_("only the first {n} are shown").format(n=format_count(len(split_brains.entries))))
     if split_brains.from_indexes_only:
         parts.append(_("a name is not valid UTF-8, so the bricks were queried directly"))

@@ -76,3 +76,26 @@ def test_summary_includes_names_that_glusterfs_does_not_count() -> None:
     assert summary_text(FOUND) == "1 entry in split-brain, plus 1 directory entry with a GFID or type mismatch"
     assert summary_text(replace(FOUND, entries=FOUND.entries[:1])) == "1 entry in split-brain"
     assert summary_text(replace(FOUND, total=5000)) == "5,000 entries in split-brain"
+
+
+LARGE_DIRECTORY = SplitBrainEntry(GFID, "/d", 1, SplitBrainKind.ENTRY, (), names_truncated=True)
+
+
+@pytest.mark.parametrize(
+    "incomplete",
+    [
+        replace(FOUND, total=1001),
+        replace(FOUND, total=2),  # the name conflict must not count as the second entry
+        replace(FOUND, entries=(LARGE_DIRECTORY,)),
+        replace(FOUND, unreadable_bricks={"node1:/bricks/d1/data": "offline"}),
+    ],
+)
+def test_entry_missing_from_incomplete_list_is_not_reported_as_clean(incomplete: SplitBrainList) -> None:
+    with pytest.raises(InvalidInput, match="unknown whether /d/other is in split-brain"):
+        split_brain_cli.find_entry(incomplete, "/d/other")
+
+
+@pytest.mark.parametrize("complete", [FOUND, replace(FOUND, entries=(LARGE_DIRECTORY,))])
+def test_entry_missing_from_complete_list_is_not_in_split_brain(complete: SplitBrainList) -> None:
+    with pytest.raises(InvalidInput, match="/other is not in split-brain"):
+        split_brain_cli.find_entry(complete, "/other")
