@@ -78,14 +78,16 @@ class MountFacts:
     has_clevis: bool = False
 
     @property
-    def configured_bind_source(self) -> str:
-        """The path that must be available before this mount can be restored: the source of a bind mount,
-        otherwise "".
+    def required_path(self) -> str:
+        """The configured directory of a bind mount or file of a loop mount, which must be available first, or "".
+
+        A loop device that is configured as a device is attached elsewhere, possibly by the host of a container, so the
+        path of its backing file may be meaningless on the node.
         """
         entry = self.fstab_entry or self.unit_entry
-        if self.target == "/" or entry is None or not entry.bind:
+        if self.target == "/" or entry is None:
             return ""
-        return self.configured_path
+        return self.configured_path if entry.bind or self.configured_path == self.backing_file else ""
 
 
 class ObstacleCause(Enum):
@@ -119,7 +121,7 @@ class BootObstacle:
 def find_obstacles(mount: MountFacts) -> Iterator[BootObstacle]:
     """Yield everything that prevents this mount from being restored at boot.
 
-    Does not follow `MountFacts.configured_bind_source`.
+    Does not follow `MountFacts.required_path`.
     """
     for target in mount.fstab_targets:
         if _is_below(mount.path, target) and not _is_below(mount.target, target):

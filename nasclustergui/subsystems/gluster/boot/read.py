@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
 
-MAX_BIND_CHAIN = 8
+MAX_MOUNT_CHAIN = 8
 TAGS = ("UUID", "LABEL", "PARTUUID", "PARTLABEL")
 TaggedLines = Mapping[str, list[str]]  # first word → the rest of each line that starts with that word
 
@@ -71,18 +71,18 @@ echo end"""
 
 
 def read_obstacles(pool: Pool, node: str, paths: Sequence[str], job: Job) -> dict[str, list[BootObstacle]]:
-    """Return the boot obstacles of each path, following bind mounts. Raises a NasError."""
+    """Return the boot obstacles of each path, following bind mounts and loop devices. Raises a NasError."""
     obstacles_by_path: dict[str, list[BootObstacle]] = {path: [] for path in paths}
-    pending = {path: path for path in paths}  # original path → next path in its bind chain
-    for _link in range(MAX_BIND_CHAIN):
+    pending = {path: path for path in paths}  # original path → next path in its chain of mounts
+    for _link in range(MAX_MOUNT_CHAIN):
         if not pending:
             break
         command = shell_command(SCRIPT, *pending.values(), timeout=15.0 + len(pending))
         mounts = pool.query_node(node, command, lambda answer: parse_mounts(answer, len(pending)), job)
         for path, mount in zip(list(pending), mounts, strict=True):
             obstacles_by_path[path] += find_obstacles(mount)
-            if mount.configured_bind_source and mount.configured_bind_source != mount.target:
-                pending[path] = mount.configured_bind_source
+            if mount.required_path and mount.required_path != mount.target:
+                pending[path] = mount.required_path
             else:
                 del pending[path]
     return obstacles_by_path

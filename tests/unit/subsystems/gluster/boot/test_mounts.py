@@ -130,3 +130,22 @@ def test_undo_restores_the_previous_canmount(previous: str) -> None:
     (step,) = plan_mount_at_boot(obstacle, "node1", "lab").steps
     assert step.undo_command is not None
     assert step.undo_command.argv == ("zfs", "set", f"canmount={previous}", "tank")
+
+
+@pytest.mark.parametrize(
+    ("image_mount", "remedies"), [(DISK, ["Mount /srv/a at boot on node2"]), (IN_FSTAB, []), (ON_ROOT, [])]
+)
+def test_backing_file_of_a_loop_device_is_checked_too(image_mount: str, remedies: list[str]) -> None:
+    loop = (
+        "path /bricks/d1/data0\nmount /bricks/d1 xfs rw / 7:0    \nsource /dev/loop0\n"
+        "backing_file /srv/a/brick\nfstab /srv/a/brick xfs loop\nconfigured /srv/a/brick\n"
+    )
+    effects = reboot_effects(
+        lambda _node, words: Result(0, f"@\n{image_mount if words[-1] == '/srv/a/brick' else loop}end\n")
+    )
+    assert [effect.remedy_plan_factory().title for effect in effects] == remedies
+
+
+def test_backing_file_of_a_device_attached_elsewhere_is_not_followed() -> None:
+    (mount,) = parse_mounts(make_response("sh", f"@\n{IN_FSTAB}backing_file /run/host/disk.img\nend\n"), 1)
+    assert mount.required_path == ""
