@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import threading
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -14,6 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.plan import Step
+from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.files import file_checksum_postcondition
 from nasclustergui.machines.scripts import shell
@@ -28,7 +28,7 @@ trap 'rm -f "$part"' EXIT
 trap 'exit 1' HUP PIPE TERM
 cat >"$part" && echo "$2  $part" | sha256sum --check --quiet >&2 && chmod "$3" "$part" && mv -fT "$part" "$1" """
 # The file is held in memory, and parallel uploads would share the workstation's bandwidth anyway.
-_upload_lock = threading.Lock()
+_upload_slot = AdaptiveSemaphore(1)
 
 
 def upload_step(node: str, file: LocalFile, destination: str, *, mode: str = "644") -> Step:
@@ -47,7 +47,7 @@ def upload_step(node: str, file: LocalFile, destination: str, *, mode: str = "64
 
 def run_with_file(node: Node, command: Command, file: LocalFile, job: Job) -> Result:
     """Run the command with the file as its input. Raises InvalidInput, before anything is sent, for a wrong file."""
-    with _upload_lock:
+    with _upload_slot.hold_slot(job):
         job.raise_if_cancelled()
         return node.run(replace(command, stdin=read_verified(file)), job)
 

@@ -2,13 +2,14 @@
 
 import hashlib
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
 
 from nasclustergui.core.command import LocalFile
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.errors import Cancelled, InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import command_line
@@ -43,3 +44,19 @@ def test_plan_and_script_name_the_file() -> None:
     assert step.command_text.endswith(" < '/a b'")
     profile = Profile("lab", (NodeProfile("node1", "10.0.0.1"),))
     assert command_line(step.command, profile, "node1").startswith("cat '/a b' | ssh ")
+
+
+def test_upload_that_waits_for_another_can_be_cancelled(tmp_path: Path) -> None:
+    (tmp_path / "file").write_bytes(CONTENT)
+    file = LocalFile(str(tmp_path / "file"), CHECKSUM)
+    command = upload_step("node1", file, "/b").command
+
+    def cancel_second_upload(*_arguments):
+        job = Job("second upload")
+        second = pool.submit(run_with_file, Mock(), command, file, job)
+        job.cancel()
+        return second.exception(timeout=30)
+
+    with ThreadPoolExecutor() as pool:
+        error = run_with_file(Mock(run=cancel_second_upload), command, file, Job("first upload"))
+    assert isinstance(error, Cancelled)
