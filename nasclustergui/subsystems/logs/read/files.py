@@ -152,6 +152,7 @@ class EntryAssembler:
         self._entry = last
         self._is_new = False
         self._lines: list[str] = []
+        self._pending_length = 0  # The characters in `_lines`, with line breaks
         self._completed: list[LogEntry] = []
 
     def add_line(self, raw: bytes, inode: int, offset: int) -> None:
@@ -179,8 +180,9 @@ class EntryAssembler:
         elif self._entry is None:
             del self.leading_lines[MAX_ENTRY_LINES:]
             self.leading_lines.append(text)
-        elif len(self._lines) < MAX_ENTRY_LINES and len(self._entry.text) < MAX_ENTRY_LENGTH:
+        elif len(self._lines) < MAX_ENTRY_LINES and len(self._entry.text) + self._pending_length < MAX_ENTRY_LENGTH:
             self._lines.append(text)
+            self._pending_length += len(text) + 1
 
     def _finish_entry(self) -> None:
         if self._entry is not None and (self._is_new or any(self._lines)):
@@ -188,6 +190,7 @@ class EntryAssembler:
             self._entry = self._entry._replace(text=text)
             self._completed.append(self._entry)
         self._lines = []
+        self._pending_length = 0
         self._is_new = False
 
     def take_entries(self) -> list[LogEntry]:

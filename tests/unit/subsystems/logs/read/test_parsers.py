@@ -144,6 +144,15 @@ def test_extended_entry_is_returned_again_at_same_position() -> None:
     assert again.text == first.text + "\ntraceback\\xff"
 
 
+def test_long_continuation_lines_stop_at_the_length_limit() -> None:
+    assembler = EntryAssembler("n", "s", parse_gluster_header)
+    for line in [REAL_LINES[0][0], *["x" * 10_000] * 100, REAL_LINES[1][0], "more"]:
+        assembler.add_line(line.encode(), 7, 0)
+    first, second = assembler.take_entries()
+    assert MAX_ENTRY_LENGTH <= len(first.text) <= MAX_ENTRY_LENGTH + 10_000
+    assert second.text.endswith("\nmore")
+
+
 def test_syslog_line_just_after_new_year_gets_the_new_year() -> None:
     new_year = 1_798_761_600  # 2027-01-01 00:00 UTC
     header = syslog_header_parser(0, new_year - 60)("Jan  1 00:00:00 node1 cron: x")
