@@ -229,7 +229,8 @@ class TerminalView(TerminalSurface):
     def wheelEvent(self, event: QWheelEvent) -> None:
         """Scroll, or send arrow keys to a full-screen program unless it handles the mouse itself."""
         if event.modifiers() & Qt.KeyboardModifier.ControlModifier:
-            self.zoom(1 if event.angleDelta().y() > 0 else -1)
+            if vertical_delta := event.angleDelta().y():
+                self.zoom(1 if vertical_delta > 0 else -1)
             return
         self._wheel_delta += event.angleDelta().y()
         line_steps = int(self._wheel_delta / (WHEEL_NOTCH / LINES_PER_NOTCH))

@@ -192,12 +192,12 @@ def test_mouse_events_go_to_the_program_unless_shift_is_held(scene: TerminalScen
     assert view.selection.text() == "htop"
 
 
-def wheel(scene: TerminalScene, notches: int) -> None:
+def wheel(scene: TerminalScene, notches: int, modifier: Mod = Mod.NoModifier) -> None:
     place = QPointF(scene.cell_point(1, 1))
     QApplication.sendEvent(
         scene.tab.view,
         QWheelEvent(
-            place, place, QPoint(), QPoint(0, 120 * notches), Qt.MouseButton.NoButton, Mod.NoModifier,
+            place, place, QPoint(), QPoint(0, 120 * notches), Qt.MouseButton.NoButton, modifier,
             Qt.ScrollPhase.NoScrollPhase, False,
         ),
     )  # fmt: skip
@@ -269,6 +269,15 @@ def test_search_counts_and_steps_through_matches(scene: TerminalScene) -> None:
     scene.until(lambda: bar.count_label.text().endswith("of 7"))
     QTest.keyClick(bar.field, Key.Key_Escape)
     assert not bar.isVisible()
+
+
+def test_ctrl_wheel_zooms_only_when_turned_vertically(scene: TerminalScene) -> None:
+    size = scene.tab.view.fitting_size()
+    wheel(scene, 0, Mod.ControlModifier)
+    assert scene.tab.view.fitting_size() == size
+    wheel(scene, -1, Mod.ControlModifier)
+    assert scene.tab.view.fitting_size() > size
+    scene.key(Key.Key_0, Mod.ControlModifier)
 
 
 def test_zoom_keeps_the_text_and_resizes_the_shell(scene: TerminalScene) -> None:
