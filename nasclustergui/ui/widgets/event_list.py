@@ -161,10 +161,12 @@ class EventList(QListView):
             super().keyPressEvent(event)
 
     def show_events(self, events: Sequence[Event]) -> None:
-        """Show the events, newest first, and keep the current row and the scroll position."""
-        current_row = self.currentIndex().row()
+        """Show the events, newest first, and keep the current event and the scroll position."""
+        current = self.currentIndex().data(EVENT_ROLE)
+        previous_row = self.currentIndex().row()
         position = self.verticalScrollBar().value()
         self._events.show_events(events)
-        if current_row >= 0 and not self.currentIndex().isValid():
-            self.setCurrentIndex(self._events.index(current_row))
+        if current is not None and not self.currentIndex().isValid():
+            row = events.index(current) if current in events else previous_row
+            self.setCurrentIndex(self._events.index(row))
             self.verticalScrollBar().setValue(position)
