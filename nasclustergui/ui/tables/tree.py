@@ -6,7 +6,17 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from PySide6.QtCore import QEvent, QItemSelectionModel, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
+from PySide6.QtCore import (
+    QDeadlineTimer,
+    QEvent,
+    QItemSelectionModel,
+    QModelIndex,
+    QPersistentModelIndex,
+    QPoint,
+    QRect,
+    Qt,
+    Signal,
+)
 from PySide6.QtGui import (
     QContextMenuEvent,
     QEnterEvent,
@@ -35,6 +45,7 @@ from nasclustergui.ui.timers import single_shot_timer
 Index = QModelIndex | QPersistentModelIndex
 _SAMPLED_ROWS = 60  # Measured for the column widths, besides the visible ones
 _MEASURE_DELAY_MS = 400  # For tables with more rows than that
+_MEASURE_INTERVAL_MS = 2000  # Frequent updates of such a table are measured at most this often
 _SelectionMode = QAbstractItemView.SelectionMode
 
 
@@ -112,9 +123,10 @@ class Tree(QTreeView):
             hide_below_width=hide_below_width,
         )
         self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.visible_rows)
-        self._measure_timer = single_shot_timer(self, _MEASURE_DELAY_MS, self.columns.measure)
+        self._measure_timer = single_shot_timer(self, _MEASURE_DELAY_MS, self._measure_columns)
+        self._measure_cooldown = QDeadlineTimer()
         self.expanded.connect(lambda _index: self._measure_timer.start(0))
-        self.verticalScrollBar().valueChanged.connect(self._schedule_measuring)
+        self.verticalScrollBar().valueChanged.connect(lambda _value: self._schedule_measuring())
         self.entered.connect(lambda index: self._set_hover(index.internalId()))
         self.doubleClicked.connect(lambda index: self.row_activated.emit(self._model.key(index)))
         self.restyle()
@@ -158,7 +170,7 @@ class Tree(QTreeView):
         if self.isVisible() and (was_empty or self._model.item_count() <= _SAMPLED_ROWS):
             self.columns.measure()
         else:
-            self._schedule_measuring()
+            self._schedule_measuring(max(_MEASURE_DELAY_MS, self._measure_cooldown.remainingTime()))
 
     @property
     def tree_model(self) -> TreeModel:
@@ -271,9 +283,14 @@ class Tree(QTreeView):
         self.columns.fit()
         super().resizeEvent(event)
 
-    def _schedule_measuring(self) -> None:
-        if not self._measure_timer.isActive() and self.isVisible():
-            self._measure_timer.start(_MEASURE_DELAY_MS)
+    def _schedule_measuring(self, delay_ms: int = _MEASURE_DELAY_MS) -> None:
+        is_due_sooner = self._measure_timer.isActive() and self._measure_timer.remainingTime() <= delay_ms
+        if self.isVisible() and not is_due_sooner:
+            self._measure_timer.start(delay_ms)
+
+    def _measure_columns(self) -> None:
+        self.columns.measure()
+        self._measure_cooldown.setRemainingTime(_MEASURE_INTERVAL_MS)
 
     def _sample_rows(self) -> Iterator[SampledRow]:
         visible_ids = self._visible_rows() if self._model.item_count() > _SAMPLED_ROWS else ()
