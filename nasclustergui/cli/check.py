@@ -26,7 +26,7 @@ from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.units import format_duration
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 
 DEFAULT_TIMEOUT = 30.0  # seconds; Nagios and Icinga abort a check after 60 s, and detecting an offline node takes 8 s
@@ -105,7 +105,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
     verdict = compute_verdict(state, current_problems)
     unreadable = unreadable_reason(state)
     # if every login was rejected, nothing is known about the cluster
-    any_login_accepted = any(node.connection_state is not Link.LOGIN_REFUSED for node in state.nodes.nodes)
+    any_login_accepted = any(node.connection_state is not LinkState.LOGIN_REFUSED for node in state.nodes.nodes)
     if (verdict.severity >= Severity.CRITICAL and any_login_accepted) or not unreadable:
         status = _PLUGIN_STATUSES[verdict.severity]
         label = _plugin_label(verdict.severity)

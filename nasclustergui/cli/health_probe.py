@@ -21,7 +21,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 
@@ -43,7 +43,7 @@ def probe(options: Namespace) -> int:
 
 def summarize_health(state: ClusterState, lacks_password: bool) -> ClusterHealth:
     """Return the overall status. What could not be read for want of a login is not reported as the cluster's fault."""
-    refused = [node for node in state.nodes.nodes if node.connection_state is Link.LOGIN_REFUSED]
+    refused = [node for node in state.nodes.nodes if node.connection_state is LinkState.LOGIN_REFUSED]
     unreadable = unreadable_reason(state)
     if any(node.host_key_untrusted for node in refused):
         title = _("Open the cluster to check the host keys of its nodes.")

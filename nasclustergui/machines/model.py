@@ -10,7 +10,7 @@ from nasclustergui import deprecated_names
 from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.remote.ssh.link import LinkState
 
-Link = LinkState  # The state of the SSH connection to a node.
+Link = LinkState  # The earlier name.
 
 
 @dataclass(frozen=True)

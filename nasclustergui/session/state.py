@@ -17,8 +17,9 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.daemons.coverage import CoverageGap
 from nasclustergui.machines.details.model import MachineDetails
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.registry import configured_subsystems, subsystems
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.discovery import DISCOVERY_UNAVAILABLE, DiscoveryState
 from nasclustergui.session.gaps import find_coverage_gaps
 from nasclustergui.subsystem import NodeComponent, Role, Subsystem
@@ -94,7 +95,7 @@ class ClusterState:
     @cached_property
     def offline_nodes(self) -> frozenset[str]:
         """The unreachable nodes, except those whose services are reported as working by their peers."""
-        unreachable = (node for node in self.nodes.nodes if node.connection_state is Link.LOST)
+        unreachable = (node for node in self.nodes.nodes if node.connection_state is LinkState.LOST)
         return frozenset(
             node.name
             for node in unreachable
@@ -107,7 +108,7 @@ class ClusterState:
         return frozenset(
             node.name
             for node in self.nodes.nodes
-            if node.connection_state is Link.LOST and self._service_responded(node)
+            if node.connection_state is LinkState.LOST and self._service_responded(node)
         )
 
     def _service_responded(self, node: NodeState) -> bool:

@@ -35,8 +35,9 @@ from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines import health as nodes_health
 from nasclustergui.machines.details.model import MachineDetails
-from nasclustergui.machines.model import Link, NodesState
+from nasclustergui.machines.model import NodesState
 from nasclustergui.registry import configured_subsystems
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.discovery import DiscoveryReader, DiscoveryState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -248,7 +249,7 @@ class ClusterController(QObject):
             self.series_store.record(*self._samples.popleft())
         now = wall_time()
         for node in self.state.nodes.nodes:
-            if node.connection_state is Link.LOST and node.last_sample is not None:
+            if node.connection_state is LinkState.LOST and node.last_sample is not None:
                 self.series_store.record_gap(node.name, now)
 
     @Slot()
@@ -282,7 +283,7 @@ class ClusterController(QObject):
             self._scan_again()
         if not was_online:  # whatever made all nodes unreachable may be over
             self.session.nodes.retry_unless_refused(
-                node.name for node in new.nodes if node.connection_state is Link.LOST
+                node.name for node in new.nodes if node.connection_state is LinkState.LOST
             )
         if online - was_online and not self._disk_read_timer.isActive():
             self._disk_read_timer.start()

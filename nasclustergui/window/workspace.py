@@ -40,8 +40,8 @@ from nasclustergui.core.undo import undo_plan
 from nasclustergui.core.units import exact_time, format_percent, short_time
 from nasclustergui.local.files import write_private
 from nasclustergui.machines.health import connection_refusal_title
-from nasclustergui.machines.model import Link
 from nasclustergui.registry import page_modules, subsystems
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error
@@ -496,9 +496,11 @@ def _profile_summary(session: Session) -> str:
 def _staleness_notes(state: ClusterState) -> list[str]:
     """Return short descriptions of what is not up to date."""
     notes = []
-    refused = [node for node in state.nodes.nodes if node.connection_state is Link.LOGIN_REFUSED]
+    refused = [node for node in state.nodes.nodes if node.connection_state is LinkState.LOGIN_REFUSED]
     offline = [
-        node.name for node in state.nodes.nodes if not node.online and node.connection_state is not Link.LOGIN_REFUSED
+        node.name
+        for node in state.nodes.nodes
+        if not node.online and node.connection_state is not LinkState.LOGIN_REFUSED
     ]
     if offline:
         text = ngettext("{names} is not responding", "{names} are not responding", len(offline))

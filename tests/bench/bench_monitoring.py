@@ -13,7 +13,8 @@ import pyqtgraph as pg
 from nasclustergui.core.job import Job
 from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.series import SeriesStore
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.monitoring.metrics import PERCENT, NodeMetric
 from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.subsystems.monitoring.page.totals import CARD_METRICS
@@ -61,7 +62,7 @@ def nodes(count: int) -> NodesState:
         send_rate=8e6,
     )
     return NodesState(
-        tuple(NodeState(f"node{n}", "", connection_state=Link.ONLINE, last_sample=sample) for n in range(count))
+        tuple(NodeState(f"node{n}", "", connection_state=LinkState.ONLINE, last_sample=sample) for n in range(count))
     )
 
 

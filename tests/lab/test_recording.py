@@ -14,11 +14,12 @@ import pytest
 from nasclustergui.core import clock
 from nasclustergui.core.job import Job
 from nasclustergui.core.state_cache import READ_TIME_FIELDS
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.machines.model import NodeState
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.recorder import Recorder
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -93,7 +94,7 @@ def scenario(lab: Lab) -> Iterator[tuple[str, Callable[[ClusterState], bool]]]:
     lab.poweroff(3)
     yield (
         "a node was switched off",
-        lambda state: state.nodes.nodes[2].connection_state is Link.LOST and voters(state) == 2,
+        lambda state: state.nodes.nodes[2].connection_state is LinkState.LOST and voters(state) == 2,
     )
     lab.poweron(3)
     yield "it was switched on", lambda state: is_healthy(state) and state.nodes.nodes[2].online and voters(state) == 3

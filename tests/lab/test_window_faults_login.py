@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.job import Job
 from nasclustergui.local.health_check import check_health
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.window.credential_prompts import CredentialDialog
@@ -51,7 +51,7 @@ def open_window(cluster: Lab, path: Path) -> Iterator[FullWindow]:
 
 
 def refused_nodes(window: FullWindow) -> list[str]:
-    return [node.name for node in window.controller.state.nodes.nodes if node.connection_state is Link.REFUSED]
+    return [node.name for node in window.controller.state.nodes.nodes if node.connection_state is LinkState.REFUSED]
 
 
 def test_wrong_password_is_not_retried_automatically(cluster: Lab, tmp_path: Path, output: Path) -> None:

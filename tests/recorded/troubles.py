@@ -20,7 +20,7 @@ from nasclustergui.machines.details.model import (
     RaidArray,
 )
 from nasclustergui.machines.details.smart import SmartData
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import Member, MemberAlarm
 from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskKind, TaskState, Volume, VolumeType
@@ -127,10 +127,10 @@ def _nodes() -> Iterator[tuple[str, ClusterState]]:
         nodes = (replace(first, **more), *healthy.nodes.nodes[1:])
         return replace(healthy, nodes=replace(healthy.nodes, nodes=nodes))
 
-    yield "a node is silent", node(connection_state=Link.LOST, error="connection timeout")
-    silent = tuple(replace(each, connection_state=Link.LOST, error="no route") for each in healthy.nodes.nodes)
+    yield "a node is silent", node(connection_state=LinkState.LOST, error="connection timeout")
+    silent = tuple(replace(each, connection_state=LinkState.LOST, error="no route") for each in healthy.nodes.nodes)
     yield "all nodes are silent", replace(healthy, nodes=replace(healthy.nodes, nodes=silent))
-    yield "a node refuses us", node(connection_state=Link.REFUSED, error="wrong password")
+    yield "a node refuses us", node(connection_state=LinkState.REFUSED, error="wrong password")
     full = FileSystem("/dev/sda1", "ext4", "/", 100, 4)
     yield (
         "a disk is full",

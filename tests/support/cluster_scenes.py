@@ -12,7 +12,8 @@ from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.keyvalue.nodes.model import Registration
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
@@ -70,7 +71,7 @@ def nodes(now: float | None = None) -> NodesState:
                 name=node.name,
                 host=node.host,
                 rack=node.rack,
-                connection_state=Link.LOST if silent else Link.ONLINE,
+                connection_state=LinkState.LOST if silent else LinkState.ONLINE,
                 error=f"{node.name}: {_('no answer within {time}').format(time='10 s')}" if silent else "",
                 hint=_("Check its power and its network cable.") if silent else "",
                 last_seen_at=seen,
@@ -111,7 +112,7 @@ def healthy() -> ClusterState:
     """Return the same cluster without any problems."""
     state = cluster(storage_scenes.pool(storage_scenes.healthy(), storage_scenes.archive(), at=time.time()))
     good = tuple(
-        replace(n, connection_state=Link.ONLINE, error="", hint="", last_seen_at=state.nodes.read_at)
+        replace(n, connection_state=LinkState.ONLINE, error="", hint="", last_seen_at=state.nodes.read_at)
         for n in state.nodes.nodes
     )
     return replace(state, nodes=NodesState(good, state.nodes.read_at))

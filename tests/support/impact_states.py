@@ -12,7 +12,8 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.model import (
     BackendServer,
@@ -43,7 +44,8 @@ def cluster(
         etcd=EtcdProfile(("https://node1:2379",) if "etcd" in known else ()),
     )
     seen = tuple(
-        NodeState(n, n, connection_state=Link.LOST if n in silent else Link.ONLINE, last_seen_at=1.0) for n in names
+        NodeState(n, n, connection_state=LinkState.LOST if n in silent else LinkState.ONLINE, last_seen_at=1.0)
+        for n in names
     )
     found = {name: now for name, now in known.items() if now is not None}
     return ClusterState(profile, NodesState(seen), found, errors, dict.fromkeys(found, wall_time()))

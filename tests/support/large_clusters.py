@@ -6,7 +6,8 @@ import time
 from collections.abc import Collection
 
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
@@ -36,7 +37,7 @@ def cluster(nodes: int, racks: int, volumes: int, offline_bricks: Collection[tup
     )
     sample = cluster_scenes.sample("node1", now)
     node_states = tuple(
-        NodeState(node.name, node.host, node.rack, Link.ONLINE, last_seen_at=now, last_sample=sample)
+        NodeState(node.name, node.host, node.rack, LinkState.ONLINE, last_seen_at=now, last_sample=sample)
         for node in node_profiles
     )
     gluster = GlusterState(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from nasclustergui.machines.model import Link
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.model import PeerState
 from tests.recorded import pools
@@ -17,7 +17,7 @@ def with_failures(powered_off: tuple[int, ...] = (), offline_bricks: tuple[int, 
     state = cluster_scenes.healthy()
     names = {f"node{n}" for n in powered_off}
     nodes = tuple(
-        replace(node, connection_state=Link.LOST, error="no route to host") if node.name in names else node
+        replace(node, connection_state=LinkState.LOST, error="no route to host") if node.name in names else node
         for node in state.nodes.nodes
     )
     offline = {*powered_off, *offline_bricks}

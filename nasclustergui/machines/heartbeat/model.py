@@ -15,7 +15,16 @@ TTL = 30  # seconds until the store drops a silent node; the heartbeat renews th
 
 
 @dataclass(frozen=True)
-class HeartbeatLogin:
+class TlsPaths:
+    """The paths of a CA certificate, a certificate and its private key on a node."""
+
+    ca: str = ""
+    cert: str = ""
+    key: str = ""
+
+
+@dataclass(frozen=True)
+class HeartbeatLogin(TlsPaths):
     """The heartbeat's credentials. For etcd: certificate paths on the node, plus a user if those are not enough.
 
     Attributes:
@@ -24,9 +33,6 @@ class HeartbeatLogin:
         token: For Consul, an existing ACL token to use instead of creating one.
     """
 
-    ca: str = ""
-    cert: str = ""
-    key: str = ""
     user: str = ""
     password: Secret | None = field(default=None, repr=False)
     keep_password: bool = False

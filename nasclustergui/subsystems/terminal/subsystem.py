@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from nasclustergui.core.i18n import _
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.machines.model import NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeAction, NodeComponent, Subsystem
 
@@ -26,7 +27,7 @@ def terminal_blocker(state: ClusterState, node: NodeState) -> str:
         return state.profile.playback_mode_message
     if state.profile.read_only:
         return _("Terminals are disabled because this cluster's profile is read-only.")
-    if node.connection_state is Link.ONLINE:
+    if node.connection_state is LinkState.ONLINE:
         return ""
     return node.error or _("{node} is not connected yet.").format(node=node.name)
 

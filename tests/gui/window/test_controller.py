@@ -19,7 +19,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.execution.guard import NullLockGuard
-from nasclustergui.machines.model import Link, NodesState
+from nasclustergui.machines.model import NodesState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster.model import GlusterState
@@ -190,7 +191,7 @@ def test_node_seen_again_by_peers_is_reconnected_at_once(
     away = tuple(replace(p, connected=False) if p.node == "node3" else p for p in healthy.peers)
     nodes = session.machines_now.nodes
     session.machines_now = NodesState(
-        tuple(replace(n, connection_state=Link.LOST) if n.name == "node3" else n for n in nodes)
+        tuple(replace(n, connection_state=LinkState.LOST) if n.name == "node3" else n for n in nodes)
     )
     session.pool = replace(healthy, peers=away)
     controller.pollers["gluster"].poll_now()
@@ -208,7 +209,7 @@ def test_lost_node_leaves_gap_in_its_series(qtbot: QtBot, controller: ClusterCon
     session.on_sample("node1", cluster_scenes.sample("node1", now))
     qtbot.waitUntil(lambda: len(controller.series_store.series("node1", "cpu_percent")) > 0, timeout=5000)
     nodes = session.machines_now.nodes
-    lost = tuple(replace(n, connection_state=Link.LOST) if n.name == "node1" else n for n in nodes)
+    lost = tuple(replace(n, connection_state=LinkState.LOST) if n.name == "node1" else n for n in nodes)
     session.machines_now = NodesState(lost, now)
     series = controller.series_store.series("node1", "cpu_percent")
     qtbot.waitUntil(lambda: series.last_value != series.last_value, timeout=5000)  # NaN
@@ -344,7 +345,7 @@ def test_read_deadlines_shrink_when_last_node_is_lost(
         each._read = lambda job: job.sleep(600)
         each.deadline_ms = 3_600_000
     session.machines_now = NodesState(
-        (*nodes[:answering], *(replace(n, connection_state=Link.LOST) for n in nodes[answering:]))
+        (*nodes[:answering], *(replace(n, connection_state=LinkState.LOST) for n in nodes[answering:]))
     )
     controller._on_tick()
     assert (poller._deadline_timer.remainingTime() < 60_000) is hurried
@@ -361,7 +362,7 @@ def test_first_node_back_online_triggers_retry_of_others(
     wait_until_idle(qtbot, controller)
     nodes = session.machines_now.nodes
     for answering in (0, 1, 2):
-        lost = (replace(node, connection_state=Link.LOST) for node in nodes[answering:])
+        lost = (replace(node, connection_state=LinkState.LOST) for node in nodes[answering:])
         session.machines_now = NodesState((*nodes[:answering], *lost))
         controller._on_tick()
     assert session.hurried == [node.name for node in nodes[1:]]

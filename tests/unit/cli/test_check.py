@@ -16,7 +16,8 @@ from nasclustergui.cli import check
 from nasclustergui.cli.check import PluginStatus
 from nasclustergui.core.errors import ServiceDown, StoreError
 from nasclustergui.core.metrics import FileSystem
-from nasclustergui.machines.model import Link, NodesState
+from nasclustergui.machines.model import NodesState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.gluster.model import GlusterState
@@ -43,7 +44,7 @@ def healthy_cluster(**more: Any) -> ClusterState:
 
 
 FULL = replace(ONLINE, last_sample=replace(SAMPLE, filesystems=(FileSystem("/dev/sdb", "xfs", "/b", 100, 1),)))
-REFUSED = replace(ONLINE, connection_state=Link.REFUSED, error="node1: 10.0.0.1 rejected the login of ana")
+REFUSED = replace(ONLINE, connection_state=LinkState.REFUSED, error="node1: 10.0.0.1 rejected the login of ana")
 NODES = {"nodes": 100.0}  # A single reading has no older state to fall back on.
 HANGS = {"gluster": ServiceDown("glusterd hung.")}
 

@@ -15,7 +15,8 @@ from nasclustergui.core.errors import ServiceDown, StoreError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Profile
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import (
@@ -43,11 +44,11 @@ SAMPLE = NodeMetricsSample(
     send_rate=0.0,
     filesystems=(FileSystem("/dev/sdb", "xfs", "/b", 100, 40),),
 )
-ONLINE = NodeState("node1", "10.0.0.1", connection_state=Link.ONLINE, last_seen_at=100.0, last_sample=SAMPLE)
+ONLINE = NodeState("node1", "10.0.0.1", connection_state=LinkState.ONLINE, last_seen_at=100.0, last_sample=SAMPLE)
 LOST = NodeState(
     "node2",
     "10.0.0.2",
-    connection_state=Link.LOST,
+    connection_state=LinkState.LOST,
     error="node2: no route",
     hint="Check the cable.",
     last_seen_at=50.0,
@@ -173,7 +174,7 @@ def test_the_first_sample_has_no_cpu_yet() -> None:
         receive_rate=math.nan,
         send_rate=math.nan,
     )
-    node = NodeState("node1", "10.0.0.1", connection_state=Link.ONLINE, last_sample=sample)
+    node = NodeState("node1", "10.0.0.1", connection_state=LinkState.ONLINE, last_sample=sample)
     shown = status_data(state(nodes=NodesState((node,), 1.0)))["nodes"][0]
     assert (shown["cpu_percent"], shown["memory_percent"], shown["disk_percent"]) == (None, None, None)
 

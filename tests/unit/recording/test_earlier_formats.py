@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.job import Job
-from nasclustergui.machines.model import Link
 from nasclustergui.recording.file import FORMAT
 from nasclustergui.recording.playback import Playback
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -64,7 +64,7 @@ def test_playback_shows_all_recorded_states(session: Session, playback: Playback
             seen |= {server.status for proxy in balancer.balancers for server in proxy.servers}
         seen |= {node.connection_state for node in state.nodes.nodes}
     assert seen >= {"2 members", "3 members", "brick True", "brick False", ServerStatus.UP, ServerStatus.DOWN}
-    assert seen >= {Link.ONLINE, Link.LOST}
+    assert seen >= {LinkState.ONLINE, LinkState.LOST}
 
 
 def test_playback_has_etcd_keys_and_logs(session: Session, playback: Playback) -> None:

@@ -15,7 +15,6 @@ from nasclustergui.core.errors import ServiceDown, Unreachable, Unresponsive
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.machines.manager import NodesManager
-from nasclustergui.machines.model import Link
 from nasclustergui.remote.ssh import connect as ssh_connect
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -93,7 +92,11 @@ def test_offline_node_is_skipped(connect: Callable[..., SshNodes], peers: Callab
     assert not isinstance(caught.value, Unresponsive)
     assert nodes["node1"].run(ECHO).stdout == "x"
     (one, two) = NodesManager(nodes).sample_once(Job("look"), 0.01, FOREVER).nodes
-    assert (one.connection_state, two.connection_state, two.is_unresponsive) == (Link.ONLINE, Link.LOST, False)
+    assert (one.connection_state, two.connection_state, two.is_unresponsive) == (
+        LinkState.ONLINE,
+        LinkState.LOST,
+        False,
+    )
 
 
 def test_hanging_peer_query_causes_no_delay(connect: Callable[..., SshNodes]) -> None:
@@ -123,7 +126,7 @@ def test_read_all_finishes_without_dead_nodes(
         state = one.read_all(Job("status", unlisted=True))
     finally:
         one.close()
-    assert [node.connection_state for node in state.nodes.nodes] == [Link.ONLINE, Link.LOST, Link.LOST]
+    assert [node.connection_state for node in state.nodes.nodes] == [LinkState.ONLINE, LinkState.LOST, LinkState.LOST]
     assert set(state.read_errors) == {"gluster"}  # the reachable node has no GlusterFS
     assert {"node2 is not responding", "node3 is hung"} <= {problem.title for problem in find_problems(state)}
 
@@ -133,7 +136,7 @@ def test_node_without_ssh_banner_is_unresponsive(connect: Callable[..., SshNodes
     skip_slow_nodes(nodes, peer_query(), FOREVER, Job("look"))
     assert isinstance(nodes.link_info("node2").error, Unresponsive)
     node = NodesManager(nodes).current_state().nodes[1]
-    assert (node.connection_state, node.is_unresponsive) == (Link.LOST, True)
+    assert (node.connection_state, node.is_unresponsive) == (LinkState.LOST, True)
 
 
 def test_node_behind_unreachable_jump_host_is_not_blamed(tmp_path: Path) -> None:

@@ -16,7 +16,8 @@ from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.local.files import save_text
-from nasclustergui.machines.model import Link, NodesState
+from nasclustergui.machines.model import NodesState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.commands import container_shell_argv
 from nasclustergui.subsystems.docker.dialogs.access import UnlockManagersDialog
@@ -159,7 +160,7 @@ class DockerPage(ServicePage):
     def set_cluster(self, nodes: NodesState, _series: SeriesStore, _events: Sequence[Event]) -> None:
         """Mark the tasks of an unreachable node as unknown until the swarm has had time to detect the failure."""
         read_at = self._state.swarm_read_at if self._state else 0.0
-        lost = (node for node in nodes.nodes if node.connection_state is Link.LOST)
+        lost = (node for node in nodes.nodes if node.connection_state is LinkState.LOST)
         unreachable = frozenset(
             node.name for node in lost if read_at < (node.last_seen_at or 0.0) + FAILURE_DETECTION_SECONDS
         )

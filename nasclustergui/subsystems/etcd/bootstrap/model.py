@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.machines.heartbeat import files
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
+from nasclustergui.machines.heartbeat.model import HeartbeatStatus, TlsPaths
 from nasclustergui.subsystems.etcd.node_roles.model import EtcdInstallation, PromotionStage
 from nasclustergui.subsystems.etcd.node_roles.settings import with_host
 
@@ -17,10 +17,8 @@ if TYPE_CHECKING:
     from nasclustergui.local.certificates import Certificate
 
 TOKEN_PREFIX = "nasclustergui-"  # Marks the settings of a cluster that the application created.
-MEMBER_TLS_FILES = HeartbeatLogin(
-    ca="/etc/etcd/pki/ca.crt", cert="/etc/etcd/pki/node.crt", key="/etc/etcd/pki/node.key"
-)
-WORKER_FILES = HeartbeatLogin(ca=files.CA_PATH, cert=files.CERTIFICATE_PATH, key=files.KEY_PATH)
+MEMBER_TLS_FILES = TlsPaths(ca="/etc/etcd/pki/ca.crt", cert="/etc/etcd/pki/node.crt", key="/etc/etcd/pki/node.key")
+WORKER_FILES = TlsPaths(ca=files.CA_PATH, cert=files.CERTIFICATE_PATH, key=files.KEY_PATH)
 DROP_IN_PATH = "/etc/systemd/system/etcd.service.d/nascluster.conf"
 
 
@@ -83,7 +81,7 @@ class EtcdNodeFacts:
         return self.is_configured_by_app and (self.installation.running or bool(self.installation.data_dir_entries))
 
     @property
-    def certificate_files(self) -> HeartbeatLogin:
+    def certificate_files(self) -> TlsPaths:
         if self.spec.is_manager:
             return MEMBER_TLS_FILES
         return self.heartbeat.login if self.heartbeat.login.cert else WORKER_FILES

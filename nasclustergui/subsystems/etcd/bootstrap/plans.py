@@ -18,7 +18,7 @@ from nasclustergui.core.plan import Consequence, Step, in_parallel
 from nasclustergui.local.certificates import Certificate, covers_host, is_signed_by
 from nasclustergui.local.paths import cluster_folder_name
 from nasclustergui.machines.heartbeat.commands import settings_values
-from nasclustergui.machines.heartbeat.model import HeartbeatSettings
+from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings
 from nasclustergui.subsystems.etcd.bootstrap import steps
 from nasclustergui.subsystems.etcd.bootstrap.checks import require_ready_to_bootstrap, require_trusted_ca
 from nasclustergui.subsystems.etcd.bootstrap.model import (
@@ -199,8 +199,9 @@ def _network_settings(spec: EtcdNodeSpec) -> dict[str, str]:
 def _heartbeat_steps(facts: BootstrapFacts, node: EtcdNodeFacts) -> tuple[Step, ...]:
     spec = node.spec
     status = node.heartbeat
-    login = node.certificate_files
-    if facts.cluster_exists:  # Keep an etcd user that was configured since.
+    paths = node.certificate_files
+    login = HeartbeatLogin(ca=paths.ca, cert=paths.cert, key=paths.key)
+    if facts.cluster_exists or paths == status.login:  # Keep an etcd user that is already configured.
         login = replace(login, user=status.login.user, keep_password=status.has_password)
     endpoints = status.endpoints if set(facts.endpoints) <= set(status.endpoints) else facts.endpoints
     settings = HeartbeatSettings(name=spec.name, ip=spec.address, role=str(spec.role), endpoints=endpoints, login=login)

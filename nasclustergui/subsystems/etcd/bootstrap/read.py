@@ -16,7 +16,7 @@ from nasclustergui.local.authority import StoredAuthority, local_certificate_dir
 from nasclustergui.local.certificates import Certificate, parse_certificate, public_key
 from nasclustergui.local.files import read_file
 from nasclustergui.machines.heartbeat.commands import read_heartbeat
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.heartbeat.model import TlsPaths
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.etcd.bootstrap.model import (
@@ -66,7 +66,7 @@ def _read_node(node: Node, spec: EtcdNodeSpec, job: Job) -> EtcdNodeFacts:
     return facts
 
 
-def _complete_certificate(files: CertificateFiles, paths: HeartbeatLogin) -> Certificate | None:
+def _complete_certificate(files: CertificateFiles, paths: TlsPaths) -> Certificate | None:
     if paths.ca not in files.contents or paths.key not in files.public_keys:
         return None
     with suppress(InvalidInput):

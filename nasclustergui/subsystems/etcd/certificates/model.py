@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.i18n import _
 from nasclustergui.local.certificates import Certificate
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.heartbeat.model import TlsPaths
 
 
 class CertificateUse(StrEnum):
@@ -45,7 +45,7 @@ class RunningMember:
 
     node: str
     client_url: str
-    tls_files: HeartbeatLogin
+    tls_files: TlsPaths
     is_ready: bool  # It serves clients only once it has joined its cluster.
 
 

@@ -19,7 +19,7 @@ from nasclustergui.local.certificates import Certificate, parse_certificate
 from nasclustergui.local.files import read_file
 from nasclustergui.machines.certificates import PRINT_CERTIFICATES_SCRIPT
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.heartbeat.model import TlsPaths
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.etcd.certificates.model import (
@@ -142,10 +142,10 @@ def _running_member(node: str, settings: Mapping[str, str]) -> Iterator[RunningM
     if settings.get("state") not in ("active", "activating") or "ETCD_CERT_FILE" not in settings:
         return
     prefix = "ETCD_PEER_" if "ETCD_PEER_CERT_FILE" in settings else "ETCD_"  # A peer certificate is also a client's.
-    login = HeartbeatLogin(
+    tls_files = TlsPaths(
         ca=settings.get("ETCD_TRUSTED_CA_FILE", ""),
         cert=settings[f"{prefix}CERT_FILE"],
         key=settings.get(f"{prefix}KEY_FILE", ""),
     )
     url = settings.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")[0]
-    yield RunningMember(node, url, login, is_ready=settings["state"] == "active")
+    yield RunningMember(node, url, tls_files, is_ready=settings["state"] == "active")

@@ -12,7 +12,7 @@ from nasclustergui.core.plan import Consequence, Step, location_label
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.authority import StoredAuthority, local_certificate_dir, with_client_files
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.heartbeat.model import TlsPaths
 from nasclustergui.session.session import CERTIFICATES_DRIVER
 
 _READ_BACK_TIMEOUT = 2.0
@@ -41,7 +41,7 @@ def issue_workstation_certificate(profile: Profile) -> Step:
     return step.with_postconditions(_has_new_certificate(_WORKSTATION, path))
 
 
-def issue_node_certificate(node: str, files: HeartbeatLogin, *, owner: str, hosts: Sequence[str] = ()) -> Step:
+def issue_node_certificate(node: str, files: TlsPaths, *, owner: str, hosts: Sequence[str] = ()) -> Step:
     """Install the CA certificate, a new key and its certificate. With `hosts`, it is also a server certificate.
 
     Only the three paths of `files` are used.

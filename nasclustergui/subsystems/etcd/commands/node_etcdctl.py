@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from nasclustergui.core.command import Command
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.heartbeat.model import TlsPaths
 from nasclustergui.machines.scripts import shell
 
 _RETRY_SECONDS = 120
@@ -31,7 +31,7 @@ etcdctl get --print-value-only "/cluster/nodes/$NODE_NAME/role"
 READ_REGISTERED_ROLE = shell(_REGISTERED_ROLE_SCRIPT, SETTINGS_PATH)
 
 
-def etcdctl_script(script: str, *arguments: str, endpoints: Sequence[str], tls_files: HeartbeatLogin) -> Command:
+def etcdctl_script(script: str, *arguments: str, endpoints: Sequence[str], tls_files: TlsPaths) -> Command:
     """Run a script in which etcdctl is logged in, and `retry COMMAND` repeats a command for up to two minutes."""
     login = (",".join(endpoints), tls_files.ca, tls_files.cert, tls_files.key)
     return shell(_PRELUDE + script, *login, *arguments, timeout=_RETRY_SECONDS + 60.0)

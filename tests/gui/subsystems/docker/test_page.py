@@ -19,7 +19,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.units import NBSP
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.docker.health import problems
 from nasclustergui.subsystems.docker.logs import ContainerLogLine, ContainerLogQuery
 from nasclustergui.subsystems.docker.model import Container, DockerState, UpdateStatus
@@ -129,7 +130,9 @@ def test_tasks_of_unreachable_node_are_unknown_until_swarm_notices(page: DockerP
     state = states.busy()
     book = SeriesStore()
     for late, shown in (0, ("2/3", "unknown")), (60, ("3/3", "ok")):
-        lost = NodeState("node3", "10.20.0.13", connection_state=Link.LOST, last_seen_at=state.swarm_read_at - late)
+        lost = NodeState(
+            "node3", "10.20.0.13", connection_state=LinkState.LOST, last_seen_at=state.swarm_read_at - late
+        )
         page.set_cluster(NodesState((lost,)), book, ())
         badge = find_row(page.body, "shop_web").cells[1]
         assert (badge.text, badge.state) == shown

@@ -21,7 +21,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.units import NBSP
-from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.model import NodesState, NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystem import Chart
 from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.subsystems.monitoring.page.totals import CARD_METRICS, TotalsRow, compute_trends
@@ -93,7 +94,7 @@ def nodes(count: int, lost: frozenset[int] = frozenset()) -> NodesState:
             NodeState(
                 f"node{n + 1}",
                 "",
-                connection_state=Link.LOST if n in lost else Link.ONLINE,
+                connection_state=LinkState.LOST if n in lost else LinkState.ONLINE,
                 last_sample=sample,
                 cores=8,
             )

@@ -17,7 +17,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.job import Job
-from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.machines.model import NodeState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.subsystems.docker import resource_usage
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.health import problems
@@ -122,7 +123,7 @@ def test_subsystem_is_invisible_without_docker(capsys: pytest.CaptureFixture[str
         assert DOCKER.incomplete_nodes(state, PROFILE) == DOCKER.settings(state) == {}
         assert (DOCKER.health_summary(state), DOCKER.version(state), DOCKER.stale_parts_text(state)) == ("", "", "")
         assert DOCKER.setup_suggestion(state, ()) is None
-        assert DOCKER.outage_text(state, NodeState("node1", "", connection_state=Link.LOST), ("node1",)) == ""
+        assert DOCKER.outage_text(state, NodeState("node1", "", connection_state=LinkState.LOST), ("node1",)) == ""
         assert DOCKER.status_json(state) == {"docker": None}
         DOCKER.print_status(state, None)
     DOCKER.print_status(None, NasError("no node answers"))
@@ -291,7 +292,7 @@ def test_nodes_outside_swarm_and_first_step_suggestion() -> None:
 def test_effect_of_unreachable_node_is_described() -> None:
     state = with_engine(4, container("db"))
     state = replace(state, services=(service("web", task(1, 4)),), swarm_read_at=1000.0)
-    node = NodeState("node4", "", connection_state=Link.LOST, last_seen_at=990.0)
+    node = NodeState("node4", "", connection_state=LinkState.LOST, last_seen_at=990.0)
     text = DOCKER.outage_text(state, node, ("node4",))
     assert text == "1 task is waiting to be rescheduled. Standalone containers on this node: db."
     assert not DOCKER.is_serving(state, node)

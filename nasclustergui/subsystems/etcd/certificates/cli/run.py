@@ -20,7 +20,7 @@ from nasclustergui.core.plan import Step, location_label
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH
 from nasclustergui.local.authority import StoredAuthority, missing_authority_error
-from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.heartbeat.model import TlsPaths
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.certificates import plans, steps
 from nasclustergui.subsystems.etcd.certificates.model import CertificateFile, CertificateInventory
@@ -118,7 +118,7 @@ def _build_step(profile: Profile, options: Namespace) -> Step:
             paths = (options.ca, options.certificate, options.key)
             if len({path for path in paths if path.startswith("/")}) < len(paths):
                 raise InvalidInput(_("The three files need different, absolute paths."))
-            files = HeartbeatLogin(*paths)
+            files = TlsPaths(*paths)
             return steps.issue_node_certificate(options.node, files, owner=options.owner, hosts=options.hosts)
         case "connect":
             return steps.add_etcd_to_profile(options.endpoints)
