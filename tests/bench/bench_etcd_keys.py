@@ -179,6 +179,7 @@ def _timed(
     while not until():
         QApplication.processEvents()
         time.sleep(0.0005)
+    tick()  # the last turn, which may be the only one
     _section(app).table.viewport().grab()
     took = clock.nsecsElapsed() / 1e9
     probe.stop()
