@@ -83,6 +83,11 @@ def run_form(window: FullWindow, form: FormDialog) -> None:
     assert job.state is JobState.DONE, f"{job.error!r}\n{job.output}"
 
 
+def is_nfs_set_up_everywhere(window: FullWindow) -> bool:
+    nfs = window.controller.state.state_of(SHARE_SUBSYSTEM).nfs
+    return nfs.config is not None and all(server.config for server in nfs.servers)
+
+
 def create_share_and_export(window: FullWindow) -> None:
     user = open_form(window, "share.users.create", AddSmbUserDialog)
     window.type(user.name, SMB_USER)
@@ -93,7 +98,7 @@ def create_share_and_export(window: FullWindow) -> None:
     window.type(share.name, SHARE)
     run_form(window, share)
     run_form(window, open_form(window, "share.nfs.setup", NfsSetupDialog))
-    window.wait(lambda: window.controller.state.state_of(SHARE_SUBSYSTEM).nfs.config, "the NFS servers", TIMEOUT)
+    window.wait(lambda: is_nfs_set_up_everywhere(window), "the NFS servers", TIMEOUT)
     export = open_form(window, "share.nfs.create", NfsExportDialog)
     window.type(export.name, SHARE)
     window.type(export.directory, SHARE)
