@@ -54,6 +54,7 @@ TROUBLES = {
     "node2 exports a directory that has been replaced": with_servers(SERVING, "node2", replaced_dir_export_ids=(1,)),
     "NFS 3 clients cannot mount from node2": with_servers(SERVING_NFS3, "node2", has_mount_service=False),
     "NFS-Ganesha or its CTDB event script is disabled on node2": with_servers(SERVING, "node2", starts_at_boot=False),
+    "The NFS-Ganesha configuration on node2 has a syntax error": with_servers(SERVING, "node2", syntax_error_line=7),
     "NFS-Ganesha on node2 has failed": with_servers(NOT_SET_UP, "node2", has_failed_unmanaged_server=True),
 }
 

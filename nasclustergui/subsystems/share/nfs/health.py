@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
 from nasclustergui.subsystems.share.nfs.model import NfsServer
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 
@@ -38,6 +39,22 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
     for server in clustered_servers(state):
         if problem := _server_problem(state, server):
             yield problem
+        if server.syntax_error_line:
+            yield _syntax_problem(server)
+
+
+def _syntax_problem(server: NfsServer) -> Problem:
+    text = _("Check {file} near line {line}. NFS-Ganesha may fail at its next start.")
+    return Problem(
+        key=f"share/nfs/syntax/{server.node}",
+        severity=Severity.WARN,
+        title=_("The NFS-Ganesha configuration on {node} has a syntax error").format(node=server.node),
+        text=text.format(file=CONFIG_FILE, line=server.syntax_error_line),
+        action=_setup_action(),
+        subject=server.node,
+        hidden_by_outage_of=server.node,
+        silenced_with_nodes=(server.node,),
+    )
 
 
 def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
@@ -47,7 +64,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
     missing = [export for export in state.nfs.exports if not server.serves(export) and export not in unavailable]
     fails_clients = any(state.addresses_on(node) or not state.nfs.serving_nodes(export) for export in missing)
     log = _("See /var/log/ganesha/ganesha.log on the node.")
-    repair = Action("share.nfs.setup", subject="", label=_("Set up NFS…"))
+    repair = _setup_action()
     action = _show_action()
     if server.error:
         title = _("The status of the NFS server on {node} cannot be read")
@@ -95,6 +112,10 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         hidden_by_outage_of=node,
         silenced_with_nodes=(node,),
     )
+
+
+def _setup_action() -> Action:
+    return Action("share.nfs.setup", subject="", label=_("Set up NFS…"))
 
 
 def _show_action() -> Action:

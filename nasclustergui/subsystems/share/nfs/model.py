@@ -92,6 +92,7 @@ class NfsServer:
         error: Why it cannot be read. `config` is then the last known one.
         config: None unless the application has set up NFS on it.
         config_text: The configuration file as it is on the node.
+        syntax_error_line: Where that file is malformed. Stored, because a recording may mask parts of the text.
         responds: Whether Ganesha answers NFS requests.
         restarts: How often systemd has restarted Ganesha after it ended unexpectedly.
         loaded_export_ids: The exports that the running Ganesha has loaded.
@@ -107,6 +108,7 @@ class NfsServer:
     error: str = ""
     config: NfsConfig | None = None
     config_text: str = ""
+    syntax_error_line: int | None = None
     starts_at_boot: bool = False
     responds: bool = False
     in_grace: bool = False

@@ -18,6 +18,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpect
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, parse_config
 from nasclustergui.subsystems.share.nfs.model import NfsServer, NfsState, UnmanagedExport
+from nasclustergui.subsystems.share.nfs.syntax import find_syntax_error
 
 _QUERIES = 4  # That read.sh makes in a row
 _PSEUDO_ROOT_ID = 0
@@ -61,6 +62,7 @@ def parse_server(node: str, result: Result) -> NfsServer:
         node=node,
         config=config,
         config_text=text,
+        syntax_error_line=find_syntax_error(text),
         starts_at_boot=tags.get("UnitFileState") == ["enabled"] and "event_script_disabled" not in tags,
         responds="responds" in tags,
         in_grace="grace" in tags,
