@@ -45,15 +45,9 @@ class AgentComparison:
         return state
 
     def _find_split_agents(self, state: ConsulState, leader: str, asked: set[str], job: Job) -> tuple[str, ...]:
-        def is_in_other_cluster(node: str, job: Job) -> bool:
-            agent = self._client.for_node(node)
-            # After an election, an agent can still name the former leader, but has the new one as a peer.
-            return agent.read_leader_address(job) not in ("", leader) and leader not in read_peers(agent, job)
-
         suspects = {server.profile_node for server in state.servers if not server.is_healthy_voter}
         suspects.update(state.absent_agents)
-        answers = gather_outcomes({node: partial(is_in_other_cluster, node) for node in sorted(suspects & asked)}, job)
-        return tuple(node for node, answer in answers.items() if answer is True)
+        return agents_in_other_cluster(self._client, suspects & asked, leader, job)
 
     def _failing_checks(self, state: ConsulState, asked: set[str], job: Job) -> list[ConsulCheck]:
         with_checks = {check.node for check in state.checks if check.is_run_by_agent}
@@ -68,6 +62,18 @@ class AgentComparison:
             if not isinstance(checks, NasError)
             for check in checks
         ]
+
+
+def agents_in_other_cluster(client: ConsulClient, nodes: Collection[str], leader: str, job: Job) -> tuple[str, ...]:
+    """Return the nodes whose agent responds and belongs to a cluster without the server at the address `leader`."""
+
+    def is_in_other_cluster(node: str, job: Job) -> bool:
+        agent = client.for_node(node)
+        # After an election, an agent can still name the former leader, but has the new one as a peer.
+        return agent.read_leader_address(job) not in ("", leader) and leader not in read_peers(agent, job)
+
+    answers = gather_outcomes({node: partial(is_in_other_cluster, node) for node in sorted(nodes)}, job)
+    return tuple(node for node, answer in answers.items() if answer is True)
 
 
 def with_agent_checks(state: ConsulState, agent_checks: Sequence[ConsulCheck]) -> ConsulState:

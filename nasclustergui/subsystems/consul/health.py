@@ -80,7 +80,7 @@ def _split_problem(state: ConsulState) -> Problem:
         key="consul/split",
         severity=Severity.CRITICAL,
         title=_("Consul is split into separate clusters"),
-        text=wording.split_brain_text(state),
+        text=wording.split_brain_text(state.queried_agent, state.split_brain_agents),
         advice=(wording.split_brain_advice(),),
         action=_show_servers(),
         subject=state.datacenter,

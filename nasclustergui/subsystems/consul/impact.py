@@ -26,7 +26,9 @@ def impact(state: ConsulState, scenario: FailureScenario) -> Iterator[FailureEff
     ):
         yield FailureEffect(Harm.UNKNOWN, unknown, _("Consul has no leader."))
     if state.split_brain_agents:
-        yield FailureEffect(Harm.UNKNOWN, unknown, split_brain_text(state), split_brain_advice())
+        yield FailureEffect(
+            Harm.UNKNOWN, unknown, split_brain_text(state.queried_agent, state.split_brain_agents), split_brain_advice()
+        )
     if state.all_voter_statuses_known and takes_voter_offline(state, scenario.failed_nodes):
         yield _quorum_effect(state, scenario)
     yield from _service_effects(state, scenario)

@@ -36,6 +36,7 @@ from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
 from nasclustergui.subsystems.consul.read import DatacenterReader, read_agent_checks, read_locks
 from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.read import survey_quorum
+from nasclustergui.subsystems.consul.split_brain import SplitBrainCheck, writes_keys
 
 MAX_AGENT_QUERIES = 3
 _ADDRESSES = Command(
@@ -53,6 +54,7 @@ class ConsulManager(Manager[ConsulState]):
         self._agent_queries = AdaptiveSemaphore(MAX_AGENT_QUERIES)
         self._readers: dict[str, DatacenterReader] = {}
         self._comparison = AgentComparison(self._client)
+        self._split_brain_check = SplitBrainCheck()
         self._node_records = NodeRecords(StoreKind.CONSUL)
         self._node_addresses: dict[str, list[str]] = {}
 
@@ -157,6 +159,7 @@ class ConsulManager(Manager[ConsulState]):
     def invalidate_cache(self) -> None:
         self._readers.clear()
         self._comparison.expire()
+        self._split_brain_check.expire()
 
     def allow_retry(self) -> None:
         self.invalidate_cache()
@@ -172,6 +175,8 @@ class ConsulManager(Manager[ConsulState]):
         return replanner.read_cached(ConsulState, self.read_once)
 
     def check_precondition(self, step: Step, job: Job) -> None:
+        if writes_keys(step):
+            self._split_brain_check.require_single_cluster(self.client, self.cluster.nodes.online_names(), job)
         if step.precondition:
             DRIVERS.preconditions[step.precondition](self, step, job)
 

@@ -45,7 +45,7 @@ def require_leader(state: ConsulState) -> None:
         hint = _("Check that a majority of the Consul servers is running and connected.")
         raise InvalidInput(_("Consul has no leader."), hint=hint)
     if state.split_brain_agents:
-        raise InvalidInput(split_brain_text(state), hint=split_brain_advice())
+        raise InvalidInput(split_brain_text(state.queried_agent, state.split_brain_agents), hint=split_brain_advice())
 
 
 def require_own_datacenter(state: ConsulState) -> None:

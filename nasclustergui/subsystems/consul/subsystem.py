@@ -28,6 +28,7 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     pending_recovery = lazy_hook("reboot")
     steps_after_maintenance = lazy_hook("reboot")
     lifecycle_steps = lazy_hook("lifecycle")
+    plan_consequence = lazy_hook("split_brain")
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("node_status")
     online_nodes = lazy_hook("node_status")

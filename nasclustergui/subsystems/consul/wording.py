@@ -123,9 +123,9 @@ def no_leader_text() -> str:
     return _("Nothing can be written, and the services and checks shown may be out of date.")
 
 
-def split_brain_text(state: ConsulState) -> str:
+def split_brain_text(agent: str, other_agents: tuple[str, ...]) -> str:
     text = _("{node} reports a different leader than {others}. Each cluster has its own keys, locks and services.")
-    return text.format(node=state.queried_agent, others=summarize_names(state.split_brain_agents))
+    return text.format(node=agent, others=summarize_names(other_agents))
 
 
 def split_brain_advice() -> str:
