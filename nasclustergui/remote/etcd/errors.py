@@ -145,6 +145,11 @@ def to_store_error(failures: Sequence[RpcFailed], context: CallContext, *, maybe
     return StoreError(message, hint=hint, details=details, outcome_unknown=maybe_applied and context.is_write, **flags)
 
 
+def is_specific_to_request(error: StoreError) -> bool:
+    """Return whether a read failed because of the key or revision that it asked for, so that others may succeed."""
+    return "permission denied" in error.details or "required revision" in error.details
+
+
 def _refusal_texts(failure: RpcFailed, context: CallContext) -> tuple[str, str]:
     for text, build_texts in _REFUSALS.items():
         if text in failure.text:

@@ -19,7 +19,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd.connection import MemberConnection, with_login_retry
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
-from nasclustergui.remote.etcd.errors import CallContext, RetryAction, RpcFailed, to_store_error
+from nasclustergui.remote.etcd.errors import CallContext, RetryAction, RpcFailed, is_specific_to_request, to_store_error
 from nasclustergui.remote.etcd.tls import TlsFiles, load_tls, probe_tls_error
 
 if TYPE_CHECKING:
@@ -304,7 +304,7 @@ class EtcdSession:
                 "KV.Range", request, key_for_errors=key_for_errors, timeout_seconds=timeout_seconds, job=job
             )
         except StoreError as error:
-            if self.recorder is not None and not error.permission_denied:
+            if self.recorder is not None and not is_specific_to_request(error):
                 self.recorder.record_key_read_outcome(error)
             raise
         if self.recorder is not None:

@@ -8,15 +8,18 @@ from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.recording import etcd_recorder as recording
 from nasclustergui.recording.etcd_keys import RecordedKeyStore
 from nasclustergui.recording.etcd_recorder import ETCD_SOURCE, EtcdRecorder
 from nasclustergui.recording.file import StreamEntry
 from nasclustergui.remote.etcd.client import EtcdClient
+from nasclustergui.remote.etcd.users import call_auth_method, user_add
 from nasclustergui.remote.keyvalue.types import Delete, KeyValue, Put
 from tests.support.etcd_cluster import EtcdCluster, Pki, require_etcd, wait_for
 
@@ -103,3 +106,27 @@ def test_large_store_records_only_own_keys(client: EtcdClient, monkeypatch: pyte
     monkeypatch.setattr(recording, "MAX_BYTES", 3)
     notes = start_recording(client)
     assert (notes.spans, notes.keys()) == ([], [])
+
+
+def test_only_an_outage_marks_all_keys_unreadable(tmp_path: Path, request: pytest.FixtureRequest) -> None:
+    require_etcd()
+    pki = Pki(tmp_path / "pki")
+    cluster = EtcdCluster(tmp_path, pki, size=1)
+    request.addfinalizer(cluster.stop)
+    pki.sign("client")
+    cluster.start(0)
+    files = {"ca": pki.path("ca.crt"), "cert": pki.path("client.crt"), "key": pki.path("client.key")}
+    with closing(EtcdClient(EtcdProfile(cluster.endpoints, **files))) as client:
+        client.recorder = Mock()
+        with pytest.raises(StoreError, match="revision"):
+            client.get("/a", revision=1000)
+        user_add(client, "root", password=None)
+        call_auth_method(client, "UserGrantRole", user="root", role="root")
+        call_auth_method(client, "Enable")
+        with pytest.raises(StoreError, match="permission to read /a"):
+            client.get("/a")
+        client.recorder.record_key_read_outcome.assert_not_called()
+        cluster.kill(0)
+        with pytest.raises(StoreError) as outage:
+            client.get("/a", timeout_seconds=1.0)
+        client.recorder.record_key_read_outcome.assert_called_once_with(outage.value)
