@@ -26,7 +26,7 @@ while os.getppid() != 1:
                     file.write(os.urandom(dice.randint(2_000, 150_000)))
             with open(dice.choice(glob.glob(f"{top}/{dice.choice(folders)}/*.od?")), "rb") as file:
                 file.read()
-        except OSError:
+        except (OSError, IndexError):  # no files are found while the volume is unavailable
             time.sleep(1)
 """
 BROWSER = """
