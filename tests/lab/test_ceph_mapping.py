@@ -28,7 +28,7 @@ def test_image_is_mapped_written_unmapped_and_mapped_again(cluster: Lab) -> None
     with CephWindow.on(cluster) as window:
         window.wait_state(lambda state: not any(host.error for host in state.hosts))
         job = window.run("images.map:vms/disk", node="node2", at_boot=True)
-        assert job.result_text == "vms/disk is /dev/rbd0 on node2."
+        assert job.result_text == "vms/disk is mapped to /dev/rbd0 on node2."
         in_guest("mkfs.ext4 -q /dev/rbd0 && mount /dev/rbd0 /mnt && echo kept > /mnt/file")
         for command in ("delete vms/disk", "delete vms/disk --permanently", "map vms/disk node1", "map vms/disk node2"):
             assert "mapped on node2" in run(f"ceph image {command} --yes", Exit.INVALID)
