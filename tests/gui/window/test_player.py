@@ -274,11 +274,15 @@ def test_bar_and_dialog_have_accessible_names_and_no_clipped_text(opener: Cluste
     with qtbot.waitSignal(opener.player.settled, timeout=60_000):
         opener.player.bar.compare_button.click()
     dialog = next(each for each in QApplication.topLevelWidgets() if isinstance(each, CompareDialog))
+
+    def check_widgets() -> None:
+        for window in (opener.player.bar, dialog):
+            assert [*widget_checks.find_unnamed(window), *widget_checks.find_truncated(window)] == []
+
     for size in ((1440, 900), (1024, 640)):
         opener.main_window.resize(*size)
         QApplication.processEvents()
-        for window in (opener.player.bar, dialog):
-            assert [*widget_checks.find_unnamed(window), *widget_checks.find_truncated(window)] == []
+        qtbot.waitUntil(check_widgets)  # Nested layouts take several turns of the event loop.
     dialog.close()
 
 
