@@ -168,7 +168,7 @@ def test_narrow_token_is_named(cluster: Lab, consul: ConsulApi, monkeypatch: pyt
         keys = open_keys(app)
         app.wait(lambda: row(keys, "/public/"), "the readable folder")
         assert row(keys, "/private/") is None
-        assert "lacks permission to read some keys" in keys.action_bar.status()
+        assert "is not allowed to read all keys" in keys.action_bar.status()
         app.shot(output, "consul-keys-narrow-token")
 
 
