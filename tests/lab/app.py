@@ -344,11 +344,16 @@ class App:
 
     def shot(self, folder: Path, name: str, widget: QWidget | None = None) -> Path:
         """Save a screenshot of the window, or of `widget`."""
-        folder.mkdir(parents=True, exist_ok=True)
-        pause(150)
-        path = folder / f"{name}.png"
-        assert (widget or self.frame).grab().save(str(path), "PNG", 80)  # fast to write, and only slightly larger
-        return path
+        return save_when_settled(widget or self.frame, folder / f"{name}.png")
+
+
+def save_when_settled(widget: QWidget, path: Path) -> Path:
+    """Save a screenshot after several turns of the event loop, which nested layouts need even on a busy machine."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    for _turn in range(10):
+        pause(15)
+    assert widget.grab().save(str(path), "PNG", 80)  # fast to write, and only slightly larger
+    return path
 
 
 def drag_arguments(start: QPoint, end: QPoint, steps: int = 14) -> list[str]:

@@ -16,7 +16,7 @@ from nasclustergui.ui.theme import style
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.controller import ClusterController
 from nasclustergui.window.main_window import MainWindow
-from tests.lab.app import WAIT_TIMEOUT, pause, wait_for
+from tests.lab.app import WAIT_TIMEOUT, save_when_settled, wait_for
 from tests.lab.monitored_app import visible_texts
 
 D = TypeVar("D", bound=QDialog)
@@ -114,6 +114,4 @@ class FullWindow:
 
     def shot(self, folder: Path, name: str, widget: QWidget | None = None) -> None:
         """Save a screenshot of the window, or of `widget`."""
-        folder.mkdir(parents=True, exist_ok=True)
-        pause(150)
-        assert (widget or self.frame).grab().save(str(folder / f"{name}.png"), "PNG", 80)
+        save_when_settled(widget or self.frame, folder / f"{name}.png")
