@@ -11,6 +11,7 @@ from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
+import shiboken6
 from PySide6.QtCore import QModelIndex, QSize, Qt
 from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QApplication
@@ -121,6 +122,18 @@ def test_create_a_volume(live: DrivenWindow) -> None:
     QTest.keyClick(dialog.auto_assign_button, Qt.Key.Key_Space)  # Fills in the form's bricks
     live.click_button("Review plan…", dialog)
     assert "photos" in run_plan(live).title
+
+
+def test_discarded_volume_dialog_gets_no_late_result(live: DrivenWindow) -> None:
+    live.click_page("GlusterFS")
+    live.click_button("Create volume…")
+    dialog = live.shown(CreateVolumeDialog)
+    on_outcome = Mock()
+    dialog.directory_inspector.inspect_callback({}, on_outcome, on_outcome)
+    dialog.discarded.emit()
+    shiboken6.delete(dialog)
+    settle(live.opener.jobs)
+    on_outcome.assert_not_called()
 
 
 def test_see_which_volume_is_fullest(demo: DrivenWindow) -> None:

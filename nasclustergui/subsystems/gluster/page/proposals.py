@@ -192,7 +192,7 @@ class VolumeProposals(QObject):
             existing = None
         dialog: S = existing or self._register_dialog(attribute, factory())
         if self._context.connected:
-            dialog.directory_inspector.inspect_callback = self._inspect_directories
+            dialog.directory_inspector.inspect_callback = partial(self._inspect_directories, dialog)
         dialog.directory_inspector.invalidate()
         self._update_dialogs()
         dialog.open()
@@ -211,9 +211,13 @@ class VolumeProposals(QObject):
             setattr(self, attribute, None)
 
     def _inspect_directories(
-        self, wanted: Mapping[str, Sequence[str]], done: Callable[[BrickPathsByNode], object], failed: ErrorCallback
+        self,
+        dialog: QWidget,
+        wanted: Mapping[str, Sequence[str]],
+        done: Callable[[BrickPathsByNode], object],
+        failed: ErrorCallback,
     ) -> None:
-        self._context.read(self, lambda pool, job: inspect_brick_paths(pool, wanted, job), done, failed)
+        self._context.read(dialog, lambda pool, job: inspect_brick_paths(pool, wanted, job), done, failed)
 
     def _plan_create(self, dialog: CreateVolumeDialog) -> Plan:
         name = dialog.form.volume_name()
