@@ -289,8 +289,8 @@ RULES: tuple[tuple[str, str, str], ...] = (
     ),
     (
         r"Healing (.+) failed: ?Transport endpoint is not connected",
-        N_("{0} cannot be healed because a brick is not connected"),
-        N_("Start the offline bricks first."),
+        N_("{0} cannot be healed because a brick is not connected or the self-heal daemon has locked it"),
+        N_("Start any offline bricks, then try again."),
     ),
     (
         r"No difference in mtime|No bigger file",

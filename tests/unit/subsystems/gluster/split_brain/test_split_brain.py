@@ -510,6 +510,7 @@ def _answer(stdout: str, status: int = 0, stderr: str = "") -> GlusterResponse:
 @pytest.mark.parametrize(
     ("said", "status", "sentence"),
     [
+        ("Healing /d failed:Transport endpoint is not connected.\nVolume heal failed.\n", 1, "has locked it"),
         ("Healing /d failed: No bigger file.\nVolume heal failed.\n", 1, "do not differ"),
         ("Healing /d failed: No difference in mtime.\nVolume heal failed.\n", 1, "do not differ"),
         ("Lookup failed on /d/x:Input/output error.\nNo bigger file for file /d/x\n", 0, "different file types"),
