@@ -40,7 +40,7 @@ def looks(monkeypatch: pytest.MonkeyPatch) -> list[DriftReport]:
     nobody: Any = None
     to_berlin = partial(plan_set_timezone, "node4", "Europe/Berlin", "Etc/UTC")
     first = ZONE._replace(
-        enforce_plan_factory=to_berlin, adopt_plan_factory=to_berlin, explanation="Times in its logs mislead."
+        enforce_plan_factory=to_berlin, adopt_plan_factory=to_berlin, explanation="Its log times are wrong."
     )
     show = VERSIONS._replace(repair_action=Action("nodes.software", "node5", "Versions"))
     ignored = show._replace(

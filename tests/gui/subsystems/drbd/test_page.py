@@ -1,11 +1,13 @@
 """The DRBD page, fed with recorded states."""
 
 import pytest
+from PySide6.QtCore import QSize
 
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.subsystems.drbd.page.page import DrbdPage
 from nasclustergui.subsystems.drbd.search import search_items
 from nasclustergui.subsystems.drbd.status_text import resource_json, resources_table
+from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.recorded.drbd_states import RECORDINGS, recorded
 from tests.support.cluster_scenes import PROFILE
 
@@ -50,12 +52,23 @@ def test_old_state_is_not_shown_as_healthy(page):
     assert "healthy" not in page.subtitle
 
 
-def test_survivor_is_never_preselected(page, qtbot):
+def test_split_brain_is_shown_on_the_resource(qtbot, output):
+    page = DrbdPage(PROFILE)
+    page.set_state(recorded("split-brain"))
+    frame = show_with_header(page, "DRBD", qtbot, QSize(1200, 620))
+    assert cells(page, "r0")[1].text == "Split-brain"
+    page.run_action("drbd.open:r0/node1")
+    qtbot.wait(100)
+    save_screenshot(frame, output / "drbd.png")
+
+
+def test_survivor_is_never_preselected(page, qtbot, output):
     page.set_state(recorded("split-brain"))
     page.run_action("drbd.resolve:r0/node1")
     dialog = page.table.dialog
     assert not dialog.review_button.isEnabled()
     dialog.choices["node2"].click()
+    save_screenshot(dialog, output / "drbd-split-brain.png")
     with qtbot.waitSignal(page.plan_proposed) as proposed:
         dialog.review_button.click()
     assert proposed.args[0].title.endswith("keeping node2")
