@@ -23,7 +23,7 @@ from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversD
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
 from nasclustergui.ui.jobs.runner import is_finished
 from nasclustergui.window.search import SearchController
-from tests.lab.app import App
+from tests.lab.app import App, save_when_settled
 from tests.lab.cluster import Lab
 from tests.lab.notification_servers import SMTP_SERVER, WEBHOOK_URL, start_notification_servers
 
@@ -50,8 +50,7 @@ def wait_until_healthy(app: App) -> None:
 
 def save_screenshot(app: App, page: str, path: Path) -> None:
     app.page(page)
-    app.qt.processEvents()
-    app.frame.grab().save(str(path))
+    save_when_settled(app.frame, path)
 
 
 def test_power_cut_is_one_alert_and_one_incident_that_survives_a_restart(cluster: Lab, output: Path) -> None:

@@ -205,9 +205,8 @@ def _heartbeat_steps(facts: BootstrapFacts, node: EtcdNodeFacts) -> tuple[Step, 
         login = replace(login, user=status.login.user, keep_password=status.has_password)
     endpoints = status.endpoints if set(facts.endpoints) <= set(status.endpoints) else facts.endpoints
     settings = HeartbeatSettings(name=spec.name, ip=spec.address, role=str(spec.role), endpoints=endpoints, login=login)
-    is_installed = (status.files_up_to_date or status.is_newer_than_bundled) and status.settings == settings_values(
-        settings
-    )
+    has_current_files = status.files_up_to_date or status.is_newer_than_bundled
+    is_installed = has_current_files and status.settings == settings_values(settings)
     if is_installed and status.running and node.registered_role == spec.role:
         return ()
     return steps.install_heartbeat(settings, status)
