@@ -90,6 +90,7 @@ nav:
           - user/monitoring/existing-servers.md
           - user/monitoring/alerts.md
           - user/monitoring/receivers.md
+          - user/monitoring/probes.md
           - user/monitoring/what-to-monitor.md
           - user/monitoring/logs.md
           - user/monitoring/loki.md
@@ -180,6 +181,7 @@ nav:
           - de/monitoring/existing-servers.md
           - de/monitoring/alerts.md
           - de/monitoring/receivers.md
+          - de/monitoring/probes.md
           - de/monitoring/what-to-monitor.md
           - de/monitoring/logs.md
           - de/monitoring/loki.md
@@ -234,6 +236,7 @@ nav:
           - design/nodes.md
           - design/plans.md
           - design/polling.md
+          - design/probes.md
           - design/recordings.md
           - design/scaling.md
           - design/setup.md

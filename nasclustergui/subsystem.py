@@ -37,6 +37,7 @@ from nasclustergui.machines.model import NodeState
 
 if TYPE_CHECKING:
     from nasclustergui.core.dashboards import GrafanaDashboard, MetricsEndpoint
+    from nasclustergui.core.probes import Endpoint, EndpointStatus, Probe
     from nasclustergui.execution.guard import ClusterLockGuard
     from nasclustergui.local.credentials import Credentials
     from nasclustergui.machines.manager import NodesManager
@@ -139,6 +140,10 @@ class Manager(ABC, Generic[S]):
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Check a postcondition. Return "" if it holds, otherwise what was observed."""
         raise InvalidInput(_("This result cannot be verified: {condition}.").format(condition=condition.description))
+
+    def run_probe(self, probe: Probe, timeout: float, job: Job) -> None:
+        """Run a probe whose site is MANAGER. Raise ProbeFailed if it fails; any other NasError means "not checked"."""
+        raise NotImplementedError
 
     def past_events(self, job: Job) -> tuple[Event, ...]:
         """Return the events from before the window was opened, as far as the service keeps them."""
@@ -413,6 +418,33 @@ class HealthHooks(Generic[S]):
         return frozenset()
 
 
+class ProbeHooks(Generic[S, M]):
+    """Hooks for the probes, which do what clients do. They run in worker threads. See docs/design/probes.md."""
+
+    @cached_property
+    def has_round_trips(self) -> bool:
+        """Whether the subsystem must be read to set up or remove round trips."""
+        return _overrides(self, ProbeHooks, "probe_setup_steps")
+
+    def endpoints(self, state: S, profile: Profile) -> Iterable[Endpoint]:
+        """Return what clients use, each with its probes of all levels. Does no I/O."""
+        return ()
+
+    def diagnose(
+        self, state: S, manager: M, cluster: Cluster, endpoints: Sequence[EndpointStatus], job: Job
+    ) -> Iterable[Problem]:
+        """Look for the cause of a failure, with the readings that are too expensive for polling.
+
+        `endpoints` are those of the subsystem that fail, or on which a failing endpoint depends. Yield each cause as
+        soon as it is found, since the job is cancelled after a few seconds. A NasError ends the search.
+        """
+        return ()
+
+    def probe_setup_steps(self, state: S, manager: M, cluster: Cluster, job: Job, *, enable: bool) -> LifecycleSteps:
+        """Return the steps that create what the round trips still lack, or that remove it. May query the cluster."""
+        return LifecycleSteps()
+
+
 class ImpactHooks(Generic[S, M]):
     """Hooks for failure simulation, the reboot check and rolling maintenance."""
 
@@ -646,6 +678,7 @@ class StatusOutputHooks(Generic[S]):
 
 class Subsystem(
     HealthHooks[S],
+    ProbeHooks[S, M],
     ImpactHooks[S, M],
     NodeHooks[S],
     LifecycleHooks[S],

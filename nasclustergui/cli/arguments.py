@@ -68,6 +68,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     status.add_argument("--timeout", type=non_negative_seconds, metavar="SECONDS", help=timeout_help)
     # Internal: the window runs this to show each cluster's health in its list of clusters.
     status.add_argument("--health-probe", action="store_true", help=argparse.SUPPRESS)
+    _add_probe_arguments(
+        commands.add_parser("probe", help=_("check every share, volume and service as a client would"))
+    )
     for entry in registry_entries():
         if entry.cli_help:
             service = commands.add_parser(entry.subsystem_id, help=entry.cli_help)
@@ -148,6 +151,19 @@ def _add_setup_arguments(parser: argparse.ArgumentParser) -> None:
     password = _("read the SSH and sudo password from this file, or from standard input for -")
     parser.add_argument("--password-file", metavar="FILE", default="", help=password)
     add_common_options(parser, runs_plan=True)
+
+
+def _add_probe_arguments(parser: argparse.ArgumentParser) -> None:
+    forget = _("first forget which services were reached before, such as after closing a firewall on purpose")
+    parser.add_argument("--forget-reached", action="store_true", help=forget)
+    parser.add_argument("--json", action="store_true", help=_("print the result as JSON"))
+    parser.set_defaults(handler="nasclustergui.cluster.probes.cli:probe")
+    commands = CommandGroup(
+        parser.add_subparsers(metavar="COMMAND"), "nasclustergui.cluster.probes", add_common_options
+    )
+    setup_help = _("enable round trips, and create the accounts and reserved places that they need")
+    commands.add_command("setup", setup_help, "cli:setup", runs_plan=True)
+    commands.add_command("remove", _("disable round trips, and remove what they used"), "cli:remove", runs_plan=True)
 
 
 def _add_drift_arguments(parser: argparse.ArgumentParser) -> None:
@@ -241,7 +257,9 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
-    metavar = "check|list|discover|route|trust|endpoint|store|role|node|merge|balancer|ceph|consul|drbd|k3s|share"
+    metavar = (
+        "check|list|discover|route|trust|endpoint|store|round-trips|role|node|merge|balancer|ceph|consul|drbd|k3s|share"
+    )
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
     _add_profile_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
@@ -257,6 +275,10 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     add_positional_words(endpoint, ("add|remove", _("the action")), ("URL", _("for example https://10.0.0.1:2379")))
     store = subcommands.add_parser("store", help=_("select the cluster's key-value store, without copying any keys"))
     add_positional_words(store, ("etcd|consul", _("the key-value store")))
+    round_trips = subcommands.add_parser(
+        "round-trips", help=_("turn round trips on or off, without changing the cluster")
+    )
+    add_positional_words(round_trips, ("on|off", _("the setting")))
     role = subcommands.add_parser("role", help=_("set a node's role in the profile"))
     roles_help = _("worker: storage and containers; manager: also an etcd member; edge: containers only")
     add_positional_words(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", roles_help))
@@ -274,5 +296,5 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
         "merge", help=_("read a profile from standard input and save it, or add its nodes to the stored profile")
     )
     listing = subcommands.add_parser("list", help=_("list all profiles"))
-    for subcommand in (check, route, trust, endpoint, store, role, node, balancer, merge, listing):
+    for subcommand in (check, route, trust, endpoint, store, round_trips, role, node, balancer, merge, listing):
         add_common_options(subcommand, runs_plan=False)

@@ -81,7 +81,7 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
 
 def _read_state(options: Namespace, job: Job) -> ClusterState:
     with open_session(options) as session:
-        return session.read_all_with_details(job)
+        return session.add_probe_results(session.read_all_with_details(job), job)
 
 
 def _report(state: ClusterState, options: Namespace) -> PluginStatus:

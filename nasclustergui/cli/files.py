@@ -79,7 +79,7 @@ def _format_entry(entry: dict[str, Any]) -> str:
 
 
 def profile(options: Namespace) -> Exit:
-    if options.operation in ("endpoint", "store", "role", "node", "balancer", *NodeService):
+    if options.operation in ("endpoint", "store", "round-trips", "role", "node", "balancer", *NodeService):
         profile_edit.edit_profile_file(
             selected_profile_file(options.cluster), parse_profile_edit((options.operation, *options.words))
         )

@@ -34,7 +34,9 @@ def probe(options: Namespace) -> int:
     with closing(Session(profile, credentials)) as session:
         session.nodes.connect_all()
         session.skip_slow_nodes()
-        state = run_without_progress("health", session.read_all_with_details)
+        state = run_without_progress(
+            "health", lambda job: session.add_probe_results(session.read_all_with_details(job), job)
+        )
     # A missing passphrase does no harm if another key works, and otherwise the login is refused.
     lacks_password = any(prompt.kind is not PromptKind.PASSPHRASE for prompt in declined_prompts)
     print_json(asdict(summarize_health(state, lacks_password)))

@@ -101,7 +101,7 @@ def status(options: Namespace) -> int:
     with open_session(options) as session:
         from nasclustergui.cli.status import show_status
 
-        state = run_without_progress("status", session.read_all)
+        state = run_without_progress("status", lambda job: session.add_probe_results(session.read_all(job), job))
         return show_status(state, as_json=options.json)
 
 

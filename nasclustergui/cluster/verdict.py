@@ -13,6 +13,8 @@ from nasclustergui.cluster.alerts.grouping import AlertGroup, group_problems
 from nasclustergui.cluster.discovery.findings import discovery_problems, dismissed_summary, unscanned_nodes
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
+from nasclustergui.cluster.probes.health import probe_problems
+from nasclustergui.cluster.probes.texts import probes_summary
 from nasclustergui.cluster.smb_balancers import smb_balancer_problems
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
@@ -70,6 +72,7 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     problems.extend(machine_problems(state))
     problems.extend(discovery_problems(state))
     problems.extend(smb_balancer_problems(state))
+    problems.extend(probe_problems(state.probes, problems))
     names = {"nodes": _("Nodes")} | {subsystem.id: subsystem.name for subsystem in subsystems()}
     problems.extend(
         _unreadable_problem(name, names[name], error, state.read_at.get(name))
@@ -191,10 +194,15 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Healt
     if unscanned and all(problem.severity <= Severity.INFO for problem in problems):
         title = _("Discovering services on {nodes}").format(nodes=summarize_names(unscanned))
         return HealthVerdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
+    is_probing = state.probes.available and not state.probes.is_complete
+    if is_probing and all(problem.severity <= Severity.INFO for problem in problems):
+        title = _("Probing the endpoints")
+        return HealthVerdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
     if not problems:
         summaries = filter(
             None,
             (
+                probes_summary(state.probes),
                 *(subsystem.health_summary(subsystem_state) for subsystem, subsystem_state in state.subsystem_states),
                 dismissed_summary(state),
             ),

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from contextvars import copy_context
 from typing import Any, TypeVar
 
@@ -63,3 +64,17 @@ def gather_or_raise(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = N
             raise result
         results[name] = result
     return results
+
+
+@contextmanager
+def time_limited_job(job: Job, seconds: float) -> Iterator[Job]:
+    """Yield a job that is cancelled along with `job`, or after so many seconds."""
+    limited = Job(job.title, unlisted=True)
+    timer = threading.Timer(seconds, limited.cancel)
+    timer.daemon = True
+    timer.start()
+    try:
+        with wake_on_cancel(job, limited.cancel):
+            yield limited
+    finally:
+        timer.cancel()

@@ -195,6 +195,7 @@ class Profile:
         balancers: The names of the HAProxy nodes.
         playback_mode_message: For a recording, a sentence that says so. Empty for a real cluster.
         gluster: Whether the cluster uses GlusterFS.
+        round_trips: Whether probes write and read back test data. `probe setup` creates the places for it.
     """
 
     name: str
@@ -215,6 +216,7 @@ class Profile:
     gluster: bool = True
     consul: ConsulProfile = field(default_factory=ConsulProfile)
     share: ServiceProfile = field(default_factory=ServiceProfile)
+    round_trips: bool = False
 
     @property
     def is_recording(self) -> bool:

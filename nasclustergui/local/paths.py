@@ -56,6 +56,11 @@ def timeline_dir() -> Path:
     return data_dir() / "timeline"
 
 
+def probes_dir(cluster: str) -> Path:
+    """Return the directory with what probes have observed of a cluster. See `local.reached_services`."""
+    return data_dir() / "probes" / cluster_folder_name(cluster)
+
+
 def bugs_file() -> Path:
     """Return the path of the bug log."""
     return data_dir() / "bugs.log"

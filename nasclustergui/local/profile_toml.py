@@ -33,6 +33,7 @@ TOP_KEYS = (
     "read_only",
     "location",
     "gluster",
+    "round_trips",
     "balancers",
     "ssh",
     "nodes",
@@ -76,6 +77,7 @@ def profile_from(data: Mapping[str, Any], source: str) -> Profile:
         read_only=top.get("read_only", default=False),
         location=top.get("location", default=""),
         gluster=top.get("gluster", default=True),
+        round_trips=top.get("round_trips", default=False),
         balancers=top.get("balancers", ()),
         ssh=SshDefaults(**_Table(data.get("ssh", {}), "ssh", source, SSH_KEYS).values(SshDefaults)),
         etcd=EtcdProfile(**_Table(data.get("etcd", {}), "etcd", source, ETCD_KEYS).values(EtcdProfile)),
@@ -180,7 +182,7 @@ def profile_data(profile: Profile) -> dict[str, Any]:
     }
     return (
         data
-        | _non_default_values(profile, ("colour", "location", "gluster", "balancers"))
+        | _non_default_values(profile, ("colour", "location", "gluster", "round_trips", "balancers"))
         | {key: section for key, section in sections.items() if section}
     )
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable
+from dataclasses import replace
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput
@@ -84,6 +85,8 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
             return lambda profile: _with_service_node(profile, NodeService(service), node)
         case ("store", store) if store in tuple(StoreKind):
             return lambda profile: with_cluster_store(profile, StoreKind(store))
+        case ("round-trips", "on" | "off" as setting):
+            return lambda profile: replace(profile, round_trips=setting == "on")
         case ("role", node, role):
             return lambda profile: with_role(profile, node, role)
         case ("node", "remove", node):

@@ -38,6 +38,7 @@ from nasclustergui.remote.sampler import OnSample, Sampler
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.discovery import DiscoveryReader, DiscoveryState
 from nasclustergui.session.plan_scope import subsystems_changed_by
+from nasclustergui.session.probes.prober import Prober
 from nasclustergui.session.profile_driver import ProfileDriver, ProfileEdit
 from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDriver
 from nasclustergui.session.state import ClusterState
@@ -66,6 +67,7 @@ class Session:
         nodes: The SSH connections.
         nodes_manager: Reads the state of the nodes.
         discovery_reader: Detects the daemons on the nodes.
+        prober: Checks the endpoints as a client would.
         user: The local user, for the audit log and jobs.
         cluster_lock: The cluster lock.
         file: The profile's file, which plans may edit, or None.
@@ -95,6 +97,7 @@ class Session:
         self.playback: Playback | None = None
         self.recorder: Recorder | None = None
         self.discovery_reader = DiscoveryReader(self)
+        self.prober = Prober(self)
         self.file: Path | None = None
         self.is_polling = False
         self._closed = False
@@ -304,9 +307,14 @@ class Session:
             },
         )
 
+    def add_probe_results(self, state: ClusterState, job: Job) -> ClusterState:
+        """Probe the endpoints of a state that was read once, and return it with the results."""
+        return replace(state, probes=self.prober.probe_once(state, job))
+
     def close(self) -> None:
         """Close all connections, streams and threads without waiting."""
         self.executor.begin_shutdown()
+        self.prober.close()
         with self._lock:
             self._closed = True
             managers = tuple(self._managers.values())

@@ -14,6 +14,7 @@ from nasclustergui import deprecated_names
 from nasclustergui.core.disks import Disk, find_mount_point
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.probes import PROBES_UNAVAILABLE, ProbesState
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.daemons.coverage import CoverageGap
 from nasclustergui.machines.details.model import MachineDetails
@@ -41,6 +42,7 @@ class ClusterState:
         nodes_with_leftovers: By subsystem ID, the nodes that still hold its data although they are no longer members.
         machine_details: Inspection results by node. They are read rarely, and each part has its own time.
         discovery: The cluster daemons on the nodes, and their listening ports.
+        probes: What clients experience at each endpoint.
     """
 
     profile: Profile
@@ -51,6 +53,7 @@ class ClusterState:
     nodes_with_leftovers: Mapping[str, frozenset[str]] = field(default_factory=dict)
     machine_details: Mapping[str, MachineDetails] = field(default_factory=dict)
     discovery: DiscoveryState = DISCOVERY_UNAVAILABLE
+    probes: ProbesState = PROBES_UNAVAILABLE
 
     @cached_property
     def coverage_gaps(self) -> tuple[CoverageGap, ...]:

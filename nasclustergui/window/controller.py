@@ -20,6 +20,7 @@ from nasclustergui.cluster.maintenance.status import (
     mark_expected_events,
     with_maintenance,
 )
+from nasclustergui.cluster.probes.outages import OutageTracker
 from nasclustergui.cluster.verdict import HeadlineTracker, HealthVerdict, compute_verdict, find_problems
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.clock import wall_time
@@ -32,6 +33,7 @@ from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.postcondition import PostconditionFailed
+from nasclustergui.core.probes import ProbesState
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines import health as nodes_health
 from nasclustergui.machines.details.model import MachineDetails
@@ -39,6 +41,7 @@ from nasclustergui.machines.model import NodesState
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.discovery import DiscoveryReader, DiscoveryState
+from nasclustergui.session.probes.prober import PROBES_ID
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.poller import Poller
@@ -101,6 +104,7 @@ class ClusterController(QObject):
         self.event_log = PlaybackEventLog(session) if session.playback is not None else EventLog(session)
         self._maintenance: RunningMaintenance | None = None
         self._headlines = HeadlineTracker()  # turns each new headline of the verdict into an event
+        self._outages = OutageTracker()
         self._read_before_seek: set[str] = set()  # subsystems not yet read at the new playback position
         self._samples: deque[tuple[str, NodeMetricsSample]] = deque()
         # readings and their arrival times, not yet merged into `state`
@@ -121,6 +125,7 @@ class ClusterController(QObject):
             jobs, session.read_disks, DISK_POLL_MS, name="disks", deadline_ms=DISK_DEADLINE_MS, parent=self
         )
         self.discovery_poller: Poller | None = None
+        self.probe_poller: Poller | None = None
         self._disk_read_timer = single_shot_timer(self, DISK_READ_DELAY_MS, self.disk_poller.poll_now)
         self._tick_timer = repeating_timer(self, NODE_TICK_MS, self._on_tick)
         self._playback_timer = single_shot_timer(self, PLAYBACK_DEBOUNCE_MS, self._evaluate)
@@ -150,6 +155,30 @@ class ClusterController(QObject):
         self.discovery_poller.result_ready.connect(self._on_discovery)
         self.discovery_poller.failed.connect(lambda _error: self._merge(discovery=DiscoveryState()))
         self.discovery_poller.start()
+
+    def watch_probes(self) -> None:
+        """Start probing the endpoints. The cluster is not healthy until each has been probed once."""
+        self.state = replace(self.state, probes=ProbesState())
+        self.probe_poller = Poller(
+            self.jobs,
+            lambda job: self.session.prober.poll(self.state, job),
+            REFRESH_INTERVAL_MS,
+            name=PROBES_ID,
+            parent=self,
+        )
+        self.probe_poller.result_ready.connect(self._on_probes)
+        self.probe_poller.start()
+
+    def _poll_probes(self) -> None:
+        if self.probe_poller is not None:
+            self.probe_poller.poll_now()
+
+    def _on_probes(self, probes: ProbesState) -> None:
+        if probes == self.state.probes:
+            return
+        if self.session.playback is None:
+            self._add_events(self._outages.update(probes))
+        self._merge(probes=probes)
 
     def _scan_again(self) -> None:
         if self.discovery_poller is not None:
@@ -189,6 +218,8 @@ class ClusterController(QObject):
             poller.stop()
         if self.discovery_poller is not None:
             self.discovery_poller.stop()
+        if self.probe_poller is not None:
+            self.probe_poller.stop()
         self._unsubscribe()
         self.session.close()
 
@@ -205,13 +236,16 @@ class ClusterController(QObject):
         for poller in self.pollers.values():
             poller.poll_now()
         self._scan_again()
+        self.session.prober.probe_soon()
+        self._poll_probes()
         # A service's own command-line tool never formats or mounts disks.
         if after is None or any(step.node and step.command.argv[:1] != (step.driver,) for step in after.steps):
             self.disk_poller.poll_now()
 
     @property
     def is_reading(self) -> bool:
-        scanning = self.discovery_poller is not None and self.discovery_poller.job is not None
+        others = (self.discovery_poller, self.probe_poller)
+        scanning = any(poller is not None and poller.job is not None for poller in others)
         return self._playback_timer.isActive() or self._merge_timer.isActive() or self._is_polling or scanning
 
     @property
@@ -234,7 +268,10 @@ class ClusterController(QObject):
 
     @Slot(str)
     def _on_subsystem_changed(self, name: str) -> None:
-        self.pollers[name].poll_now()
+        if name == PROBES_ID:
+            self._poll_probes()
+        else:
+            self.pollers[name].poll_now()
 
     @Slot()
     def _on_tick(self) -> None:
@@ -357,6 +394,8 @@ class ClusterController(QObject):
         self._merge_timer.stop()
         self._apply_pending_readings()
         self.state = replace(self.state, profile=self.session.profile, **fields)
+        if "probes" not in fields and not self.state.probes.is_complete and self.state.probes.available:
+            self._poll_probes()  # The first results should not wait for the next poll.
         if self.session.playback is None:
             self._evaluate()
         elif not self._is_polling:  # while the user drags, readings arrive in bursts

@@ -189,6 +189,7 @@ class Workspace(QObject):
         self.event_history.start()
         self.controller.start()
         self.controller.watch_discovery(self.session.discovery_reader)
+        self.controller.watch_probes()
         self.refresh()
 
     def has_new_services(self) -> bool:

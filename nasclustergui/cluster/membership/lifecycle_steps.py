@@ -22,7 +22,7 @@ def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job
     states = gather_or_raise({item.id: partial(session.require_manager(item).read) for item in subsystems}, job)
     parts = [item.lifecycle_steps(states[item.id], node, event) for item in subsystems]
     parts += [item.read_lifecycle_steps(session, node, event, job) for item in configured_subsystems(session.profile)]
-    return _concatenate(parts)
+    return concatenate_steps(parts)
 
 
 def merge_lifecycle_steps(
@@ -30,10 +30,10 @@ def merge_lifecycle_steps(
 ) -> LifecycleSteps:
     """Merge the lifecycle steps of the subsystems that have any. No I/O."""
     parts = [item.lifecycle_steps(state, node, event) for item, state in states if item.has_lifecycle_steps]
-    return _concatenate(parts)
+    return concatenate_steps(parts)
 
 
-def _concatenate(parts: list[LifecycleSteps]) -> LifecycleSteps:
+def concatenate_steps(parts: list[LifecycleSteps]) -> LifecycleSteps:
     return LifecycleSteps(
         tuple(step for part in parts for step in part.steps),
         tuple(line for part in parts for line in part.consequences),

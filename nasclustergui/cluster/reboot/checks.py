@@ -13,6 +13,7 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
+from nasclustergui.cluster.probes.reboot import probe_effects
 from nasclustergui.cluster.reboot.boot_readiness import boot_readiness_effects, daemon_units, without_dismissed_services
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, decide_reboot
 from nasclustergui.cluster.reboot.probe import NodeProbe, probe_node
@@ -26,6 +27,7 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.units import format_duration
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
+from nasclustergui.session.probes.prober import PROBES_ID
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Subsystem
@@ -81,15 +83,22 @@ def run_live_checks(
         tasks[f"node {name}"] = partial(_probe, session, state, name, will_reboot and name in nodes)
     for subsystem, reading in state.fresh_subsystem_states:
         tasks[subsystem.id] = partial(_check_subsystem, session, subsystem, reading, frozenset(nodes))
-    results: dict[str, Any] = gather_outcomes(tasks, job)
+    tasks[PROBES_ID] = partial(session.prober.probe_once, state, with_standby=True)
+    # A check that was cancelled, such as at a password prompt, has no result.
+    cancelled = NasError(_("The check was cancelled."))
+    results: dict[str, Any] = dict.fromkeys(tasks, cancelled) | gather_outcomes(tasks, job)
 
-    reasons = [
-        SubsystemEffect(item.id, effect)
-        for item, _reading in state.fresh_subsystem_states
-        for effect in results[item.id]
-    ]
+    reasons: list[SubsystemEffect] = []
+    for subsystem, _reading in state.fresh_subsystem_states:
+        found = results[subsystem.id]
+        found = [not_checked_effect(subsystem.name, found)] if isinstance(found, NasError) else found
+        reasons += (SubsystemEffect(subsystem.id, effect) for effect in found)
     probes = {}
     effects: list[FailureEffect] = []
+    if isinstance(results[PROBES_ID], NasError):
+        effects.append(not_checked_effect(_("Client access"), results[PROBES_ID]))
+    else:
+        reasons += probe_effects(results[PROBES_ID], nodes)
     for name in online:
         answer = results[f"node {name}"]
         if isinstance(answer, NasError):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
@@ -9,12 +10,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.errors import HostKeyUnknown
+from nasclustergui.core.errors import HostKeyUnknown, NodeError
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.threads import DaemonPool
 from nasclustergui.local.credentials import CredentialCache, Credentials
 from nasclustergui.remote.ssh.host_keys import app_known_hosts_file
-from nasclustergui.remote.ssh.link import LinkInfo, LinkListener, LinkMonitor, LinkState, NodeLink
+from nasclustergui.remote.ssh.link import LinkInfo, LinkListener, LinkMonitor, LinkState, NodeLink, local_address_for
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.route import Route, SshConfig
 
@@ -71,6 +72,24 @@ class SshNodes:
     def route(self, name: str) -> Route:
         """Return the route to the node, as `ssh` would take it. Blocks for a few milliseconds. Raises Unreachable."""
         return self._config.route(self._nodes[name].profile)
+
+    def direct_source_address(self) -> str:
+        """Return this workstation's address on its way to the nodes. Blocks for a few milliseconds.
+
+        Return "" unless a node is connected without a jump host, proxy or forwarded port. The cluster's addresses may
+        then belong to other machines in the workstation's own network.
+        """
+        for name, node in self._nodes.items():
+            if (transport := node.link.current_transport()) is None:
+                continue
+            try:
+                route = self.route(name)
+                is_direct = len(route.hops) == 1 and not route.target.proxy_command
+                address = local_address_for(transport.getpeername()) if is_direct else ""
+            except (NodeError, OSError):
+                continue
+            return address if address and not ipaddress.ip_address(address).is_loopback else ""
+        return ""
 
     def connect_separately(self, name: str) -> SshTransport:
         """Open a separate, unmonitored connection to the node. Blocks. Raises NodeError."""

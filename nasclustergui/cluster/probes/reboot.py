@@ -1,0 +1,36 @@
+"""What the probes say about a reboot: whether the nodes that remain, or would take over, really serve clients."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from nasclustergui.cluster.impact.engine import SubsystemEffect
+from nasclustergui.cluster.probes.texts import evidence_text, result_title
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.impact import FailureEffect, Harm
+from nasclustergui.core.probes import EndpointStatus, ProbeResult, ProbesState
+
+
+def probe_effects(probes: ProbesState, nodes: Collection[str]) -> Iterator[SubsystemEffect]:
+    """Yield a reason for each failed probe. It forbids the reboot if the endpoint would have to rely on that target."""
+    failures: dict[str, tuple[ProbeResult, list[EndpointStatus]]] = {}
+    for status in probes.endpoints:
+        for result in status.failed_results:
+            failures.setdefault(result_title(result), (result, []))[1].append(status)
+    for title, (result, statuses) in failures.items():
+        at_stake = [status.endpoint for status in statuses if status.endpoint.involved_nodes & set(nodes)]
+        evidence = evidence_text([result])
+        if at_stake and result.probe.node not in nodes:
+            names = summarize_names(f"{endpoint.kind} {endpoint.name}" for endpoint in at_stake)
+            text = join_sentences(
+                _("During the reboot, clients depend on it for: {endpoints}.").format(endpoints=names), evidence
+            )
+            effect = FailureEffect(Harm.OUTAGE, title, text, _("Fix this first, then repeat the check."))
+        else:
+            effect = FailureEffect(Harm.NONE, title, join_sentences(_("It fails already."), evidence))
+        yield SubsystemEffect(statuses[0].endpoint.subsystem_id, effect)
+
+
+def failing_targets(probes: ProbesState) -> dict[str, str]:
+    """Return a title for each failed probe, by the probe's key."""
+    return {result.probe.key: result_title(result) for status in probes.endpoints for result in status.failed_results}

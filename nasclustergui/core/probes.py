@@ -1,0 +1,267 @@
+"""Endpoints, the probes that check them as a client would, and the results. See docs/design/probes.md."""
+
+from __future__ import annotations
+
+import json
+import zlib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+from functools import cached_property
+from typing import Any
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Problem
+
+WORKSTATION = ""  # The vantage point that is not a node.
+
+
+class ProbeLevel(StrEnum):
+    """How much of a client's work a probe does, in increasing order."""
+
+    CONTACT = "contact"  # The protocol's first exchange.
+    ACCESS = "access"  # Whether an ordinary user could write. Changes nothing.
+    ROUND_TRIP = "round-trip"  # Writes, reads back and deletes. Runs only after `probe setup`.
+
+    @property
+    def depth(self) -> int:
+        return list(ProbeLevel).index(self)
+
+
+class ProbeSite(StrEnum):
+    """Where a probe runs."""
+
+    NETWORK = "network"  # On the workstation and on another node; after a miss, also on the node that serves.
+    NODE = "node"  # On one node, as root.
+    MANAGER = "manager"  # In `Manager.run_probe`, with the subsystem's own client and login.
+
+
+class ProbeOutcome(StrEnum):
+    OK = "ok"
+    SLOW = "slow"
+    FAILED = "failed"
+    NOT_CHECKED = "not-checked"
+
+
+class FailureKind(StrEnum):
+    """Why a probe did not succeed. The probes in `resources/probes` report these values."""
+
+    UNREACHABLE = "unreachable"  # No connection.
+    DENIED = "denied"  # The service turns this client's address away.
+    NO_RESPONSE = "no-response"
+    BAD_RESPONSE = "bad-response"
+    LOGIN = "login"
+    PERMISSION = "permission"
+    MISSING = "missing"
+    READ_ONLY = "read-only"
+    NO_SPACE = "no-space"
+    NO_INODES = "no-inodes"
+    QUOTA = "quota"
+    IO_ERROR = "io-error"
+    NOT_SET_UP = "not-set-up"  # What a round trip needs has not been created.
+    CANNOT_RUN = "cannot-run"  # The probe itself could not run, so nothing is known about the endpoint.
+
+    @property
+    def is_inconclusive(self) -> bool:
+        return self in (FailureKind.NOT_SET_UP, FailureKind.CANNOT_RUN)
+
+
+class ProbeFailed(NasError):
+    """Raised by `Manager.run_probe`. The message is the evidence, such as the service's own error."""
+
+    def __init__(self, kind: FailureKind, detail: str = "") -> None:
+        super().__init__(detail)
+        self.kind = kind
+
+
+@dataclass(frozen=True)
+class Probe:
+    """One check. Probes with the same `key` run once, however many endpoints have them.
+
+    Attributes:
+        kind: "MODULE.FUNCTION" for a function in `resources/probes/probe_MODULE.py`, or any name for a manager's probe.
+        target: What is probed, without the node, as the subject that starts a sentence: "SMB at 192.0.2.7:445".
+        arguments: The function's keyword arguments, as JSON data and without secrets. A network probe has `host`.
+        node: The node that serves the target, or "" if none or several do.
+        runs_on: For the site NODE, the nodes that can run it, if not `node`. The first connected one does.
+        service: For the site NETWORK, names the addresses that one client reaches together, such as "smb". A vantage
+            point that reaches none of them, and never has, is taken to be outside their network.
+        has_fallback: Whether clients turn to the endpoint's other targets of the same kind if this one fails, as with
+            the members of etcd. The failure is then a warning until all of them fail.
+        is_standby: Whether it checks a node that would take over. It then runs only in the reboot check.
+        interval: For an expensive probe, the least number of seconds between two runs while it succeeds.
+        explained_by: Prefixes of the keys of the problems that would explain a failure.
+        advice: What to try if nothing explains a failure.
+    """
+
+    kind: str
+    target: str
+    arguments: Mapping[str, Any] = field(default_factory=dict)
+    level: ProbeLevel = ProbeLevel.CONTACT
+    site: ProbeSite = ProbeSite.NETWORK
+    node: str = ""
+    runs_on: tuple[str, ...] = ()
+    service: str = ""
+    has_fallback: bool = False
+    is_standby: bool = False
+    interval: float = 0.0
+    explained_by: tuple[str, ...] = ()
+    advice: str = ""
+
+    @cached_property
+    def key(self) -> str:
+        """Identifies the check. A floating address keeps its key when it moves to another node."""
+        node = "" if self.site is ProbeSite.NETWORK else self.node
+        return json.dumps([self.kind, node, self.arguments], sort_keys=True)
+
+    @property
+    def short_key(self) -> str:
+        """The kind and a checksum of `key`, for the keys of problems."""
+        return f"{self.kind}-{zlib.crc32(self.key.encode()):08x}"
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """Something that clients use, such as a share, a volume or a frontend.
+
+    Attributes:
+        key: Stable, and starts with the subsystem's ID, such as "share/smb/team".
+        kind: The translated name of its type, such as "SMB share".
+        nodes: The nodes that serve it or would after a failover, besides those that its probes name.
+        depends_on: The keys of endpoints that it is built on. Their causes of failure are also its own.
+        explained_by: Like `Probe.explained_by`, for all its probes.
+        open_action_id: The command that shows it in the window.
+        unchecked_reason: A sentence on why it has no probes, such as "UDP ports are not probed."
+    """
+
+    key: str
+    kind: str
+    name: str
+    probes: tuple[Probe, ...] = ()
+    nodes: tuple[str, ...] = ()
+    depends_on: tuple[str, ...] = ()
+    explained_by: tuple[str, ...] = ()
+    open_action_id: str = ""
+    unchecked_reason: str = ""
+
+    @property
+    def subsystem_id(self) -> str:
+        return self.key.partition("/")[0]
+
+    @property
+    def involved_nodes(self) -> frozenset[str]:
+        return frozenset(filter(None, (*self.nodes, *(probe.node for probe in self.probes))))
+
+
+@dataclass(frozen=True)
+class Observation:
+    """What one vantage point saw.
+
+    Attributes:
+        vantage: A node's name, or `WORKSTATION`.
+        detail: The evidence, usually in the words of the service or the operating system.
+    """
+
+    vantage: str
+    outcome: ProbeOutcome
+    seconds: float = 0.0
+    failure: FailureKind | None = None
+    detail: str = ""
+
+    @property
+    def succeeded(self) -> bool:
+        return self.outcome in (ProbeOutcome.OK, ProbeOutcome.SLOW)
+
+
+def combine_outcomes(outcomes: Iterable[ProbeOutcome]) -> ProbeOutcome:
+    """Return the worst outcome that was observed, or NOT_CHECKED if there is none."""
+    seen = set(outcomes)
+    worst_first = (ProbeOutcome.FAILED, ProbeOutcome.SLOW, ProbeOutcome.OK)
+    return next((outcome for outcome in worst_first if outcome in seen), ProbeOutcome.NOT_CHECKED)
+
+
+@dataclass(frozen=True)
+class ProbeResult:
+    """The latest run of a probe. `at` and `failing_since` are Unix times."""
+
+    probe: Probe
+    at: float
+    observations: tuple[Observation, ...]
+    failing_since: float | None = None
+
+    @property
+    def outcome(self) -> ProbeOutcome:
+        return combine_outcomes(observation.outcome for observation in self.observations)
+
+    @property
+    def failures(self) -> tuple[Observation, ...]:
+        return tuple(observation for observation in self.observations if observation.outcome is ProbeOutcome.FAILED)
+
+    @property
+    def seconds(self) -> float | None:
+        """The longest time that a successful observation took."""
+        return max((observation.seconds for observation in self.observations if observation.succeeded), default=None)
+
+
+@dataclass(frozen=True)
+class EndpointStatus:
+    """An endpoint with the results of those of its probes that have run."""
+
+    endpoint: Endpoint
+    results: tuple[ProbeResult, ...] = ()
+
+    @cached_property
+    def outcome(self) -> ProbeOutcome:
+        return combine_outcomes(result.outcome for result in self.results)
+
+    @property
+    def failed_results(self) -> tuple[ProbeResult, ...]:
+        return tuple(result for result in self.results if result.failures)
+
+    def affects_clients(self, failed: ProbeResult) -> bool:
+        """Return whether clients notice this failure: the workstation shares it, and there is no fallback."""
+        if any(item.succeeded and item.vantage == WORKSTATION for item in failed.observations):
+            return False
+        if not failed.probe.has_fallback:
+            return True
+        alternatives = (
+            result for result in self.results if result.probe.has_fallback and result.probe.kind == failed.probe.kind
+        )
+        return not any(result.outcome in (ProbeOutcome.OK, ProbeOutcome.SLOW) for result in alternatives)
+
+    @property
+    def is_down(self) -> bool:
+        """Whether at least some of its clients are not served."""
+        return any(self.affects_clients(result) for result in self.failed_results)
+
+    @property
+    def level(self) -> ProbeLevel | None:
+        """The deepest level at which it was checked."""
+        checked = (result.probe.level for result in self.results if result.outcome is not ProbeOutcome.NOT_CHECKED)
+        return max(checked, key=lambda level: level.depth, default=None)
+
+    @property
+    def seconds(self) -> float | None:
+        """The response time of its slowest successful probe."""
+        return max((result.seconds for result in self.results if result.seconds is not None), default=None)
+
+
+@dataclass(frozen=True)
+class ProbesState:
+    """The latest results for all endpoints.
+
+    Attributes:
+        causes: What the subsystems' `diagnose` hooks have found for the endpoints that fail now.
+        read_at: The Unix time at which probes last finished.
+        is_complete: Whether every endpoint has been probed once since the cluster was opened.
+        available: False where no probes run, as in a recording from a release without them.
+    """
+
+    endpoints: tuple[EndpointStatus, ...] = ()
+    causes: tuple[Problem, ...] = ()
+    read_at: float = 0.0
+    is_complete: bool = False
+    available: bool = True
+
+
+PROBES_UNAVAILABLE = ProbesState(available=False)

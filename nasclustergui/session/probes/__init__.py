@@ -1,0 +1,1 @@
+"""Runs the probes of one cluster. See docs/design/probes.md."""

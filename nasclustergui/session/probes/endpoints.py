@@ -1,0 +1,50 @@
+"""Collects the endpoints of all subsystems. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.probes import Endpoint, EndpointStatus, Probe, ProbeLevel, ProbeResult
+from nasclustergui.session.state import ClusterState
+
+
+def find_endpoints(state: ClusterState, *, with_standby: bool = False) -> tuple[Endpoint, ...]:
+    """Return the endpoints, each with the probes that may run. A stale state still names what clients use."""
+    may_write = state.profile.round_trips and not state.profile.read_only
+
+    def may_run(probe: Probe) -> bool:
+        return (may_write or probe.level is not ProbeLevel.ROUND_TRIP) and (with_standby or not probe.is_standby)
+
+    return tuple(
+        replace(endpoint, probes=tuple(filter(may_run, endpoint.probes)))
+        for subsystem, subsystem_state in state.subsystem_states
+        for endpoint in subsystem.endpoints(subsystem_state, state.profile)
+    )
+
+
+def subsystems_by_probe(endpoints: Iterable[Endpoint]) -> dict[str, tuple[Probe, str]]:
+    """Return each distinct probe by its key, with the ID of the subsystem that declares it."""
+    return {probe.key: (probe, endpoint.subsystem_id) for endpoint in endpoints for probe in endpoint.probes}
+
+
+def with_results(endpoints: Iterable[Endpoint], results: Mapping[str, ProbeResult]) -> tuple[EndpointStatus, ...]:
+    """Pair the endpoints with the results of their probes, which are given by key."""
+
+    def results_of(endpoint: Endpoint) -> Iterator[ProbeResult]:
+        for probe in endpoint.probes:
+            if (result := results.get(probe.key)) is not None:
+                # A failure stays with the node that had it, also if the address has moved since.
+                yield result if result.probe == probe else replace(result, probe=replace(probe, node=result.probe.node))
+
+    return tuple(EndpointStatus(endpoint, tuple(results_of(endpoint))) for endpoint in endpoints)
+
+
+def failing_with_dependencies(statuses: Sequence[EndpointStatus]) -> dict[str, list[EndpointStatus]]:
+    """Return the endpoints that fail and those on which they depend, by subsystem ID."""
+    dependencies = {key for status in statuses if status.failed_results for key in status.endpoint.depends_on}
+    by_subsystem: dict[str, list[EndpointStatus]] = {}
+    for status in statuses:
+        if status.failed_results or status.endpoint.key in dependencies:
+            by_subsystem.setdefault(status.endpoint.subsystem_id, []).append(status)
+    return by_subsystem

@@ -1,0 +1,67 @@
+"""Holds the latest result of each probe, and the causes that were found for failures."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.events import Problem
+from nasclustergui.core.probes import Endpoint, EndpointStatus, Probe, ProbeResult, ProbesState
+from nasclustergui.session.probes.endpoints import failing_with_dependencies, with_results
+
+
+class ProbeFindings:
+    """Thread-safe. `on_change` is called from the thread that stores something.
+
+    Attributes:
+        diagnosed_at: The monotonic time at which a search for causes last began, by the key of the endpoint.
+    """
+
+    def __init__(self, on_change: Callable[[], None] = lambda: None) -> None:
+        self._on_change = on_change
+        self._lock = threading.Lock()
+        self._results: dict[str, ProbeResult] = {}
+        self._causes: dict[str, tuple[Problem, ...]] = {}
+        self.diagnosed_at: dict[str, float] = {}
+
+    def is_failing(self, probe: Probe) -> bool:
+        result = self._results.get(probe.key)
+        return result is not None and bool(result.failures)
+
+    def has_results_for(self, probes: Iterable[Probe]) -> bool:
+        return all(probe.key in self._results for probe in probes)
+
+    def keep_only(self, probes: Iterable[Probe]) -> None:
+        """Forget the results of probes that are no longer declared."""
+        with self._lock:
+            self._results = {probe.key: self._results[probe.key] for probe in probes if probe.key in self._results}
+
+    def store_results(self, results: Iterable[ProbeResult]) -> None:
+        """Store results. A failure that continues keeps its start time."""
+        with self._lock:
+            for result in results:
+                earlier = self._results.get(result.probe.key)
+                continues = result.failures and earlier is not None and earlier.failures
+                since = earlier.failing_since if earlier is not None and continues else result.failing_since
+                self._results[result.probe.key] = replace(result, failing_since=since)
+        self._on_change()
+
+    def store_causes(self, subsystem_id: str, causes: Iterable[Problem]) -> None:
+        with self._lock:
+            self._causes[subsystem_id] = tuple(causes)
+        self._on_change()
+
+    def statuses(
+        self, endpoints: Sequence[Endpoint], unconfirmed: Mapping[str, ProbeResult] = {}
+    ) -> tuple[EndpointStatus, ...]:
+        with self._lock:
+            return with_results(endpoints, {**self._results, **unconfirmed})
+
+    def snapshot(self, endpoints: Sequence[Endpoint], *, is_complete: bool) -> ProbesState:
+        """Return the state. Causes count only while an endpoint that they could explain still fails."""
+        statuses = self.statuses(endpoints)
+        with self._lock:
+            causes = [cause for name in failing_with_dependencies(statuses) for cause in self._causes.get(name, ())]
+        read_at = max((result.at for status in statuses for result in status.results), default=0.0)
+        return ProbesState(statuses, tuple(causes), read_at, is_complete)

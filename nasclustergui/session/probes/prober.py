@@ -1,0 +1,186 @@
+"""Schedules the probes of one cluster, and records their results."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from nasclustergui.core.bugs import log_bug
+from nasclustergui.core.errors import Cancelled, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.probes import (
+    PROBES_UNAVAILABLE,
+    Endpoint,
+    Probe,
+    ProbeSite,
+    ProbesState,
+)
+from nasclustergui.local.reached_services import ReachedServices
+from nasclustergui.recording.states import StateRecorder
+from nasclustergui.session.probes.endpoints import (
+    find_endpoints,
+    subsystems_by_probe,
+)
+from nasclustergui.session.probes.findings import ProbeFindings
+from nasclustergui.session.probes.round import ProbedCluster, ProbeRound
+from nasclustergui.session.probes.vantage_points import VantagePoints
+from nasclustergui.session.state import ClusterState
+
+PROBES_ID = "probes"  # For `Cluster.request_refresh` and in recordings.
+# In seconds. A failure is reported at most one interval and the two timeouts of a round after it began.
+ROUND_INTERVAL = 12.0
+RETRY_DELAY = 1.0  # From the start of the first attempt.
+POLLING_RETRY_DELAY = 4.0  # Longer than a poll, which may explain the miss and withdraw the probe.
+RECORDING_INTERVAL = 60.0  # For results that differ only in their times.
+_TIMER_TOLERANCE = 0.5
+
+
+class Prober:
+    """Probes the endpoints of one cluster. Thread-safe.
+
+    Attributes:
+        reached: The services that each vantage point has reached before.
+    """
+
+    def __init__(self, cluster: ProbedCluster) -> None:
+        self._cluster = cluster
+        self.reached = ReachedServices(cluster.profile.name)
+        self._unable_nodes: set[str] = set()
+        self._job = Job(PROBES_ID, unlisted=True)
+        self._lock = threading.Lock()
+        self._findings = ProbeFindings(on_change=partial(cluster.request_refresh, PROBES_ID))
+        self._running: set[str] = set()
+        self._started_at: dict[str, float] = {}  # Monotonic, by the probe's key.
+        self._round_started_at = float("-inf")
+        self._is_complete = False
+        self._recorded = PROBES_UNAVAILABLE
+        self._state_recorder = StateRecorder(
+            PROBES_ID, _("Probes"), Prober.poll, source=cluster, fallback_state=PROBES_UNAVAILABLE
+        )
+
+    def probe_once(self, state: ClusterState, job: Job, *, with_standby: bool = False) -> ProbesState:
+        """Run all probes and wait for them. Those of offline nodes are left out, which saves their timeouts."""
+        if self._cluster.playback is not None:
+            return self._replay()
+        endpoints = find_endpoints(state, with_standby=with_standby)
+        findings = ProbeFindings()
+        offline = {node.name for node in state.nodes.nodes if not node.online}
+        probes = [probe for probe, _id in subsystems_by_probe(endpoints).values() if probe.node not in offline]
+        if probes:
+            self._create_round(state, endpoints, findings).run(probes, RETRY_DELAY, job)
+        return findings.snapshot(endpoints, is_complete=True)
+
+    def poll(self, state: ClusterState, job: Job) -> ProbesState:
+        """Start the probes that are due, and return the latest results without waiting.
+
+        New results are announced through `Cluster.request_refresh`. A hung probe delays no other for more than one
+        timeout.
+        """
+        if self._cluster.playback is not None:
+            return self._replay()
+        endpoints = find_endpoints(state)
+        probes = [probe for probe, _id in subsystems_by_probe(endpoints).values()]
+        self._findings.keep_only(probes)
+        due = self._claim_due_probes(probes)
+        failing = [probe for probe in due if self._findings.is_failing(probe)]
+        others = [probe for probe in due if not self._findings.is_failing(probe)]
+        if others:
+            self._start(state, endpoints, others, lambda round_: round_.run(others, POLLING_RETRY_DELAY, self._job))
+        if failing:
+            self._start(state, endpoints, failing, lambda round_: round_.confirm(failing, {}, self._job))
+        all_were_read = all(subsystem.id in state.read_errors for subsystem in state.never_read_subsystems)
+        self._is_complete = self._is_complete or (all_were_read and self._findings.has_results_for(probes))
+        return self._record(self._findings.snapshot(endpoints, is_complete=self._is_complete))
+
+    def probe_soon(self) -> None:
+        """Make all probes due, such as after a change."""
+        with self._lock:
+            self._started_at.clear()
+        self._findings.diagnosed_at.clear()
+
+    def close(self) -> None:
+        self._job.cancel()
+
+    def _claim_due_probes(self, probes: Sequence[Probe]) -> list[Probe]:
+        """Return the probes to start now. They run in common rounds, so that a node starts Python only once."""
+        now = time.monotonic()
+        with self._lock:
+            is_round_due = now - self._round_started_at >= ROUND_INTERVAL - _TIMER_TOLERANCE
+            if is_round_due:
+                self._round_started_at = now
+
+            def is_due(probe: Probe) -> bool:
+                if probe.key not in self._started_at:
+                    return True
+                has_rested = now - self._started_at[probe.key] >= probe.interval - _TIMER_TOLERANCE
+                return is_round_due and (has_rested or self._findings.is_failing(probe))
+
+            due = [probe for probe in probes if probe.key not in self._running and is_due(probe)]
+            known = {probe.key: self._started_at[probe.key] for probe in probes if probe.key in self._started_at}
+            self._started_at = known | {probe.key: now for probe in due}
+            self._running |= {probe.key for probe in due}
+        return due
+
+    def _start(
+        self,
+        state: ClusterState,
+        endpoints: Sequence[Endpoint],
+        probes: Sequence[Probe],
+        run: Callable[[ProbeRound], None],
+    ) -> None:
+        unreleased = {probe.key for probe in probes}
+
+        def release(keys: set[str]) -> None:
+            with self._lock:
+                self._running -= keys & unreleased
+                unreleased.difference_update(keys)
+
+        def work() -> None:
+            try:
+                run(self._create_round(state, endpoints, self._findings, on_finished=release))
+            except Cancelled:
+                pass
+            except Exception as error:
+                log_bug(error)
+            finally:
+                release(set(unreleased))
+
+        threading.Thread(target=work, name="probe round", daemon=True).start()
+
+    def _create_round(
+        self,
+        state: ClusterState,
+        endpoints: Sequence[Endpoint],
+        findings: ProbeFindings,
+        on_finished: Callable[[set[str]], None] = lambda _keys: None,
+    ) -> ProbeRound:
+        by_id = {subsystem.id: self._cluster.manager(subsystem) for subsystem, _state in state.subsystem_states}
+        managers = {
+            key: manager
+            for key, (probe, subsystem_id) in subsystems_by_probe(endpoints).items()
+            if probe.site is ProbeSite.MANAGER and (manager := by_id.get(subsystem_id)) is not None
+        }
+        vantage_points = VantagePoints(self._cluster.nodes, self.reached, managers, self._unable_nodes)
+        return ProbeRound(self._cluster, state, endpoints, vantage_points, findings, on_finished)
+
+    def _record(self, state: ProbesState) -> ProbesState:
+        if self._cluster.recorder is not None:
+            is_outdated = state.read_at - self._recorded.read_at >= RECORDING_INTERVAL
+            if is_outdated or _without_times(state) != _without_times(self._recorded):
+                self._recorded = state
+            self._state_recorder.read(lambda: self._recorded)
+        return state
+
+    def _replay(self) -> ProbesState:
+        try:
+            return self._state_recorder.read(lambda: PROBES_UNAVAILABLE)
+        except NasError:
+            return PROBES_UNAVAILABLE
+
+
+def _without_times(state: ProbesState) -> object:
+    outcomes = [(status.endpoint, [result.outcome for result in status.results]) for status in state.endpoints]
+    return outcomes, state.causes, state.is_complete, state.available
