@@ -5,6 +5,9 @@ from __future__ import annotations
 import re
 import tomllib
 
+# `docker` requires pywin32 only for named pipes, which the application never opens. Some of its libraries need DLLs
+# that Windows lacks.
+UNUSED = frozenset({"pywin32"})
 _NAME = re.compile(r"[A-Za-z0-9._-]+")
 
 
@@ -21,7 +24,7 @@ def runtime_requirements(lock: str, project: str, overrides: str = "") -> str:
     previous_count = -1
     while previous_count != len(wanted):
         previous_count = len(wanted)
-        wanted |= {_name(entry) for entry in entries if _required_by(entry) & wanted}
+        wanted |= {_name(entry) for entry in entries if _required_by(entry) & wanted} - UNUSED
     return "\n".join(replacements.get(_name(entry), entry) for entry in entries if _name(entry) in wanted) + "\n"
 
 

@@ -15,6 +15,7 @@ WORK = parts.BUILD / "windows" / "work"  # intermediate files of the launchers a
 PLATFORM = "x86_64-pc-windows-msvc"
 DIGITS = parts.PYTHON.replace(".", "")
 DLL = f"python{DIGITS}.dll"
+STABLE_ABI_DLL = "python3.dll"
 GCC = "x86_64-w64-mingw32-gcc"
 WINDRES = "x86_64-w64-mingw32-windres"
 # The GUI and console launchers
@@ -28,22 +29,35 @@ NOT_SHIPPED = ("_test*", "*.cp3*", "_ctypes_test*", "*tkinter*", "tcl*", "tk8*",
 
 def build() -> Path:
     """Build and check the directory, and return it."""
-    root = parts.empty_dir(parts.BUILD / "windows" / "payload")
+    root = collect_libraries()
     library = root / "library"
-    packages = library / "site-packages"
-    packages.mkdir(parents=True)
-    parts.install_application(packages, PLATFORM)
-    _trim(packages)
-    parts.compile_modules(packages)
+    parts.compile_modules(library / "site-packages")
     parts.library_archive(library / "python.zip")
-    _install_python(root, library)
+    _build_stable_abi_dll(root)
     _build_launchers(root)
     shutil.copy(parts.ROOT / "LICENSE", root / "LICENSE.txt")
     shutil.copy(parts.library_license(), library / "python-license.txt")
-    searched = (*(packages / name for name in ("PySide6", "shiboken6")), *packages.glob("*.libs"))
-    if problems := list(closure.problems(root, searched)):
-        sys.exit("\n".join(problems))
+    check_libraries(root)
     return root
+
+
+def collect_libraries() -> Path:
+    """Start the directory with the application, its dependencies and Python's libraries. Needs no compiler."""
+    root = parts.empty_dir(parts.BUILD / "windows" / "payload")
+    packages = root / "library" / "site-packages"
+    packages.mkdir(parents=True)
+    parts.install_application(packages, PLATFORM)
+    _trim(packages)
+    _install_python(root, root / "library")
+    return root
+
+
+def check_libraries(root: Path, built_later: tuple[str, ...] = ()) -> None:
+    """Abort the build if a file needs a DLL that Windows would not find."""
+    packages = root / "library" / "site-packages"
+    searched = (*(packages / name for name in ("PySide6", "shiboken6")), *packages.glob("*.libs"))
+    if problems := list(closure.problems(root, searched, built_later)):
+        sys.exit("\n".join(problems))
 
 
 def four_part_version(version: str) -> str:
@@ -76,7 +90,6 @@ def _install_python(root: Path, library: Path) -> None:
     for path in (library / "site-packages" / "shiboken6").glob("vcruntime140*.dll"):
         shutil.copy(path, root)
     (root / f"python{DIGITS}._pth").write_text(PTH)
-    _build_stable_abi_dll(root)
 
 
 def _build_stable_abi_dll(root: Path) -> None:
@@ -93,7 +106,7 @@ def _build_stable_abi_dll(root: Path) -> None:
         "-nostdlib",
         "-Wl,-e,entry",
         "-o",
-        root / "python3.dll",
+        root / STABLE_ABI_DLL,
         "entry.c",
         "python3.def",
         cwd=work,

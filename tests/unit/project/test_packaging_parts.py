@@ -66,7 +66,8 @@ def test_real_lock_has_runtime_dependencies_but_no_test_tools() -> None:
     found = lock.runtime_requirements((ROOT / "requirements.lock").read_text(), (ROOT / "pyproject.toml").read_text())
     names = {line.partition("==")[0] for line in found.splitlines() if "==" in line}
     assert {"pyside6-essentials", "shiboken6", "paramiko", "cryptography", "grpcio"} <= names
-    assert not names & {"pytest", "mypy", "ruff"}
+    assert not names & {"pytest", "mypy", "ruff", "pywin32"}
+    assert "pywin32-ctypes" in names  # The keyring needs it.
 
 
 def test_every_dependency_is_pinned_by_hash() -> None:
