@@ -41,6 +41,7 @@ ETCD_TESTS = (  # the unit tests that start a real etcd
     "tests/unit/subsystems/etcd/test_real_postconditions.py",
 )
 SKIPPED = 77  # exit status of a part that cannot run here
+TESTS_FAILED = 1  # pytest's exit status if it ran to the end
 NO_TESTS = 5  # pytest's exit status if no test was selected
 STOP_TIMEOUT = 60.0  # seconds that a stopped part gets to remove its labs
 MIN_PARALLEL = 5  # parts that always run in parallel, regardless of load
@@ -83,6 +84,8 @@ class Part:
         tier: The smallest tier that runs it.
         markers: pytest marker expressions, all of which a test must match.
         has_guests: Whether it starts virtual machines.
+        arguments_in_all: Further arguments for its command in the tier `all`.
+        is_retry: Whether this is the second attempt, which has its own report and log.
     """
 
     name: str
@@ -94,11 +97,18 @@ class Part:
     tier: Tier = Tier.QUICK
     markers: tuple[str, ...] = ()
     has_guests: bool = False
+    arguments_in_all: tuple[str, ...] = ()
+    is_retry: bool = False
+
+    @property
+    def uses_lab(self) -> bool:
+        return self.name == "tour" or self.name.startswith("lab/")
 
     @property
     def report(self) -> Path:
         """The path of its JUnit report."""
-        return REPORTS / f"{self.name.replace('/', '-')}.xml"
+        suffix = ".retry" if self.is_retry else ""
+        return REPORTS / f"{self.name.replace('/', '-')}{suffix}.xml"
 
     @property
     def argv(self) -> tuple[str, ...]:
@@ -112,12 +122,18 @@ class Part:
 
 @dataclass(frozen=True)
 class PartResult:
-    """The results of a part. `flaky` names the tests that failed at first and passed on the second attempt."""
+    """The results of a part.
+
+    Attributes:
+        flaky: The tests that failed at first and passed on the second attempt.
+        crashed: Whether its process was killed, timed out or ended in another way than with failed tests.
+    """
 
     passed: int = 0
     failed: int = 0
     skipped: int = 0
     flaky: tuple[str, ...] = field(default=(), compare=False)
+    crashed: bool = field(default=False, compare=False)
 
     def __add__(self, other: PartResult) -> PartResult:
         return PartResult(
@@ -144,9 +160,15 @@ def parts() -> Iterator[Part]:
         yield Part("etcd-3.5", ("env", search_path, *PYTEST), ETCD_TESTS, cpu_bound=True, tier=Tier.DEFAULT)
     yield Part("gui", PYTEST, ("tests/gui",), cpu_bound=True, markers=("not x11",))
     yield Part("x11", PYTEST, tuple(_x11_test_files()), x11=True, markers=("x11",))
-    yield Part(
-        "package", (sys.executable, "-m", "tests.tools.package_check"), x11=True, cpu_bound=True, tier=Tier.DEFAULT
-    )
+    for name, module in (("package", "package_check"), ("installers", "installer_check")):
+        yield Part(
+            name,
+            (sys.executable, "-m", f"tests.tools.{module}"),
+            x11=name == "package",
+            cpu_bound=True,
+            tier=Tier.DEFAULT,
+            arguments_in_all=("--all",),
+        )
     yield Part("tour", (sys.executable, "-m", "tests.tour.main", "--where-possible"), tier=Tier.DEFAULT)
     for path in sorted((ROOT / "tests" / "lab").glob("test_*.py"), key=_rank):
         name = path.stem.removeprefix("test_")
@@ -192,7 +214,9 @@ def select_parts(words: list[str]) -> list[Part]:
             raise ValueError(f"unknown part “{word}”; choose from {known}")
     selected = []
     for part in all_parts:
-        if Tier.ALL in tiers or any(_matches_name(part, name) for name in names):
+        if Tier.ALL in tiers:
+            selected.append(replace(part, command=(*part.command, *part.arguments_in_all)))
+        elif any(_matches_name(part, name) for name in names):
             selected.append(part)
         elif any(part.tier <= tier for tier in tiers):
             selected.append(replace(part, markers=(*part.markers, NOT_LONG)) if part.tests else part)
@@ -212,6 +236,7 @@ class RunningPart:
         self._started_at = time.monotonic()
         self._stack = ExitStack()
         part.report.unlink(missing_ok=True)
+        replace(part, is_retry=True).report.unlink(missing_ok=True)
         with ExitStack() as stack:
             environment = stack.enter_context(virtual_screen()) if part.x11 else _offscreen()
             self._output_log = None if shown else OUTPUT_LOGS / f"{part.report.stem}.txt"
@@ -256,6 +281,10 @@ class RunningPart:
         if code == NO_TESTS and NOT_LONG in part.markers and part.tier is not Tier.QUICK:
             code = 0  # all its tests are long, marked in a way that only pytest can see
         count = result_of_report(part.report, code) if part.tests else result_of_exit_status(code)
+        lacks_report = bool(part.tests) and not part.report.exists()
+        count = replace(count, crashed=timed_out or lacks_report or code not in (0, TESTS_FAILED, SKIPPED))
+        if count.crashed and not timed_out:
+            print(f"   Ended abnormally, with exit status {code}.")
         for name in clean_up():
             print(f"   Removed the leftover lab {name}.")
         print(f"── {part.name}: {count}, {time.monotonic() - self._started_at:.0f} s", flush=True)
@@ -345,21 +374,21 @@ def next_part(waiting: Sequence[Part], running: Sequence[Part]) -> Part | None:
 
 
 def run_with_retry(wanted: Sequence[Part]) -> dict[str, PartResult]:
-    """Run the parts, then rerun each failed file or part once on its own, as load can cause spurious timeouts."""
+    """Run the parts, then rerun each lab part with failed tests once on its own, as load can cause spurious timeouts.
+
+    A crash is never retried, and neither is any other part: its failure may depend on the order of its tests.
+    """
     counts = run_all(wanted)
     for part in wanted:
-        if counts[part.name].failed:
-            files = results_by_file(part.report) if part.tests else {}
-            failed = tuple(file for file, count in files.items() if count.failed)
-            what = ", ".join(failed) or part.name
-            print(f"── {what} failed and is run again; only the second run counts", flush=True)
-            rest = (count for file, count in files.items() if failed and file not in failed)
+        if part.uses_lab and counts[part.name].failed and not counts[part.name].crashed:
+            print(f"── {part.name} failed and is run again; its first report is kept", flush=True)
+            retry = replace(part, is_retry=True)
+            second = run(retry)
             failed_at_first = tests_with_outcome(part.report, passed=False)
-            second = run(replace(part, tests=failed or part.tests))
-            flaky = sorted(failed_at_first & tests_with_outcome(part.report, passed=True))
-            if not flaky and not second.failed:  # not a pytest run, or one that crashed entirely
-                flaky = [what]
-            counts[part.name] = sum(rest, replace(second, flaky=tuple(flaky)))
+            flaky = sorted(failed_at_first & tests_with_outcome(retry.report, passed=True))
+            if not flaky and not second.failed:  # not a pytest run
+                flaky = [part.name]
+            counts[part.name] = replace(second, flaky=tuple(flaky))
     return counts
 
 
@@ -394,25 +423,6 @@ def result_of_report(report: Path, code: int) -> PartResult:
         failed = int(suite.get("failures", 0)) + int(suite.get("errors", 0))
         total += PartResult(tests - failed - skipped, failed, skipped)
     return total + PartResult(failed=int(code != 0 and total.failed == 0))
-
-
-def results_by_file(report: Path) -> dict[str, PartResult]:
-    """Return the results per file from a pytest report.
-
-    Return {} if a file could not be imported, because pytest then ran none of the others either.
-    """
-    found: dict[str, PartResult] = {}
-    for case in ElementTree.parse(report).getroot().iter("testcase") if report.exists() else ():
-        words = case.get("classname", "").split(".")  # the module path, possibly followed by a class
-        names = ("/".join(words[:n]) + ".py" for n in range(len(words), 0, -1))
-        file = next((name for name in names if (ROOT / name).exists()), "")
-        if not file:
-            return {}
-        tags = {child.tag for child in case}
-        failed = bool(tags & {"failure", "error"})
-        skipped = "skipped" in tags
-        found[file] = found.get(file, PartResult()) + PartResult(not failed and not skipped, failed, skipped)
-    return found
 
 
 def clean_up() -> list[str]:

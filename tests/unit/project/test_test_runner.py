@@ -38,7 +38,7 @@ def test_name_selects_a_part_or_a_group() -> None:
     lab = [part.name for part in select_parts(["lab"])]
     assert lab
     assert all(name.startswith("lab/") for name in lab)
-    assert select_parts(["all"]) == list(parts())
+    assert [part.name for part in select_parts(["all"])] == [part.name for part in parts()]
     with pytest.raises(ValueError, match="unknown part “unti”"):
         select_parts(["unti"])
 
@@ -53,7 +53,7 @@ def test_each_tier_adds_to_the_one_before() -> None:
     quick, default, whole = ({part.name for part in select_parts(words)} for words in (["quick"], [], ["all"]))
     assert quick == {"lint", "format", "types", "contracts", "docs", "unit", "gui", "x11"}
     assert quick < default < whole
-    assert {"lab/debian13", "lab/etcd_lab", "package", "tour"} <= default
+    assert {"lab/debian13", "lab/etcd_lab", "package", "installers", "tour"} <= default
     assert {f"lab/{name}" for name in LONG_LAB_FILES} <= whole - default
 
 
@@ -183,31 +183,47 @@ print("nice", open("/proc/self/autogroup").read().split()[-1])
     assert "nice 2" in capfd.readouterr().out
 
 
-def test_failed_part_is_retried_once(folders: Path, capfd: pytest.CaptureFixture[str]) -> None:
-    code = f"import pathlib, sys; p = pathlib.Path({str(folders)!r}, 'tried'); there = p.exists(); p.touch(); "
-    wanted = [python("lab/x", code + "sys.exit(not there)"), python("lint", "raise SystemExit(1)")]
+def test_every_installer_is_built_only_in_all() -> None:
+    for words, expected in ([], set()), (["package", "installers"], set()), (["all"], {"package", "installers"}):
+        assert {part.name for part in select_parts(words) if "--all" in part.argv} == expected
+
+
+def test_only_lab_parts_are_retried(folders: Path, capfd: pytest.CaptureFixture[str]) -> None:
+    def fails_once(name: str) -> Part:
+        marker = f"pathlib.Path({str(folders)!r}, {name.replace('/', '-')!r})"
+        return python(name, f"import pathlib, sys; p = {marker}; there = p.exists(); p.touch(); sys.exit(not there)")
+
+    wanted = [fails_once("lab/x"), fails_once("lint")]
     assert run_with_retry(wanted) == {"lab/x": PartResult(1), "lint": PartResult(failed=1)}
-    assert "lab/x failed and is run again; only the second run counts" in capfd.readouterr().out
+    assert "lab/x failed and is run again; its first report is kept" in capfd.readouterr().out
 
 
-def test_only_files_with_failures_are_retried(folders: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failure_that_depends_on_the_order_stays_failed(folders: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(runner, "ROOT", folders)
-    (folders / "test_good.py").write_text("def test_a(): pass\ndef test_b(): pass\n")
-    (folders / "test_bad.py").write_text(
-        "import pathlib\ntried = pathlib.Path('tried')\n"
-        "class TestIt:\n"
-        "    def test_c(self):\n        there = tried.exists()\n        tried.touch()\n        assert there\n"
-        "def test_d(): tried.open('a').write('d')\n"
+    (folders / "test_first.py").write_text("import os\ndef test_a(): os.environ['LEFT'] = '1'\n")
+    (folders / "test_second.py").write_text("import os\ndef test_b(): assert 'LEFT' not in os.environ\n")
+    part = Part("unit", runner.PYTEST, ("test_first.py", "test_second.py"))
+    assert run_with_retry([part]) == {"unit": PartResult(passed=1, failed=1)}
+
+
+@pytest.mark.parametrize(
+    "crash", ["os.kill(os.getpid(), 9)", "os._exit(1)", "atexit.register(os.kill, os.getpid(), 9)"]
+)
+def test_crash_of_a_lab_part_is_not_retried(folders: Path, monkeypatch: pytest.MonkeyPatch, crash: str) -> None:
+    monkeypatch.setattr(runner, "ROOT", folders)
+    (folders / "test_crash.py").write_text(
+        "import atexit, os, pathlib\ntried = pathlib.Path('tried')\n"
+        f"def test_a():\n    if not tried.exists():\n        tried.touch()\n        {crash}\n"
     )
-    assert run_with_retry([Part("unit", runner.PYTEST, ("test_good.py", "test_bad.py"))]) == {"unit": PartResult(4)}
-    assert (folders / "tried").read_text() == "dd"
+    assert run_with_retry([Part("lab/x", runner.PYTEST, ("test_crash.py",))])["lab/x"].failed == 1
 
 
 def test_the_summary_names_tests_that_passed_at_the_second_try(
     folders: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(runner, "ROOT", folders)
-    monkeypatch.setattr(runner, "parts", lambda: [Part("unit", runner.PYTEST, ("test_mixed.py",))])
+    part = Part("lab/x", runner.PYTEST, ("test_mixed.py",))
+    monkeypatch.setattr(runner, "parts", lambda: [part])
     monkeypatch.setattr(runner, "_terminated", signal.getsignal(signal.SIGTERM))
     (folders / "test_mixed.py").write_text(
         "import pathlib, pytest\ntried = pathlib.Path('tried')\n"
@@ -222,17 +238,7 @@ def test_the_summary_names_tests_that_passed_at_the_second_try(
         "Passed on the second attempt: test_mixed::test_flaky"
     ]
     assert lines[-1] == "2 passed, 1 failed, 0 skipped"
-
-
-def test_import_error_in_one_file_does_not_block_the_others(folders: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(runner, "ROOT", folders)
-    (folders / "test_good.py").write_text("def test_a(): open('ran', 'a').write('a')\n")
-    (folders / "test_bad.py").write_text(
-        "import pathlib\nthere = pathlib.Path('tried').exists()\npathlib.Path('tried').touch()\n"
-        "if not there: import nothing_of_this_name\ndef test_b(): pass\n"
-    )
-    assert run_with_retry([Part("unit", runner.PYTEST, ("test_good.py", "test_bad.py"))]) == {"unit": PartResult(2)}
-    assert (folders / "ran").read_text() == "a"
+    assert runner.tests_with_outcome(part.report, passed=False) == {"test_mixed::test_flaky", "test_mixed::test_bad"}
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="the lab needs Linux")
