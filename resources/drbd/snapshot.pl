@@ -5,6 +5,7 @@ $ENV{PATH} .= ':/usr/sbin:/sbin:/usr/local/sbin';
 $ENV{LC_ALL} = 'C';
 $| = 1;
 my $MAX_FILE_BYTES = 1 << 20;
+my $MAX_DIFFERING_RANGES = 8;
 my $VERSION_FILE = '/sys/module/drbd/version';
 my %watched_paths;
 my @kernel_log;
@@ -81,6 +82,15 @@ sub generations {
     return @lines;
 }
 
+# A damaged disk can fill the log with differing ranges, so only the first of each series are kept.
+sub kernel_messages {
+    my $connection = qr/role\(|Split-Brain|Authentication|Handshake succ|too small|incompatible/;
+    my $verification = qr/-> Verify|Online [Vv]erify|Out of sync: |Resync done|Attaching -> Inconsistent/;
+    my $ranges = 0;
+    return grep { ($ranges = /Out of sync: / ? $ranges + 1 : 0) <= $MAX_DIFFERING_RANGES }
+        grep { /drbd.*(?:$connection|$verification)/ } output_of('dmesg');
+}
+
 sub mounts {
     return grep { m{^\d+ \d+ 147:| - \S+ /dev/drbd\d} } lines_of('/proc/self/mountinfo');
 }
@@ -105,12 +115,7 @@ sub print_snapshot {
     my %options = @_;
     my ($version) = lines_of($VERSION_FILE);
     my @events = $version ? output_of(qw(drbdsetup events2 --now --statistics all)) : ();
-    if (!grep { / replication:Off/ } @events) {
-        @kernel_log = ();
-    } elsif (!$options{reuse_kernel_log}) {
-        @kernel_log = grep { /drbd.*(role\(|Split-Brain|Authentication|Handshake succ|too small|incompatible)/ }
-            output_of('dmesg');
-    }
+    @kernel_log = $version ? kernel_messages() : () if !$options{reuse_kernel_log};
     # drbdadm prefers a file that is named after the module's version.
     my @versions = $version =~ /^9/ ? (90, 84, 83) : (84, 83);
     my ($main_file) = grep { -f } (map { "/etc/drbd-$_.conf" } @versions), '/etc/drbd.conf';

@@ -111,7 +111,11 @@ def assert_mirrored(lab: Lab, disks: tuple[str, str] = ("/dev/vdb", "/dev/vdb"),
 
 
 def command(lab: Lab, *arguments: str) -> tuple[int, Any]:
-    argv = (*PROGRAM, "--cluster", str(lab.profile_path), "drbd", *arguments, "--json")
+    return run_json(lab, "drbd", *arguments)
+
+
+def run_json(lab: Lab, *arguments: str) -> tuple[int, Any]:
+    argv = (*PROGRAM, "--cluster", str(lab.profile_path), *arguments, "--json")
     result = lab.hub(*argv, check=False, timeout=2 * WAIT_SECONDS)
     return result.returncode, json.loads(result.stdout)
 
@@ -207,6 +211,58 @@ def test_repair_from_a_primary_and_between_secondaries(lab: Lab, window: Operato
         window.complete(form)
         assert assert_mirrored(lab) == correct
         lab.exec(1, "drbdadm", "secondary", "r0")
+
+
+def block_of(lab: Lab, name: str) -> int:
+    """Return the offset of a block of this file on the device."""
+    script = f"debugfs -R 'bmap /{name} 5' /dev/drbd0 && stat -fc %S {MOUNT_POINT}"
+    block, block_size = map(int, lab.sh(1, script).stdout.split())
+    return block * block_size // 4096 * 4096
+
+
+@pytest.mark.long
+def test_only_good_copy_survives_until_the_repair(lab: Lab, checksum: str) -> None:
+    offset = block_of(lab, "first")
+    lab.sh(1, f"dd if=/dev/urandom of=/dev/vdb bs=4096 seek={offset // 4096} count=1 oflag=direct")
+    assert command(lab, "verify", "r0", "--yes")[0] == 0
+    status, shown = command(lab, "wait", "r0")
+    assert status == 1
+    (verification,) = shown["verifications"]
+    assert (verification["outcome"], verification["differing_ranges"]) == ("complete", [[offset, 4096]])
+    for arguments in (("disconnect", "r0"), ("down", "r0", "node2"), ("switch-over", "r0", "node2")):
+        assert command(lab, *arguments, "--yes")[0] != 0
+    assert "nothing that a plan could fix" in str(run_json(lab, "node", "prepare-reboot", "node1", "--yes"))
+    assert "cs:Connected ro:Primary/Secondary" in kernel_status(lab, 1)
+
+    lab.exec(2, "drbdadm", "disconnect", "r0")
+    for n in (1, 2):
+        lab.exec(n, "dmesg", "--clear")
+    assert "blocks on node2 with those of node1" in str(command(lab, "connect", "r0", "--dry-run"))
+    assert command(lab, "connect", "r0", "--yes")[0] != 0
+    assert "cs:StandAlone" in kernel_status(lab, 2)
+    lab.sh(2, f"drbdadm primary r0 && mount -o ro /dev/drbd0 {MOUNT_POINT}")
+    assert file_checksum(lab, 2, "first") == checksum
+
+
+@pytest.mark.long
+def test_incomplete_verification_is_not_a_clean_one(lab: Lab) -> None:
+    for n in (1, 2):
+        lab.exec(n, "drbdadm", "disk-options", "--resync-rate=250k", "r0")
+    assert command(lab, "verify", "r0", "--yes")[0] == 0
+    assert command(lab, "stop-verify", "r0", "--yes")[0] == 0
+    status, shown = command(lab, "wait", "r0")
+    assert (status, shown["verifications"][0]["outcome"]) == (1, "stopped")
+
+    assert command(lab, "verify", "r0", "--yes")[0] == 0
+    lab.sh(2, "drbdadm disconnect r0 && drbdadm connect r0")
+    wait_for_status(lab, 1, IN_SYNC)
+    status, shown = command(lab, "wait", "r0")
+    assert (status, shown["verifications"][0]["outcome"]) == (1, "interrupted")
+
+    for n in (1, 2):
+        lab.exec(n, "drbdadm", "adjust", "r0")
+    assert command(lab, "verify", "r0", "--yes")[0] == 0
+    assert command(lab, "wait", "r0")[0] == 0
 
 
 @pytest.mark.long

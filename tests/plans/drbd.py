@@ -64,6 +64,7 @@ def examples() -> Iterator[Plan]:
     yield plan_enable_dual_primary(inspected(idle, "gfs2"), "lab")
     yield plan_disable_dual_primary(recorded("dual-primary"), "r0", "node1", "lab")
     yield sync.plan_verify(idle, "r0", "", "lab")
+    yield sync.plan_stop_verify(recorded("verifying"), "r0", "lab")
     yield sync.plan_repair(recorded("reconnect-of-two-secondaries"), "r0", "node2", "lab")
     yield sync.plan_pause_sync(recorded("first-sync"), "r0", "", "lab")
     yield sync.plan_resume_sync(recorded("sync-paused"), "r0", "lab")

@@ -4,20 +4,24 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
+from functools import partial
 
-from nasclustergui.core.errors import NasError, PlanOutdated
+from nasclustergui.core.errors import InvalidInput, NasError, PlanOutdated
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.drbd.config.model import ResourceConfig
+from nasclustergui.subsystems.drbd.differences import refuse_differences, refuse_verifying
 from nasclustergui.subsystems.drbd.manager import DrbdManager
-from nasclustergui.subsystems.drbd.model import ConnectionState, DiskState, Replica
+from nasclustergui.subsystems.drbd.model import ConnectionState, DiskState, Replica, Resource
 from nasclustergui.subsystems.drbd.postconditions import (
     PRECONDITION_CONFIGURATION,
     PRECONDITION_EXTERNAL_METADATA,
+    PRECONDITION_NO_DIFFERENCES,
     PRECONDITION_NO_OTHER_PRIMARY,
+    PRECONDITION_NOT_VERIFYING,
     RESYNC_TASK,
     VerifierName,
 )
@@ -71,6 +75,9 @@ _REPLICA_TESTS: dict[str, Callable[[Replica, Arguments], bool]] = {
     VerifierName.STANDALONE: lambda replica, _args: _is_standalone(replica),
     VerifierName.PAUSED: lambda replica, _args: _is_paused(replica),
     VerifierName.RESUMED: lambda replica, _args: not _is_paused(replica),
+    VerifierName.NOT_VERIFYING: lambda replica, _args: (
+        not any(volume.replication.is_verifying for volume in replica.peer_volumes)
+    ),
     VerifierName.DETACHED: lambda replica, args: _has_disk_state(replica, args, DiskState.DISKLESS),
     VerifierName.RECEIVES_DATA: _receives_data,
     VerifierName.LARGER: _is_larger,
@@ -122,6 +129,14 @@ def _check_no_other_primary(manager: DrbdManager, step: Step, job: Job) -> None:
             raise PlanOutdated(_("{node} is still primary.").format(node=primary.node))
 
 
+def _check_guard(guard: Callable[[Resource], None], manager: DrbdManager, step: Step, job: Job) -> None:
+    resource = manager.read_fresh(job).resource(step.driver_args["name"])
+    try:
+        guard(resource)
+    except InvalidInput as refusal:
+        raise PlanOutdated(str(refusal), hint=refusal.hint) from None
+
+
 def _report_progress(replica: Replica, title: str, job: Job) -> bool:
     """Report the progress of the node's resync or verification, and return whether one is running, not paused."""
     active = [
@@ -154,7 +169,9 @@ def _wait_for_resync(manager: DrbdManager, step: Step, job: Job) -> None:
     raise NasError(_("{resource} is down on {node}.").format(**names))
 
 
-PRECONDITIONS = {
+PRECONDITIONS: dict[str, Callable[[DrbdManager, Step, Job], None]] = {
+    PRECONDITION_NO_DIFFERENCES: partial(_check_guard, refuse_differences),
+    PRECONDITION_NOT_VERIFYING: partial(_check_guard, refuse_verifying),
     PRECONDITION_NO_OTHER_PRIMARY: _check_no_other_primary,
     PRECONDITION_CONFIGURATION: check_configuration,
     PRECONDITION_EXTERNAL_METADATA: check_external_metadata,

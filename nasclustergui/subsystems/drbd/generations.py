@@ -7,16 +7,27 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 _JUST_CREATED = 4  # The current UUID of fresh metadata
+_VERSION_8_FIELDS = 11  # Four UUIDs and seven flags
 _PRIMARY_BIT = 1  # The lowest bit of a UUID only says whether the node was primary
 
 
 @dataclass(frozen=True)
 class GenerationIds:
-    """The data generation UUIDs of one volume, in hexadecimal, as `drbdadm get-gi` prints them."""
+    """The data generation UUIDs of one volume, in hexadecimal, as `drbdadm get-gi` prints them.
+
+    Attributes:
+        is_crashed_primary: Whether the node crashed as primary and has not been resynchronised. None for DRBD 9.
+    """
 
     current: str
     bitmap: str
     history: tuple[str, ...]
+    is_crashed_primary: bool | None = None
+
+    @property
+    def is_unchanged(self) -> bool:
+        """Whether the node is known to have neither written nor crashed as primary since it lost its peer."""
+        return self.is_crashed_primary is False and _uuid_value(self.bitmap) == 0
 
 
 class DataRelation(Enum):
@@ -33,8 +44,10 @@ def parse_generation_ids(text: str) -> GenerationIds | None:
     """Parse the output of `get-gi`, or return None if it is something else."""
     if not re.match(r"([0-9A-Fa-f]{16}:){4}", text):
         return None
-    current, bitmap, *history = text.split(":")[:4]
-    return GenerationIds(current, bitmap, tuple(history))
+    fields = text.strip().split(":")
+    current, bitmap, *history = fields[:4]
+    is_crashed_primary = fields[-1] == "1" if len(fields) == _VERSION_8_FIELDS else None
+    return GenerationIds(current, bitmap, tuple(history), is_crashed_primary)
 
 
 def compare_generations(own: GenerationIds, peer: GenerationIds) -> DataRelation:

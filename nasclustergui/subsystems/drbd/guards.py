@@ -7,6 +7,7 @@ from itertools import permutations
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.drbd.differences import refuse_verifying
 from nasclustergui.subsystems.drbd.health.connections import unrelated_data_finding
 from nasclustergui.subsystems.drbd.model import ClusterManager, Presence, Replica, Resource
 
@@ -104,8 +105,7 @@ def require_synced_replicas(resource: Resource) -> list[Replica]:
     for first, second in permutations(replicas, 2):
         require_connected(first, second)
         require_newest_data(resource, first)
-    if any(volume.replication.is_verifying for volume in resource.peer_volumes):
-        raise InvalidInput(_("{resource} is being verified.").format(resource=resource.name))
+    refuse_verifying(resource)
     return replicas
 
 

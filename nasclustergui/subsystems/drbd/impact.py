@@ -7,6 +7,7 @@ from itertools import combinations
 
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
+from nasclustergui.subsystems.drbd.differences import differences_title, overwrite_text, repair_advice
 from nasclustergui.subsystems.drbd.health.connections import unrelated_data_finding
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource, slowest_progress
 
@@ -80,18 +81,18 @@ def _data_effect(
         )
     if not survivors:
         return _no_survivor_effect(resource, scenario)
-    if any(replica.differing_bytes for replica in lost):
-        return FailureEffect(
-            Harm.UNKNOWN,
-            _("The copies of DRBD resource {resource} differ").format(resource=resource.name),
-            advice=_("Repair the resource from the node with the correct data, and check the disks."),
-        )
+    if resource.has_differences and not all(replica.is_diskless_client for replica in lost):
+        return differences_effect(resource)
     title = _("DRBD resource {resource} would keep an up-to-date copy on {nodes}")
     return FailureEffect(
         Harm.NONE if all(replica.is_diskless_client for replica in lost) else Harm.REDUCED_REDUNDANCY,
         title.format(resource=resource.name, nodes=summarize_names(sorted(_names(survivors)))),
         surviving_nodes=_names(survivors),
     )
+
+
+def differences_effect(resource: Resource) -> FailureEffect:
+    return FailureEffect(Harm.UNKNOWN, differences_title(resource), overwrite_text(resource), repair_advice(resource))
 
 
 def _no_survivor_effect(resource: Resource, scenario: FailureScenario) -> FailureEffect:
@@ -155,5 +156,7 @@ def _primary_effect(resource: Resource, primary: Replica, survivors: list[Replic
         )
     else:
         text = _("A program may be using the device, and no other node takes over by itself.")
+    if resource.has_differences:
+        return FailureEffect(Harm.OUTAGE, title, text)
     advice = _("Switch over to another node first.")
     return FailureEffect(Harm.OUTAGE, title, text, advice, avoided_by_switchover=bool(survivors))

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
+
 from nasclustergui.core.events import Problem, Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystems.drbd.differences import differences_title, overwrite_text, repair_advice
 from nasclustergui.subsystems.drbd.health.finding import resource_action
 from nasclustergui.subsystems.drbd.model import DrbdState, Resource
 
@@ -14,15 +17,24 @@ def lifecycle_steps(state: DrbdState, node: str, event: LifecycleEvent) -> Lifec
     resources = state.resources_on(node)
     if event == LifecycleEvent.LEAVE:
         return LifecycleSteps(blockers=tuple(_removal_blocker(resource, node) for resource in resources))
-    served = [resource.name for resource in resources if resource.replica(node).is_primary]
-    if event != LifecycleEvent.DRAIN or not served:
+    if event != LifecycleEvent.DRAIN:
         return LifecycleSteps()
-    title = _("{node} remains the DRBD primary of {resources}").format(node=node, resources=summarize_names(served))
-    return LifecycleSteps(
-        consequences=(
-            Consequence(Severity.WARN, title, _("Switch over to another node before you shut this node down.")),
-        )
-    )
+    return LifecycleSteps(consequences=tuple(_drain_warnings(resources, node)))
+
+
+def _drain_warnings(resources: Sequence[Resource], node: str) -> Iterator[Consequence]:
+    served = []
+    for resource in resources:
+        if resource.has_differences:
+            text = join_sentences(
+                _("Do not shut this node down yet."), overwrite_text(resource), repair_advice(resource)
+            )
+            yield Consequence(Severity.CRITICAL, differences_title(resource), text)
+        elif resource.replica(node).is_primary:
+            served.append(resource.name)
+    if served:
+        title = _("{node} remains the DRBD primary of {resources}").format(node=node, resources=summarize_names(served))
+        yield Consequence(Severity.WARN, title, _("Switch over to another node before you shut this node down."))
 
 
 def _removal_blocker(resource: Resource, node: str) -> Problem:

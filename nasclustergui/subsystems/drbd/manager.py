@@ -94,8 +94,8 @@ class DrbdManager(Manager[DrbdState]):
         return check_result(node, command, self.nodes[node].run(command, job))
 
     def check_precondition(self, step: Step, job: Job) -> None:
-        if step.precondition:
-            DRIVERS.preconditions[step.precondition](self, step, job)
+        for name in step.precondition.split():
+            DRIVERS.preconditions[name](self, step, job)
 
     def wait_for_task(self, step: Step, job: Job) -> None:
         if step.background_task:

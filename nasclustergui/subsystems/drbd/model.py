@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
-from itertools import combinations
+from itertools import combinations, permutations
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
@@ -197,10 +197,36 @@ class Peer:
         return sum(volume.out_of_sync_bytes for volume in self.volumes)
 
 
+class VerificationOutcome(StrEnum):
+    """The values appear in JSON output."""
+
+    RUNNING = "running"
+    INTERRUPTED = "interrupted"  # The connection or a disk was lost.
+    STOPPED = "stopped"  # It reached a stop sector.
+    COMPLETE = "complete"
+
+
+@dataclass(frozen=True)
+class Verification:
+    """The last online verification of one volume.
+
+    Attributes:
+        at: When it ended, or started if it is running, as Unix time on the node's clock.
+        has_differences: Whether it, or an earlier one, found differences that no resync has overwritten since.
+        differing_ranges: The offset and length of the first of them.
+    """
+
+    volume: int
+    outcome: VerificationOutcome
+    at: float
+    has_differences: bool = False
+    differing_ranges: tuple[tuple[int, int], ...] = ()
+
+
 @stored_as(handshake_error="refusal")
 @dataclass(frozen=True)
 class KernelHistory:
-    """What the kernel log says about a resource since the node booted. It is read only while a peer is missing.
+    """What the kernel log says about a resource since the node booted.
 
     Attributes:
         promoted_at: When the node last became primary, as Unix time on its own clock, like `demoted_at`.
@@ -213,6 +239,7 @@ class KernelHistory:
     authentication_failed: bool = False
     split_brain: bool = False
     handshake_error: str = ""
+    verifications: tuple[Verification, ...] = ()
 
 
 @stored_as(kernel_log_history="history", io_suspended_reason="suspended", host_config="host")
@@ -296,9 +323,20 @@ class Replica:
     @property
     def differing_bytes(self) -> int:
         """What a verification found to differ from connected peers, although all these disks are UpToDate."""
-        established = (volume for volume in self.peer_volumes if volume.replication is Replication.ESTABLISHED)
-        differing = sum(volume.out_of_sync_bytes for volume in established if volume.disk_state is DiskState.UP_TO_DATE)
-        return differing if self.disks_report_up_to_date else 0
+        up_to_date = {volume.number for volume in self.volumes if volume.disk_state is DiskState.UP_TO_DATE}
+        return sum(
+            volume.out_of_sync_bytes
+            for volume in self.peer_volumes
+            if volume.replication is Replication.ESTABLISHED or volume.replication.is_verifying
+            if volume.disk_state is DiskState.UP_TO_DATE and volume.number in up_to_date
+        )
+
+    def has_marks_without_writes(self, other: Replica) -> bool:
+        """Return whether it has marked blocks for a disconnected peer that neither its writes nor a crash explain."""
+        return not self.is_primary and any(
+            volume.out_of_sync_bytes and volume.own_generations and volume.own_generations.is_unchanged
+            for volume in self.peer(other.node).volumes
+        )
 
     def peer(self, node: str) -> Peer:
         """Return the connection to a node. One that is not configured is StandAlone."""
@@ -415,6 +453,42 @@ class Resource:
     @property
     def out_of_sync_bytes(self) -> int:
         return max((peer.out_of_sync_bytes for replica in self.replicas for peer in replica.peers), default=0)
+
+    @property
+    def is_verifying(self) -> bool:
+        return any(volume.replication.is_verifying for volume in self.peer_volumes)
+
+    @property
+    def verifications(self) -> tuple[Verification, ...]:
+        """The last verification of each volume, from the node whose kernel log has the latest."""
+        logged = (item for replica in self.replicas for item in replica.kernel_log_history.verifications)
+        latest = {item.volume: item for item in sorted(logged, key=lambda item: item.at)}
+        return tuple(latest[volume] for volume in sorted(latest))
+
+    @property
+    def differing_bytes(self) -> int:
+        """What a verification has found to differ between connected nodes."""
+        return max((replica.differing_bytes for replica in self.replicas), default=0)
+
+    @property
+    def has_differences(self) -> bool:
+        """Whether a verification has found differences that are not overwritten yet, even if a node is now missing."""
+        if self.differing_bytes:
+            return True
+        disks = {volume.disk_state for replica in self.replicas for volume in replica.volumes}
+        is_resyncing = any(volume.replication.is_resyncing for volume in self.peer_volumes)
+        if is_resyncing or DiskState.INCONSISTENT in disks or not self.out_of_sync_bytes:
+            return False
+        return any(verification.has_differences for verification in self.verifications) or any(
+            replica.has_marks_without_writes(other) for replica, other in permutations(self.replicas, 2)
+        )
+
+    @property
+    def has_same_generation(self) -> bool:
+        """Whether all nodes are disconnected and known to have the same data generation, so that none resyncs."""
+        return all(
+            first.relations_to(second) == {DataRelation.SAME} for first, second in combinations(self.replicas, 2)
+        )
 
     @property
     def split_brain_pairs(self) -> tuple[tuple[Replica, Replica], ...]:

@@ -26,11 +26,10 @@ from nasclustergui.subsystems.drbd.events2 import (
     parse_replicas,
 )
 from nasclustergui.subsystems.drbd.generations import parse_generation_ids
-from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdNode, KernelHistory, Mount, Replica
+from nasclustergui.subsystems.drbd.kernel_log import parse_history
+from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdNode, Mount, Replica
 
 _DRBD_MAJOR = "147"
-_REFUSAL = re.compile(r"The peer's disk size is too small.*|incompatible .*")
-_KERNEL_LINE = re.compile(r"\[ *(?P<uptime>\d+\.\d+)\].*? (?:block drbd(?P<minor>\d+)|drbd (?P<resource>[^\s/:]+))")
 
 Tags = Mapping[str, list[str]]
 
@@ -85,8 +84,9 @@ def _parse_tags(name: str, tags: Tags) -> NodeSnapshot:
         configs=configuration.resources,
         config_errors=configuration.errors,
     )
+    booted_at = float(tags["booted"][0])
     replicas = {
-        resource: replace(replica, kernel_log_history=_parse_history(resource, replica, tags))
+        resource: replace(replica, kernel_log_history=parse_history(resource, replica, tags["kernel"], booted_at))
         for resource, replica in parse_replicas(name, tags["event"], _parse_details(tags)).items()
     }
     units = (re.sub(r"^S\d+", "", posixpath.basename(path)).replace(r"\x2d", "-") for path in tags["enabled"])
@@ -147,26 +147,3 @@ def _parse_mount(line: str) -> tuple[int, Mount]:
     own_options = [option for option in file_system_options.split(",") if option not in ("rw", "ro", "seclabel")]
     options = ",".join([mount_options, *own_options])
     return int(minor), Mount(unescape_mount_path(path), file_system, options=options, root=unescape_mount_path(root))
-
-
-def _parse_history(resource: str, replica: Replica, tags: Tags) -> KernelHistory:
-    minors = {str(volume.minor) for volume in replica.volumes}
-    history = KernelHistory()
-    for line in tags["kernel"]:
-        match = _KERNEL_LINE.match(line)
-        if match is None or (match["resource"] != resource and match["minor"] not in minors):
-            continue
-        logged_at = float(tags["booted"][0]) + float(match["uptime"])
-        if "role( Secondary -> Primary )" in line:
-            history = replace(history, promoted_at=logged_at)
-        elif "role( Primary -> Secondary )" in line:
-            history = replace(history, demoted_at=logged_at)
-        elif "Handshake successful" in line:
-            history = replace(history, authentication_failed=False, split_brain=False, handshake_error="")
-        elif "Authentication of peer failed" in line:
-            history = replace(history, authentication_failed=True)
-        elif "Split-Brain detected but unresolved" in line:
-            history = replace(history, split_brain=True)
-        elif refusal := _REFUSAL.search(line):
-            history = replace(history, handshake_error=refusal[0])
-    return history

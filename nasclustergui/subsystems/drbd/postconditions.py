@@ -12,6 +12,9 @@ from nasclustergui.subsystems.drbd.model import Resource, ResourceRole
 
 DRIVER = "drbd"
 RESYNC_TASK = "resync"  # A `Step.background_task` that waits until the step's node and its peers are in sync
+# A step may have several preconditions, separated by spaces.
+PRECONDITION_NO_DIFFERENCES = "no-differences"
+PRECONDITION_NOT_VERIFYING = "not-verifying"
 PRECONDITION_NO_OTHER_PRIMARY = "no-other-primary"
 PRECONDITION_CONFIGURATION = "configuration"
 PRECONDITION_EXTERNAL_METADATA = "external-metadata"
@@ -28,6 +31,7 @@ class VerifierName(StrEnum):
     STANDALONE = "standalone"
     PAUSED = "paused"
     RESUMED = "resumed"
+    NOT_VERIFYING = "not-verifying"
     DETACHED = "detached"
     RECEIVES_DATA = "receives-data"
     LARGER = "larger"
@@ -74,6 +78,9 @@ class ReplicaPostconditions:
 
     def is_resumed(self) -> Postcondition:
         return self._build(_("{node} no longer pauses the resync of {resource}"), VerifierName.RESUMED)
+
+    def is_not_verifying(self) -> Postcondition:
+        return self._build(_("{resource} is no longer being verified on {node}"), VerifierName.NOT_VERIFYING)
 
     def is_detached(self, volume: int) -> Postcondition:
         return self._build(_("{resource}/{volume} is diskless on {node}"), VerifierName.DETACHED, volume=str(volume))

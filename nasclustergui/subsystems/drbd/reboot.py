@@ -15,8 +15,9 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.drbd.health import main_finding
+from nasclustergui.subsystems.drbd.impact import differences_effect
 from nasclustergui.subsystems.drbd.manager import DrbdManager
-from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdNode, DrbdState, Resource
+from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdNode, DrbdState, Resource, slowest_progress
 from nasclustergui.subsystems.drbd.preconditions import preview_adjust
 from nasclustergui.subsystems.drbd.roles.plans import plan_switch_over
 
@@ -27,17 +28,38 @@ def check_reboot(
     """Yield what would not come back after the reboot, and the switchovers that would prepare it."""
     if not any(state.resources_on(node) for node in nodes):
         return
+    polled = state
     state = manager.read_fresh(job)
     for node in sorted(nodes):
         for resource in state.resources_on(node):
             if resource.replica(node).is_up:
                 yield from _boot_effects(resource, state.node(node), manager, job)
-            if target := _switchover_target(state, resource, node, excluded=nodes):
+            if not resource.replica(node).is_diskless_client:
+                yield from _verification_effects(resource, polled.find_resource(resource.name), node)
+            if not resource.is_verifying and (target := _switchover_target(state, resource, node, excluded=nodes)):
                 title = _("DRBD resource {resource} can be switched over to {node}")
                 remedy = partial(plan_switch_over, state, resource.name, target, cluster.profile.name)
                 yield FailureEffect(
                     Harm.NONE, title.format(resource=resource.name, node=target), remedy_plan_factory=remedy
                 )
+
+
+def _verification_effects(resource: Resource, polled: Resource | None, node: str) -> Iterator[FailureEffect]:
+    """Yield the reasons not to let the node reconnect, except those that `impact` finds in the polled state."""
+    if resource.has_differences:
+        if not (polled and polled.has_differences and node in polled.nodes and polled.replica(node).is_up):
+            yield differences_effect(resource)
+    elif resource.is_verifying:
+        progress = slowest_progress(resource.peer_volumes)
+        seconds = progress.seconds_left if progress else None
+        yield FailureEffect(
+            Harm.DEGRADED,
+            _("DRBD resource {resource} is being verified").format(resource=resource.name),
+            _("A reboot would end the verification, and overwrite any differences that it has found by then."),
+            _("Wait for the result, or stop the verification."),
+            temporary=True,
+            seconds_left_range=(seconds / 2, seconds, seconds * 2) if seconds else None,
+        )
 
 
 def _boot_effects(resource: Resource, node: DrbdNode, manager: DrbdManager, job: Job) -> Iterator[FailureEffect]:
@@ -76,7 +98,7 @@ def _boot_effects(resource: Resource, node: DrbdNode, manager: DrbdManager, job:
 
 def _switchover_target(state: DrbdState, resource: Resource, node: str, excluded: Collection[str] = ()) -> str:
     """Return a node that can take over from this primary, or ""."""
-    if resource.replica(node).is_primary:
+    if resource.replica(node).is_primary and not resource.has_differences:
         for candidate in resource.replicas_with_newest_data:
             if candidate.node != node and candidate.node not in excluded:
                 with suppress(InvalidInput):

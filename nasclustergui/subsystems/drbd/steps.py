@@ -172,7 +172,7 @@ def with_valid_config_precondition(steps: Sequence[Step]) -> list[Step]:
 
 
 def external_metadata_warnings(steps: Iterable[Step]) -> list[Consequence]:
-    if all(step.precondition != PRECONDITION_EXTERNAL_METADATA for step in steps):
+    if all(PRECONDITION_EXTERNAL_METADATA not in step.precondition.split() for step in steps):
         return []
     title = _("With external metadata, DRBD does not notice a swapped disk")
     return [Consequence(Severity.WARN, title, _("Continue only if the disks still hold the resource's data."))]

@@ -82,6 +82,7 @@ def _add_roles(commands: CommandGroup) -> None:
 def _add_sync(commands: CommandGroup) -> None:
     acting_node = _("the node that runs the command (default: the first suitable one)")
     _add_optional_node(_add(commands, "verify", _("start comparing the copies block by block")), acting_node)
+    _add(commands, "stop-verify", _("stop a running verification"))
     repair = _add(commands, "repair", _("overwrite the blocks that a verification found to differ"))
     source_help = _("the node with the correct data (default: the primary)")
     repair.add_argument("--source", dest="node", metavar="NODE", default="", help=source_help)

@@ -13,6 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.drbd import guards
+from nasclustergui.subsystems.drbd.differences import guard_disconnection, guard_resync
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource
 from nasclustergui.subsystems.drbd.postconditions import ReplicaPostconditions
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, external_metadata_warnings, resource_plan
@@ -37,7 +38,7 @@ def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         undo_text=_("Take the resource down."),
         icon="play",
     )
-    return _with_connection_postcondition(plan, resource)
+    return guard_resync(_with_connection_postcondition(plan, resource), resource)
 
 
 @rebuildable_from_fresh_state
@@ -54,7 +55,7 @@ def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     for primary in resource.primaries:
         if primary.node not in nodes:
             _require_data_access(resource, primary, lost_nodes=nodes)
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Take down {resource} on {node}").format(resource=name, node=", ".join(nodes)),
@@ -63,6 +64,7 @@ def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         undo_text=_("Bring the resource up."),
         icon="circle-stop",
     )
+    return guard_disconnection(plan, resource)
 
 
 @rebuildable_from_fresh_state
@@ -92,7 +94,7 @@ def plan_connect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         undo_text=_("Disconnect the resource."),
         icon="plug",
     )
-    return _with_connection_postcondition(plan, resource)
+    return guard_resync(_with_connection_postcondition(plan, resource), resource)
 
 
 @rebuildable_from_fresh_state
@@ -114,7 +116,7 @@ def plan_disconnect(state: DrbdState, name: str, node: str, cluster: str) -> Pla
     if any(key.endswith((".fencing", ".quorum")) and options[key] not in ("dont-care", "off") for key in options):
         title = _("Fencing or quorum is configured, so a node may be fenced or its I/O suspended")
         consequences.append(Consequence(Severity.WARN, title))
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Disconnect {resource} on {node}").format(resource=name, node=", ".join(nodes)),
@@ -123,6 +125,7 @@ def plan_disconnect(state: DrbdState, name: str, node: str, cluster: str) -> Pla
         undo_text=_("Connect the resource."),
         icon="unplug",
     )
+    return guard_disconnection(plan, resource)
 
 
 def _up_replicas(resource: Resource, node: str) -> tuple[Replica, ...]:

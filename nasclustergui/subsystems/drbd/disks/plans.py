@@ -16,6 +16,7 @@ from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.drbd import commands, guards
 from nasclustergui.subsystems.drbd.config.model import VolumeConfig
+from nasclustergui.subsystems.drbd.differences import guard_choice_of_copy, guard_disconnection, guard_resync
 from nasclustergui.subsystems.drbd.disks.model import BackingDisk, InspectedResource, usable_size
 from nasclustergui.subsystems.drbd.disks.new_disk import NewDisk
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource, Volume
@@ -59,7 +60,7 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
         text = _("{resource} has no primary.").format(resource=resource.name)
         raise InvalidInput(text, hint=_("Promote a node first."))
     warning = Consequence(Severity.WARN, _("No other node can take over until the new space is synchronised"))
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Resize {resource}").format(resource=resource.name),
@@ -68,6 +69,7 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
         undo_text=_("The application cannot shrink a resource."),
         icon="maximize",
     )
+    return guard_disconnection(plan, resource)  # Like a reconnection, growing a device resyncs all marked blocks.
 
 
 def _resize_step(resource: Resource, source: Replica, volume: Volume) -> Step:
@@ -107,7 +109,7 @@ def plan_attach(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     if not steps:
         raise AlreadyInEffect(_("The disks of {resource} are already attached.").format(resource=name))
     guards.refuse_linstor(resource)
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Attach the disks of {resource}").format(resource=name),
@@ -119,6 +121,7 @@ def plan_attach(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         undo_text=_("Detach the disk with drbdadm detach."),
         icon="hard-drive",
     )
+    return guard_resync(plan, resource)
 
 
 @rebuildable_from_fresh_state
@@ -165,7 +168,7 @@ def plan_replace_disk(
         _("{node} has no usable copy until the resync has finished").format(**names),
         _("{size} are copied from {node} in the background.").format(size=format_size(needed), node=source.node),
     )
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Replace the disk of {resource} on {node} with {disk}").format(**names),
@@ -174,6 +177,8 @@ def plan_replace_disk(
         undo_text=wipes[0].undo_text if wipes else _("Replace the disk again."),
         icon="replace",
     )
+    effect = _("Only the blocks of {source} are kept, even if {node} has the correct ones.")
+    return guard_choice_of_copy(plan, resource, effect.format(source=source.node, node=disk.node))
 
 
 def _configured_volume(resource: Resource, replica: Replica, number: int | None) -> VolumeConfig:

@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.drbd import guards
+from nasclustergui.subsystems.drbd.differences import guard_resync
 from nasclustergui.subsystems.drbd.disks.model import InspectedResource
 from nasclustergui.subsystems.drbd.model import CLUSTER_FILE_SYSTEMS, DrbdState, Resource
 from nasclustergui.subsystems.drbd.option_steps import DrbdOption, set_option_steps
@@ -49,7 +50,7 @@ def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan
         raise InvalidInput(text, hint=_("Repair the resource first."))
     steps = list(set_option_steps(inspected.state, resource, _ALLOW_TWO_PRIMARIES, "yes"))
     promotions = (ReplicaSteps(resource, replica.node).promote() for replica in replicas if not replica.is_primary)
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Enable dual-primary mode for {resource}").format(resource=resource.name),
@@ -58,6 +59,7 @@ def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan
         undo_text=_("Disable dual-primary mode."),
         icon="users",
     )
+    return guard_resync(plan, resource)
 
 
 def _signatures(inspected: InspectedResource) -> set[str]:

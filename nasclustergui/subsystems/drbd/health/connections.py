@@ -7,6 +7,7 @@ from itertools import combinations
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.subsystems.drbd.differences import overwrite_text, repair_advice
 from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, resource_action
 from nasclustergui.subsystems.drbd.model import ConnectionState, Replica, Resource
 from nasclustergui.subsystems.drbd.status import ResourceStatus
@@ -17,6 +18,8 @@ def connection_findings(resource: Resource) -> Iterator[ResourceFinding]:
         is_connected = first.peer(second.node).is_connected and second.peer(first.node).is_connected
         if not is_connected and not (first.is_diskless_client and second.is_diskless_client):
             finding = _conflicting_data(resource, first, second) or _disconnection(resource, first, second)
+            if resource.has_differences and finding.status is ResourceStatus.DISCONNECTED:
+                finding = finding._replace(advice=join_sentences(overwrite_text(resource), repair_advice(resource)))
             yield finding._replace(nodes=(first.node, second.node))
 
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.drbd.differences import differences_title, overwrite_text, repair_advice
 from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, resource_action
 from nasclustergui.subsystems.drbd.model import PeerVolume, Replica, Resource
 from nasclustergui.subsystems.drbd.status import ResourceStatus
@@ -15,23 +16,26 @@ from nasclustergui.subsystems.drbd.status import ResourceStatus
 def replication_findings(resource: Resource) -> Iterator[ResourceFinding]:
     for replica in resource.replicas:
         yield from _disk_findings(resource, replica)
-    if any(volume.replication.is_verifying for volume in resource.peer_volumes):
+    if resource.is_verifying:
         title = _("DRBD resource {resource} is being verified").format(resource=resource.name)
         text = _("The copies are compared block by block. The resource stays available.")
         yield ResourceFinding(ResourceStatus.VERIFYING, Severity.INFO, title, text)
-    if differing := max(replica.differing_bytes for replica in resource.replicas):
-        text = _(
-            "{size} of data differ between the copies, although they are reported as UpToDate. "
-            "DRBD does not repair this automatically."
-        )
-        yield ResourceFinding(
-            ResourceStatus.OUT_OF_SYNC,
-            Severity.WARN,
-            _("The copies of DRBD resource {resource} differ").format(resource=resource.name),
-            text=text.format(size=format_size(differing)),
-            advice=_("Repair the resource from the node with the correct data, and check the disks."),
-            action=resource_action("repair", _("Repair…"), resource),
-        )
+    if resource.has_differences:
+        yield _differences_finding(resource)
+
+
+def _differences_finding(resource: Resource) -> ResourceFinding:
+    finding = ResourceFinding(
+        ResourceStatus.OUT_OF_SYNC, Severity.WARN, differences_title(resource), advice=repair_advice(resource)
+    )
+    if not resource.differing_bytes:
+        cause = _("A verification found differences, and they were not repaired before replication stopped.")
+        return finding._replace(text=join_sentences(cause, overwrite_text(resource)))
+    cause = _("{size} of data differ between the copies, although they are reported as UpToDate.")
+    return finding._replace(
+        text=join_sentences(cause.format(size=format_size(resource.differing_bytes)), overwrite_text(resource)),
+        action=None if resource.is_verifying else resource_action("repair", _("Repair…"), resource),
+    )
 
 
 def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFinding]:

@@ -20,7 +20,13 @@ from nasclustergui.subsystems.drbd.roles.dialogs import PromoteDialog, SwitchOve
 from nasclustergui.subsystems.drbd.roles.plans import plan_demote
 from nasclustergui.subsystems.drbd.split_brain.dialogs import ResolveSplitBrainDialog
 from nasclustergui.subsystems.drbd.sync.dialogs import LimitSyncDialog, RepairDialog
-from nasclustergui.subsystems.drbd.sync.plans import pausing_nodes, plan_pause_sync, plan_resume_sync, plan_verify
+from nasclustergui.subsystems.drbd.sync.plans import (
+    pausing_nodes,
+    plan_pause_sync,
+    plan_resume_sync,
+    plan_stop_verify,
+    plan_verify,
+)
 from nasclustergui.ui.tables.action_table import RowAction
 
 
@@ -61,6 +67,13 @@ def resource_actions() -> list[RowAction]:
         connection("disconnect", _("Disconnect…"), "unplug", plan_disconnect),
         connection("resolve", _("Resolve split-brain…"), "merge", ResolveSplitBrainDialog, applies_to=_has_split_brain),
         sync("verify", _("Verify…"), "scan-search", plan_verify, has_button=True),
+        sync(
+            "stop-verify",
+            _("Stop verification…"),
+            "circle-stop",
+            _ignoring_node(plan_stop_verify),
+            applies_to=lambda row: row.resource.is_verifying,
+        ),
         sync("repair", _("Repair…"), "wrench", RepairDialog, applies_to=lambda row: row.resource.out_of_sync_bytes),
         sync("pause-sync", _("Pause resync…"), "pause", plan_pause_sync, applies_to=_is_syncing),
         sync("resume-sync", _("Resume resync…"), "play", _ignoring_node(plan_resume_sync), applies_to=_is_paused),

@@ -20,6 +20,7 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.drbd import commands, guards
 from nasclustergui.subsystems.drbd.config.model import HostConfig
+from nasclustergui.subsystems.drbd.differences import guard_choice_of_copy
 from nasclustergui.subsystems.drbd.disks.model import size_without_metadata
 from nasclustergui.subsystems.drbd.disks.new_disk import NewDisk
 from nasclustergui.subsystems.drbd.model import DrbdNode, DrbdState, Replica, Resource
@@ -217,7 +218,7 @@ def plan_delete(state: DrbdState, name: str, cluster: str) -> Plan:
         _("The data stays on the backing disks until they are wiped, but is no longer mirrored."),
     )
     notice = Consequence(Severity.INFO, _("Firewall rules, fstab entries and external metadata are kept"))
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Delete resource {resource}").format(resource=name),
@@ -226,6 +227,7 @@ def plan_delete(state: DrbdState, name: str, cluster: str) -> Plan:
         undo_text=_("The metadata cannot be restored. Copies of the configuration are kept in /var/backups/drbd."),
         icon="trash-2",
     )
+    return guard_choice_of_copy(plan, resource, _("DRBD's record of which blocks differ is removed."))
 
 
 def _removal_steps(resource: Resource, replica: Replica) -> Iterator[Step]:

@@ -14,7 +14,8 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.steps import check_mount_point
 from nasclustergui.subsystems.drbd import guards
-from nasclustergui.subsystems.drbd.model import DiskState, DrbdState, Mount, Replica, Resource
+from nasclustergui.subsystems.drbd.differences import guard_choice_of_copy, promotion_text
+from nasclustergui.subsystems.drbd.model import DiskState, DrbdState, Mount, Presence, Replica, Resource
 from nasclustergui.subsystems.drbd.postconditions import PRECONDITION_NO_OTHER_PRIMARY
 from nasclustergui.subsystems.drbd.steps import (
     ReplicaSteps,
@@ -43,15 +44,16 @@ def plan_promote(
         hint = join_sentences(dangers[0].text, _("To accept this, force the promotion."))
         raise InvalidInput(f"{dangers[0].title}.", hint=hint, field="force")
     promote = _forced_promotion(resource, replica) if dangers else _checked_promotion(resource, node)
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=promote.title,
         steps=mount_steps if replica.is_primary else [promote, *mount_steps],
-        consequences=[*dangers, *_difference_warnings(replica)],
+        consequences=[*dangers, *_verification_warnings(resource)],
         undo_text=_("Demoting the node does not bring back lost changes.") if dangers else _("Demote the node."),
         icon="circle-arrow-up",
     )
+    return plan if replica.is_primary else guard_choice_of_copy(plan, resource, promotion_text(node))
 
 
 def _check_promotable(resource: Resource, replica: Replica) -> None:
@@ -59,6 +61,11 @@ def _check_promotable(resource: Resource, replica: Replica) -> None:
     for primary in resource.primaries:
         if replica.peer(primary.node).is_connected:
             hint = _("Switch over instead, or enable dual-primary mode.")
+            if primary.presence is Presence.UNREADABLE:
+                hint = _(
+                    "{node} does not respond, but DRBD is still connected to it. If the node has failed, "
+                    "DRBD notices that within about a minute. Try again then."
+                ).format(node=primary.node)
             raise InvalidInput(_("{node} is still primary.").format(node=primary.node), hint=hint, field="node")
     has_no_disk = replica.is_diskless_client or any(volume.has_lost_disk for volume in replica.volumes)
     if has_no_disk or any(volume.replication.is_sync_target for volume in replica.peer_volumes):
@@ -104,11 +111,10 @@ def _disconnected_peer_danger(replica: Replica, other: Replica) -> Consequence |
     return Consequence(Severity.CRITICAL, title.format(**names), text.format(**names))
 
 
-def _difference_warnings(replica: Replica) -> Iterator[Consequence]:
-    volumes = (volume for peer in replica.peers if peer.is_connected for volume in peer.volumes)
-    if any(volume.out_of_sync_bytes and volume.disk_state is DiskState.UP_TO_DATE for volume in volumes):
-        text = _("Applications will read the data as stored on {node}.").format(node=replica.node)
-        yield Consequence(Severity.WARN, _("A verification found blocks that differ between the nodes"), text)
+def _verification_warnings(resource: Resource) -> Iterator[Consequence]:
+    if resource.is_verifying:
+        title = _("A verification is still running, so it is not known yet whether the copies are equal")
+        yield Consequence(Severity.WARN, title)
 
 
 def _checked_promotion(resource: Resource, node: str) -> Step:
@@ -197,13 +203,14 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
             raise InvalidInput(text, hint=_("Unmount it first."))
         steps.append(with_undo(on_target.mount(number, mount), on_target.unmount(number, mount)))
     rollback = Consequence(Severity.INFO, _("If a step fails, {node} becomes primary again").format(node=source.node))
-    return resource_plan(
+    plan = resource_plan(
         resource,
         cluster,
         title=_("Switch {resource} over to {node}").format(resource=name, node=node),
         steps=with_valid_config_precondition(steps),
-        consequences=[demotion_warning(source), *_difference_warnings(target), rollback],
+        consequences=[demotion_warning(source), *_verification_warnings(resource), rollback],
         undo_text=_("Switch back to {node}.").format(node=source.node),
         icon="arrow-left-right",
         rollback_on_failure=True,
     )
+    return guard_choice_of_copy(plan, resource, promotion_text(node))

@@ -13,7 +13,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size, parse_size
 from nasclustergui.subsystems.drbd import commands, guards
-from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource
+from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Replication, Resource
 from nasclustergui.subsystems.drbd.option_steps import DrbdOption, set_option_steps
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, with_resync_wait, with_undo
 
@@ -27,7 +27,7 @@ _MAX_RATE_KIB = 4 << 20
 def plan_verify(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     """Plan to start an online verification from `node`, or from the first node if it is empty."""
     resource = state.resource(name)
-    if any(volume.replication.is_verifying for volume in resource.peer_volumes):
+    if resource.is_verifying:
         raise AlreadyInEffect(_("{resource} is being verified.").format(resource=name))
     replicas = guards.require_synced_replicas(resource)
     source = _require_copy(resource, node or replicas[0].node)
@@ -55,9 +55,37 @@ def plan_verify(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         _("Each node reads {size}, which slows down other I/O").format(size=format_size(resource.size)),
         _("Blocks that differ are reported as out of sync, and are not changed."),
     )
-    undo = _("To stop the verification, disconnect and connect the resource.")
+    undo = _("Stop the verification.")
     return resource_plan(
         resource, cluster, title=title, steps=steps, consequences=[notice], undo_text=undo, icon="scan-search"
+    )
+
+
+@rebuildable_from_fresh_state
+def plan_stop_verify(state: DrbdState, name: str, cluster: str) -> Plan:
+    """Plan to end a verification by moving its stop sector. Unlike a reconnection, that starts no resync."""
+    resource = state.resource(name)
+    if not resource.is_verifying:
+        raise AlreadyInEffect(_("{resource} is not being verified.").format(resource=name))
+    title = _("Stop verifying {resource}").format(resource=name)
+    steps = []
+    for replica in resource.up_replicas:
+        on_node = ReplicaSteps(resource, replica.node)
+        numbers = {volume.number for volume in replica.peer_volumes if volume.replication is Replication.VERIFY_SOURCE}
+        stops = [
+            on_node.build_step(title, commands.drbdadm(resource, "verify", "--stop=0", volume=number))
+            for number in sorted(numbers)
+        ]
+        if stops:
+            steps += [*stops[:-1], stops[-1].with_postconditions(on_node.postconditions.is_not_verifying())]
+    if not steps:
+        raise InvalidInput(_("The node that started the verification cannot be read."))
+    notice = Consequence(
+        Severity.INFO, _("The remaining blocks are not compared"), _("Differences that were found stay marked.")
+    )
+    undo = _("Verify the resource again.")
+    return resource_plan(
+        resource, cluster, title=title, steps=steps, consequences=[notice], undo_text=undo, icon="circle-stop"
     )
 
 
@@ -82,7 +110,7 @@ def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     source = _require_copy(resource, node or primary)
     if primary and not source.is_primary:
         text = _("The data of the primary {node} cannot be overwritten.").format(node=primary)
-        raise InvalidInput(text, hint=_("Switch over or demote the primary first."), field="node")
+        raise InvalidInput(text, hint=_("Demote the primary first."), field="node")
     targets = [
         other
         for other in replicas

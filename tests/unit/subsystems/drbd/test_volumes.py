@@ -106,7 +106,7 @@ def test_nothing_is_unmounted_if_drbdadm_rejects_the_files(manager_with):
     assert step.driver_args["nodes"].split() == ["node1", "node2"]
     manager = manager_with(drbdadm=f"echo 'drbd.d/r0.res:3: Parse error: got {SECRET}' >&2; exit 10")
     with pytest.raises(PlanOutdated, match=r"r0\.res:3: drbdadm on node1 rejects"):
-        driver.PRECONDITIONS[step.precondition](manager, step, Job("check"))
+        driver.PRECONDITIONS[step.precondition.split()[0]](manager, step, Job("check"))
 
 
 def test_changed_address_is_found_without_revealing_the_secret(manager_with):
@@ -119,7 +119,7 @@ def test_changed_address_is_found_without_revealing_the_secret(manager_with):
 def test_blank_disk_is_attached_only_with_new_metadata(manager_with):
     def check(step, *, content: str, current_uuid: int):
         drbdadm = f'[ "$1" = get-gi ] && echo {current_uuid:016X}:0 || echo /dev/vdb'
-        driver.PRECONDITIONS[step.precondition](
+        driver.PRECONDITIONS[step.precondition.split()[0]](
             manager_with(drbdadm=drbdadm, dd=f"head -c 1M {content}"), step, Job("check")
         )
 
