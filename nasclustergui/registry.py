@@ -200,6 +200,13 @@ def registry_entries() -> tuple[RegistryEntry, ...]:
         RegistryEntry(
             id="alerts", icon="bell", title=_("Alerts"), group=Group.MONITORING, keywords="alerts problems warnings"
         ),
+        RegistryEntry(
+            id="probes",
+            icon="heart-pulse",
+            title=_("Probes"),
+            group=Group.MONITORING,
+            keywords="probes endpoints clients response time round trips",
+        ),
         RegistryEntry("terminal", package=f"{package}.terminal", has_page=False),
         RegistryEntry(
             id="logs",

@@ -6,7 +6,7 @@ import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import copy_context
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
@@ -15,12 +15,21 @@ from nasclustergui.core.threads import wake_on_cancel
 T = TypeVar("T")
 
 
+class _Outcomes(dict[str, Any]):
+    def __init__(self, results: Mapping[str, Any]) -> None:
+        super().__init__({name: result for name, result in results.items() if not isinstance(result, Cancelled)})
+        self._cancelled = results.keys() - self.keys()
+
+    def __missing__(self, name: str) -> NoReturn:
+        raise Cancelled if name in self._cancelled else KeyError(name)
+
+
 def gather_outcomes(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T | NasError]:
     """Run each task in its own thread and return the results and NasErrors by name, in the order given.
 
     Each task receives a job that is cancelled along with `job`. In that case Cancelled is raised immediately and the
-    threads finish on their own. A task that raises Cancelled by itself is left out of the result. Any other exception
-    that is not a NasError is re-raised.
+    threads finish on their own. A task that raises Cancelled by itself is left out of the result, and looking it up
+    raises Cancelled. Any other exception that is not a NasError is re-raised.
     """
     inner = Job("gather", unlisted=True)
     results: dict[str, Any] = {}
@@ -53,13 +62,15 @@ def gather_outcomes(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = N
     for result in results.values():
         if isinstance(result, Exception) and not isinstance(result, NasError | Cancelled):
             raise result
-    return {name: results[name] for name in tasks if not isinstance(results[name], Cancelled)}
+    return _Outcomes({name: results[name] for name in tasks})
 
 
 def gather_or_raise(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T]:
-    """Like `gather_outcomes`, but raise the first NasError once all tasks have ended."""
+    """Like `gather_outcomes`, but raise the first NasError or Cancelled once all tasks have ended."""
     results = {}
-    for name, result in gather_outcomes(tasks, job).items():
+    outcomes = gather_outcomes(tasks, job)
+    for name in tasks:
+        result = outcomes[name]
         if isinstance(result, NasError):
             raise result
         results[name] = result

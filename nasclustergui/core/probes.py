@@ -232,7 +232,13 @@ class EndpointStatus:
     @property
     def is_down(self) -> bool:
         """Whether at least some of its clients are not served."""
-        return any(self.affects_clients(result) for result in self.failed_results)
+        return self.down_since is not None
+
+    @property
+    def down_since(self) -> float | None:
+        """The Unix time at which the first of the failures that affect clients began, or None if there is none."""
+        failures = filter(self.affects_clients, self.failed_results)
+        return min((result.failing_since or result.at for result in failures), default=None)
 
     @property
     def level(self) -> ProbeLevel | None:
@@ -262,6 +268,10 @@ class ProbesState:
     read_at: float = 0.0
     is_complete: bool = False
     available: bool = True
+
+    @property
+    def failed_results(self) -> tuple[ProbeResult, ...]:
+        return tuple(result for status in self.endpoints for result in status.failed_results)
 
 
 PROBES_UNAVAILABLE = ProbesState(available=False)

@@ -167,6 +167,7 @@ class ClusterController(QObject):
             parent=self,
         )
         self.probe_poller.result_ready.connect(self._on_probes)
+        self.probe_poller.failed.connect(lambda _error: self._merge(probes=ProbesState()))
         self.probe_poller.start()
 
     def _poll_probes(self) -> None:

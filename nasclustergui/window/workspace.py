@@ -24,6 +24,8 @@ from nasclustergui.cluster.membership.flow import NodeFlow
 from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
 from nasclustergui.cluster.nodes.page import NodesPage
 from nasclustergui.cluster.overview.page import OverviewPage
+from nasclustergui.cluster.probes.availability_log import AvailabilityLog
+from nasclustergui.cluster.probes.page import ProbesPage
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.clock import wall_time
@@ -95,7 +97,9 @@ class Workspace(QObject):
         self.drift = DriftSection(session, jobs)
         self.service_discovery = ServiceDiscoveryPage(session, jobs)
         self.alerts = AlertsPage()
+        self.probes_page = ProbesPage(session, jobs)
         self.timeline = TimelinePage()
+        self.availability_log = AvailabilityLog(session.profile.name, jobs, self)
         self.audit = AuditPage(session.audit.path, session.profile.name, jobs)
         self.event_history = EventHistory(session, session.audit.path, jobs, self)
         self.notifier = DesktopNotifier(window, session.profile.name)
@@ -137,6 +141,7 @@ class Workspace(QObject):
             self.overview,
             self.nodes_page,
             self.alerts,
+            self.probes_page,
             self.timeline,
             self.audit,
             DriftPage(self.drift),
@@ -159,6 +164,7 @@ class Workspace(QObject):
         controller.node_samples_changed.connect(self._show_nodes)
         controller.ticked.connect(self._on_tick)
         self.event_history.changed.connect(self._show_timeline)
+        self.availability_log.changed.connect(self._show_availability)
         controller.event_log.on_added = self.event_history.writer.add
         controller.plan_ended.connect(self._on_plan_ended)
         window.page_changed.connect(self._on_page_changed)
@@ -187,6 +193,8 @@ class Workspace(QObject):
 
     def start(self) -> None:
         self.event_history.start()
+        if self.session.playback is None:
+            self.availability_log.start()
         self.controller.start()
         self.controller.watch_discovery(self.session.discovery_reader)
         self.controller.watch_probes()
@@ -221,6 +229,7 @@ class Workspace(QObject):
         for page in self.main_window.pages.values():
             page.shut_down()
         self.event_history.stop()
+        self.availability_log.stop()
         self.notifier.close()
         if self.plan_dialog is not None:
             self.plan_dialog.reject()
@@ -245,6 +254,8 @@ class Workspace(QObject):
             flow.set_state(state)
         self.alerts.set_verdict(controller.verdict)
         self.alerts.set_state(state)
+        self.probes_page.set_state(state)
+        self.availability_log.add(state.probes)
         if self.session.playback is None:
             self.notifier.update(controller.verdict.alerts)
         self.nodes_page.badge_changed.emit(*nodes_badge(state, controller.problems))
@@ -291,6 +302,9 @@ class Workspace(QObject):
         self.timeline.set_events(events, self.event_history.unwatched_periods, self.session.profile)
         self.timeline.set_subtitle(self.event_history.coverage_text)
         self.overview.set_events(self.event_history.recent_incidents)
+
+    def _show_availability(self) -> None:
+        self.timeline.availability.show_histories(self.availability_log.histories, self.availability_log.error)
 
     def _on_tick(self) -> None:
         self.overview.refresh_charts()

@@ -35,7 +35,16 @@ from tests.recorded import (
 )
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 from tests.recorded.states import having
-from tests.support import cluster_scenes, consul_states, k3s, monitoring_states, nfs, scaling_states, shares
+from tests.support import (
+    cluster_scenes,
+    consul_states,
+    k3s,
+    monitoring_states,
+    nfs,
+    probe_states,
+    scaling_states,
+    shares,
+)
 
 DOWN = {"online": False}
 TWO_SETS = volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3)
@@ -43,6 +52,7 @@ TWO_SETS = volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3)
 
 def troubles() -> Iterator[tuple[str, ClusterState]]:
     """Yield a description of each fault with its cluster state."""
+    yield "a probe fails", probe_states.office()
     yield from _nodes()
     yield from _machines()
     yield from _bricks()

@@ -16,6 +16,7 @@ from nasclustergui.cluster.alerts.incidents import MAX_RECOVERY_DELAY_SECONDS, I
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod
 from nasclustergui.cluster.incident.flow import export_incident_command
+from nasclustergui.cluster.probes.availability_view import AvailabilityTab
 from nasclustergui.cluster.verdict import severity_label
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Severity
@@ -116,7 +117,9 @@ class TimelinePage(Page):
             body=as_widget(col(self._create_custom_range(), stretched(self._stack), self._create_footer(), gap=0)),
             filter_controls=self._create_filter_controls(),
         )
-        self.set_page_layout(PageLayout(_("Timeline"), [Tab("events", _("Events"), table)]))
+        self.availability = AvailabilityTab()
+        tabs = [Tab("events", _("Events"), table), Tab("availability", _("Availability"), self.availability)]
+        self.set_page_layout(PageLayout(_("Timeline"), tabs))
         self.page_layout.tabs.filter_field.textChanged.connect(lambda _text: self._update_rows())
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self._menu_groups()))
         self.tree.current_row_changed.connect(lambda _key: self._show_details())

@@ -5,8 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping
 from contextlib import suppress
+from dataclasses import replace
 
 from nasclustergui.cluster.maintenance.model import MaintenancePhase, NodeMaintenanceProgress
+from nasclustergui.cluster.probes.texts import result_title
 from nasclustergui.cluster.reboot.checks import run_live_checks
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, answer_for_effect, decide_reboot
 from nasclustergui.core.clock import wall_time
@@ -143,7 +145,7 @@ class MaintenanceDriver:
             )
             if decision.answer is RebootAnswer.GO:
                 job.seconds_left_range = None
-                return state
+                return replace(state, probes=checks.endpoints)
             if refused.update(decision.answer is RebootAnswer.NO):
                 raise _refusal_error(decision)
             job.report_progress(
@@ -189,6 +191,7 @@ class MaintenanceDriver:
                 next(iter(not_recovered.values()), "")
                 or _lagging_component(state, node)
                 or self._not_recovered(before, state, node, job)
+                or self._new_probe_failure(before, state, node, job)
             )
             if not pending:
                 job.seconds_left_range = None
@@ -223,6 +226,13 @@ class MaintenanceDriver:
             if missing:
                 return summarize_names(missing)
         return ""
+
+    def _new_probe_failure(self, before: ClusterState | None, state: ClusterState, node: str, job: Job) -> str:
+        """Name a probe that fails now and did not before. After an interruption, only the node's own count."""
+        probes = self._session.prober.probe_once(state, job)
+        earlier = {result.probe.key for result in before.probes.failed_results} if before is not None else set()
+        new = (result for result in probes.failed_results if result.probe.key not in earlier)
+        return next((result_title(result) for result in new if before is not None or result.probe.node == node), "")
 
 
 def _refusal_error(decision: RebootDecision) -> PlanOutdated:

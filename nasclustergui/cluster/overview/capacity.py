@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from PySide6.QtCore import QAbstractListModel, QModelIndex, QPersistentModelIndex, QRectF, QSize, Qt, Signal
-from PySide6.QtGui import QKeyEvent, QPainter
-from PySide6.QtWidgets import QFrame, QListView, QSizePolicy, QStyle, QStyledItemDelegate, QStyleOptionViewItem
+from PySide6.QtCore import QRectF
+from PySide6.QtGui import QPainter
+from PySide6.QtWidgets import QSizePolicy
 
 from nasclustergui.cluster.overview.forecasts import ForecastKey, HistoryLoader, forecast_key, read_forecasts
+from nasclustergui.cluster.overview.line_list import ALIGN_RIGHT, LineList
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.forecast import Forecast
 from nasclustergui.core.i18n import _
@@ -23,16 +24,10 @@ from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.card import draw_meter
 from nasclustergui.ui.widgets.parts import Label, Panel, col, row
 
-Index = QModelIndex | QPersistentModelIndex
 NEARLY_FULL_FRACTION = 0.85
 FULL_SOON_SECONDS = 14 * 86400.0  # A forecast within this time is a warning.
 FORECAST_DELAY_MS = 3000  # Lets the first readings, or a drag of the playback bar, finish first.
 FORECAST_INTERVAL_MS = 3_600_000
-_MIN_VISIBLE_LINES = 3
-_MAX_VISIBLE_LINES = 6
-_HOVERED_OR_FOCUSED = QStyle.StateFlag.State_MouseOver | QStyle.StateFlag.State_HasFocus
-_TEXT_ROLES = (Qt.ItemDataRole.DisplayRole, Qt.ItemDataRole.AccessibleTextRole, Qt.ItemDataRole.ToolTipRole)
-_ALIGN_RIGHT = Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter
 
 
 class CapacityLine(NamedTuple):
@@ -68,122 +63,41 @@ class CapacityLine(NamedTuple):
     def height(self) -> int:
         return theme.px(54 if self.note else 38)
 
+    @property
+    def key(self) -> str:
+        return self.capacity.name
 
-class _CapacityModel(QAbstractListModel):
-    lines: Sequence[CapacityLine] = ()
+    @property
+    def text(self) -> str:
+        return ", ".join(filter(None, (self.capacity.name, self.usage_text, self.note)))
 
-    def rowCount(self, parent: Index = QModelIndex()) -> int:
-        return 0 if parent.isValid() else len(self.lines)
+    @property
+    def open_action_id(self) -> str:
+        return self.capacity.open_action_id
 
-    def data(self, index: Index, role: int = Qt.ItemDataRole.DisplayRole) -> Any:
-        if role not in _TEXT_ROLES:
-            return None
-        line = self.lines[index.row()]
-        return ", ".join(filter(None, (line.capacity.name, line.usage_text, line.note)))
-
-
-class _CapacityDelegate(QStyledItemDelegate):
-    def __init__(self, model: _CapacityModel) -> None:
-        super().__init__(model)
-        self._model = model
-
-    def sizeHint(self, _option: QStyleOptionViewItem, index: Index) -> QSize:
-        return QSize(100, self._model.lines[index.row()].height)
-
-    def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
-        line = self._model.lines[index.row()]
-        capacity = line.capacity
-        if option.state & _HOVERED_OR_FOCUSED:
-            painter.fillRect(option.rect, theme.role_color("hover"))
-        text_role = "warn" if line.is_warning and not capacity.stale else "text_muted"
-        rect = QRectF(option.rect.x() + 15, option.rect.y() + theme.px(3), option.rect.width() - 30, theme.px(20))
-        usage_width = theme.text_width(line.usage_text, "caption")
-        theme.draw_text(painter, rect, line.usage_text, "caption", text_role, align=_ALIGN_RIGHT)
-        if line.is_warning:
+    def paint(self, painter: QPainter, area: QRectF) -> None:
+        capacity = self.capacity
+        text_role = "warn" if self.is_warning and not capacity.stale else "text_muted"
+        rect = QRectF(area.x(), area.y() + theme.px(3), area.width(), theme.px(20))
+        usage_width = theme.text_width(self.usage_text, "caption")
+        theme.draw_text(painter, rect, self.usage_text, "caption", text_role, align=ALIGN_RIGHT)
+        if self.is_warning:
             usage_width += theme.px(18)
             icon_x = rect.right() - usage_width
             color = theme.role_color(text_role)
             theme.draw_icon(painter, "triangle-alert", color, x=icon_x, y=rect.y() + theme.px(3), size=theme.px(14))
         theme.draw_text(painter, rect.adjusted(0, 0, -usage_width - 8, 0), capacity.name, "strong", elide=True)
         bar = QRectF(rect.x(), rect.bottom() + theme.px(2), rect.width(), theme.px(6))
-        draw_meter(painter, bar, capacity.used_fraction or 0.0, "warn" if line.is_warning else "accent", capacity.stale)
-        if line.note:
-            theme.draw_text(painter, rect.translated(0, theme.px(29)), line.note, "caption", text_role, elide=True)
-
-
-class CapacityList(QListView):
-    """A bar for each volume. `opened` carries the action ID of the one that was clicked."""
-
-    opened = Signal(str)
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._model = _CapacityModel(self)
-        self.setModel(self._model)
-        self.setItemDelegate(_CapacityDelegate(self._model))
-        self.setFrameShape(QFrame.Shape.NoFrame)
-        self.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
-        self.setVerticalScrollMode(QListView.ScrollMode.ScrollPerPixel)
-        self.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Maximum)
-        self.viewport().setAttribute(Qt.WidgetAttribute.WA_Hover)
-        self.viewport().setCursor(Qt.CursorShape.PointingHandCursor)
-        self.setAccessibleName(_("Capacity"))
-        self.clicked.connect(self._open)
-
-    @property
-    def lines(self) -> Sequence[CapacityLine]:
-        return self._model.lines
-
-    def show_lines(self, lines: Sequence[CapacityLine]) -> None:
-        """Show these lines, keeping the current volume and the scroll position."""
-        old_lines = self.lines
-        if lines == old_lines:
-            return
-        if _structure(lines) == _structure(old_lines):
-            self._model.lines = lines
-            self.viewport().update()
-            return
-        current = self.currentIndex()
-        current_name = old_lines[current.row()].capacity.name if current.isValid() else None
-        scroll = self.verticalScrollBar().value()
-        self._model.beginResetModel()
-        self._model.lines = lines
-        self._model.endResetModel()
-        names = [line.capacity.name for line in lines]
-        if current_name in names:
-            self.setCurrentIndex(self._model.index(names.index(current_name)))
-        self.verticalScrollBar().setValue(scroll)
-        self.updateGeometry()
-
-    def restyle(self) -> None:
-        self.scheduleDelayedItemsLayout()
-
-    def sizeHint(self) -> QSize:
-        return QSize(100, sum(line.height for line in self.lines[:_MAX_VISIBLE_LINES]))
-
-    def minimumSizeHint(self) -> QSize:
-        return QSize(100, sum(line.height for line in self.lines[:_MIN_VISIBLE_LINES]))
-
-    def keyPressEvent(self, event: QKeyEvent) -> None:
-        if event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter):
-            self._open(self.currentIndex())
-        else:
-            super().keyPressEvent(event)
-
-    def _open(self, index: QModelIndex) -> None:
-        if index.isValid() and (action := self.lines[index.row()].capacity.open_action_id):
-            self.opened.emit(action)
-
-
-def _structure(lines: Sequence[CapacityLine]) -> list[tuple[str, int]]:
-    return [(line.capacity.name, line.height) for line in lines]
+        draw_meter(painter, bar, capacity.used_fraction or 0.0, "warn" if self.is_warning else "accent", capacity.stale)
+        if self.note:
+            theme.draw_text(painter, rect.translated(0, theme.px(29)), self.note, "caption", text_role, elide=True)
 
 
 class CapacityCard(Panel):
     """Shows the capacities of all subsystems, and is hidden while there are none. Forecasts are renewed hourly."""
 
     def __init__(self, history: BackgroundReader[HistoryLoader] | None) -> None:
-        self.list = CapacityList()
+        self.list = LineList[CapacityLine](_("Capacity"), min_visible_lines=3, max_visible_lines=6)
         title = row(Label(_("Capacity"), "heading"), margins=(15, 10, 15, 0))
         super().__init__(col(title, self.list, gap=4, margins=(1, 0, 1, 8)))
         self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Maximum)

@@ -1,4 +1,4 @@
-"""The Overview page: overall status, totals, topology, capacity, throughput and recent events."""
+"""The Overview page: overall status, totals, topology, endpoints, capacity, throughput and recent events."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from PySide6.QtWidgets import QMenu, QSizePolicy, QWidget
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.impact.simulation import disk_contents
 from nasclustergui.cluster.overview.capacity import CapacityCard
+from nasclustergui.cluster.overview.endpoints import EndpointsCard
 from nasclustergui.cluster.overview.first_step import FirstStepBanner, suggest_first_step
 from nasclustergui.cluster.overview.forecasts import history_loader
 from nasclustergui.cluster.overview.simulation import FailureSimulationCard, FaultToleranceLine
@@ -59,14 +60,14 @@ class OverviewPage(Page):
         self.simulate_button = button(_("Simulate failure"), "quiet", "unplug", small=True)
         self.simulate_button.setCheckable(True)
         self.topology_view = TopologyView()
+        self.endpoints = EndpointsCard()
         self.capacity = CapacityCard(BackgroundReader(jobs, partial(history_loader, session)) if session else None)
         self.throughput = ThroughputCard(SeriesStore() if series_store is None else series_store)
         self.events = EventList()
         self.simulation_card = FailureSimulationCard()
         self._no_events = Label(_("No recent events."), "body", "text_muted")
-        self._side_cards = PlainScrollArea(
-            as_widget(col(self.capacity, stretched(self.throughput), stretched(self._events_card(), factor=2), gap=12))
-        )
+        cards = (self.endpoints, self.capacity, stretched(self.throughput), stretched(self._events_card(), factor=2))
+        self._side_cards = PlainScrollArea(as_widget(col(*cards, gap=12)))
         self._escape = QShortcut(QKeySequence(Qt.Key.Key_Escape), self, lambda: self.simulate_button.setChecked(False))
         self._update_timer = single_shot_timer(self, DEFERRED_UPDATE_MS, self._show_state)
         self._lay_out()
@@ -110,6 +111,7 @@ class OverviewPage(Page):
         for requested in (
             self.verdict.action_requested,
             self.first_step_banner.action_requested,
+            self.endpoints.opened,
             self.capacity.list.opened,
             view.row_opened,
         ):
@@ -164,6 +166,7 @@ class OverviewPage(Page):
     def _show_state(self) -> None:
         if self._state is not None and self.isVisible():
             self._show_topology()
+            self.endpoints.show_probes(self._state.probes)
             self.capacity.set_state(self._state)
             self.refresh_charts()
 

@@ -30,7 +30,7 @@ def probe(session: Session, options: Namespace) -> Exit:
         print_json({"round_trips": session.profile.round_trips, "endpoints": endpoints, "errors": errors})
     else:
         _print_report(state)
-    if any(status.failed_results for status in state.probes.endpoints):
+    if state.probes.failed_results:
         return Exit.FAILED
     is_complete = not state.read_errors and all(node.online for node in state.nodes.nodes)
     return Exit.OK if is_complete else Exit.UNREACHABLE

@@ -22,11 +22,10 @@ class OutageTracker:
         down_since = {}
         for status in probes.endpoints:
             key = status.endpoint.key
-            if status.is_down:
+            if status.down_since is not None:
                 if key not in self._down_since:
                     started.setdefault(status_details(status), []).append(status)
-                first_failure = min(result.failing_since or result.at for result in status.failed_results)
-                down_since[key] = self._down_since.get(key, first_failure)
+                down_since[key] = self._down_since.get(key, status.down_since)
             elif key in self._down_since and status.level is None:
                 down_since[key] = self._down_since[key]
             elif key in self._down_since:

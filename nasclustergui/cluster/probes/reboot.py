@@ -29,8 +29,3 @@ def probe_effects(probes: ProbesState, nodes: Collection[str]) -> Iterator[Subsy
         else:
             effect = FailureEffect(Harm.NONE, title, join_sentences(_("It fails already."), evidence))
         yield SubsystemEffect(statuses[0].endpoint.subsystem_id, effect)
-
-
-def failing_targets(probes: ProbesState) -> dict[str, str]:
-    """Return a title for each failed probe, by the probe's key."""
-    return {result.probe.key: result_title(result) for status in probes.endpoints for result in status.failed_results}

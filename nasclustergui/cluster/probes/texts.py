@@ -114,21 +114,30 @@ def not_checked_reason(observation: Observation) -> str:
     return text.format(place=vantage_names([observation.vantage]))
 
 
+def result_details(result: ProbeResult) -> str:
+    """Say how a probe fails, or else from where it was checked and from where not."""
+    if result.failures:
+        return join_sentences(result_title(result), evidence_text([result]))
+    return _checked_from_text(result.observations) or _("No connected node can run this probe.")
+
+
 def status_details(status: EndpointStatus) -> str:
     """Say what fails, or else from where the endpoint was checked and what was not."""
     if failed := status.failed_results:
         return join_sentences(*dict.fromkeys(map(result_title, failed)))
-    observations = [item for result in status.results for item in result.observations]
-    checked_from = [item.vantage for item in observations if item.succeeded]
-    reasons = [not_checked_reason(item) for item in observations if item.outcome is ProbeOutcome.NOT_CHECKED]
     observed = {result.probe.key for result in status.results if result.observations}
     skipped = [target_text(probe.target, [probe.node]) for probe in status.endpoint.probes if probe.key not in observed]
     return join_sentences(
-        _("Checked from {places}.").format(places=vantage_names(checked_from)) if checked_from else "",
+        _checked_from_text([item for result in status.results for item in result.observations]),
         status.endpoint.unchecked_reason,
-        *dict.fromkeys(reasons),
         _("Not probed: {targets}.").format(targets=summarize_names(skipped, limit=2)) if skipped else "",
     )
+
+
+def _checked_from_text(observations: Sequence[Observation]) -> str:
+    places = vantage_names(item.vantage for item in observations if item.succeeded)
+    reasons = [not_checked_reason(item) for item in observations if item.outcome is ProbeOutcome.NOT_CHECKED]
+    return join_sentences(_("Checked from {places}.").format(places=places) if places else "", *dict.fromkeys(reasons))
 
 
 def probes_summary(state: ProbesState) -> str:

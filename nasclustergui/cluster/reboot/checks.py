@@ -24,6 +24,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.probes import PROBES_UNAVAILABLE, ProbesState
 from nasclustergui.core.units import format_duration
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
@@ -42,10 +43,12 @@ class LiveCheckResults:
     Attributes:
         reasons: The reasons for or against the reboot.
         probes: The probe of each node that responded.
+        endpoints: What clients experience now.
     """
 
     reasons: tuple[SubsystemEffect, ...] = ()
     probes: Mapping[str, NodeProbe] = field(default_factory=dict)
+    endpoints: ProbesState = PROBES_UNAVAILABLE
 
     @property
     def boot_ids(self) -> dict[str, str]:
@@ -95,10 +98,11 @@ def run_live_checks(
         reasons += (SubsystemEffect(subsystem.id, effect) for effect in found)
     probes = {}
     effects: list[FailureEffect] = []
-    if isinstance(results[PROBES_ID], NasError):
-        effects.append(not_checked_effect(_("Client access"), results[PROBES_ID]))
-    else:
-        reasons += probe_effects(results[PROBES_ID], nodes)
+    endpoints = results[PROBES_ID]
+    if isinstance(endpoints, NasError):
+        effects.append(not_checked_effect(_("Client access"), endpoints))
+        endpoints = PROBES_UNAVAILABLE
+    reasons += probe_effects(endpoints, nodes)
     for name in online:
         answer = results[f"node {name}"]
         if isinstance(answer, NasError):
@@ -111,7 +115,7 @@ def run_live_checks(
         is_own = reservation.user == session.user and set(nodes) <= set(reservation.boot_ids)
         if exclusive or not is_own:
             effects.append(_reservation_effect(reservation))
-    return LiveCheckResults((*reasons, *(SubsystemEffect("nodes", effect) for effect in effects)), probes)
+    return LiveCheckResults((*reasons, *(SubsystemEffect("nodes", effect) for effect in effects)), probes, endpoints)
 
 
 def _probe(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from argparse import Namespace
 from collections.abc import Collection
 
@@ -13,7 +14,7 @@ from nasclustergui.cluster.reboot.reservation import DEFAULT_RESERVATION_SECONDS
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.terminal import print_json, print_line
+from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import InvalidInput, LockHeld, ReadOnly
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
@@ -24,6 +25,7 @@ from nasclustergui.session.state import ClusterState
 EXIT_STATUSES = {RebootAnswer.GO: Exit.OK, RebootAnswer.WAIT: Exit.WAIT, RebootAnswer.NO: Exit.FAILED}
 MAX_ATTEMPTS = 5  # for repeating a check that says WAIT without a time estimate, and for reserving a reboot
 RETRY_INTERVAL = 2.0  # seconds
+MAX_REPEATING_SECONDS = 15.0  # a check is not repeated if the answer would then take longer than this
 
 
 def may_reboot(session: Session, options: Namespace) -> Exit:
@@ -74,12 +76,22 @@ def _decide_and_reserve(
 def _decide(
     session: Session, names: Collection[str], job: Job, *, exclusive: bool = False
 ) -> tuple[ClusterState, RebootDecision, LiveCheckResults]:
-    """Check repeatedly, because estimating a heal's duration takes several readings. A recording has only one."""
-    for attempts_left in reversed(range(1 if session.playback else MAX_ATTEMPTS)):
+    """Check once, and repeat a quick check that says WAIT, because estimating a heal's duration takes several readings.
+
+    The first WAIT and its reason are shown at once. A recording has only one reading.
+    """
+    started_at = time.monotonic()
+    attempts = 1 if session.playback else MAX_ATTEMPTS
+    for attempt in range(1, attempts + 1):
         state = session.read_all_with_details(job)
         decision, checks = check_reboot_live(session, state, names, job, exclusive=exclusive)
-        if decision.answer is not RebootAnswer.WAIT or decision.seconds_left_range or not attempts_left:
+        is_final = decision.answer is not RebootAnswer.WAIT or decision.seconds_left_range or attempt == attempts
+        expected_seconds = (time.monotonic() - started_at) * (attempt + 1) / attempt + RETRY_INTERVAL
+        if is_final or expected_seconds > MAX_REPEATING_SECONDS:
             break
+        if attempt == 1:
+            reason = decision.reasons[0].effect.title
+            print_stderr(join_sentences(decision.answer.label, reason, _("Checking again for an estimate…")))
         job.sleep(RETRY_INTERVAL)
     return state, decision, checks
 

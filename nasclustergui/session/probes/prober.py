@@ -7,19 +7,24 @@ import time
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from nasclustergui.core.bugs import log_bug
+from nasclustergui.core.bugs import as_nas_error, log_bug
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.probes import (
     PROBES_UNAVAILABLE,
+    WORKSTATION,
     Endpoint,
+    FailureKind,
     Probe,
+    ProbeResult,
     ProbeSite,
     ProbesState,
 )
 from nasclustergui.local.reached_services import ReachedServices
 from nasclustergui.recording.states import StateRecorder
+from nasclustergui.remote.probes import observation
 from nasclustergui.session.probes.endpoints import (
     find_endpoints,
     subsystems_by_probe,
@@ -32,6 +37,7 @@ from nasclustergui.session.state import ClusterState
 PROBES_ID = "probes"  # For `Cluster.request_refresh` and in recordings.
 # In seconds. A failure is reported at most one interval and the two timeouts of a round after it began.
 ROUND_INTERVAL = 12.0
+FAILING_INTERVAL = 3.0  # So that a failure ends about when the rule's problem that explains it does.
 RETRY_DELAY = 1.0  # From the start of the first attempt.
 POLLING_RETRY_DELAY = 4.0  # Longer than a poll, which may explain the miss and withdraw the probe.
 RECORDING_INTERVAL = 60.0  # For results that differ only in their times.
@@ -115,8 +121,10 @@ class Prober:
             def is_due(probe: Probe) -> bool:
                 if probe.key not in self._started_at:
                     return True
-                has_rested = now - self._started_at[probe.key] >= probe.interval - _TIMER_TOLERANCE
-                return is_round_due and (has_rested or self._findings.is_failing(probe))
+                rested = now - self._started_at[probe.key] + _TIMER_TOLERANCE
+                if self._findings.is_failing(probe):
+                    return rested >= max(FAILING_INTERVAL, min(probe.interval, ROUND_INTERVAL))
+                return is_round_due and rested >= probe.interval
 
             due = [probe for probe in probes if probe.key not in self._running and is_due(probe)]
             known = {probe.key: self._started_at[probe.key] for probe in probes if probe.key in self._started_at}
@@ -145,6 +153,9 @@ class Prober:
                 pass
             except Exception as error:
                 log_bug(error)
+                unknown = (observation(WORKSTATION, 0.0, FailureKind.CANNOT_RUN, str(as_nas_error(error))),)
+                unfinished = (probe for probe in probes if probe.key in unreleased)
+                self._findings.store_results(ProbeResult(probe, wall_time(), unknown) for probe in unfinished)
             finally:
                 release(set(unreleased))
 

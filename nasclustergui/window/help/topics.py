@@ -29,6 +29,7 @@ MODULE_TOPICS = {
     "keyvalue.changes": "history",
     "keyvalue.keys": "keys",
     "keyvalue.prefixes": "history",
+    "cluster.probes": "probes",
     "cluster.services": "service-discovery",
     "subsystems.balancer.following": "service-discovery",
     "subsystems.ceph": "ceph",

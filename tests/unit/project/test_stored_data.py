@@ -17,10 +17,12 @@ import pytest
 
 from nasclustergui.cluster.services.model import EtcdRegistration
 from nasclustergui.core import errors
+from nasclustergui.core.availability import EndpointHistory
 from nasclustergui.core.codec import from_json_data, to_json_data, type_hints
 from nasclustergui.core.drift import Drift, DriftIgnoreEntry
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan_json import from_json, plan_data
+from nasclustergui.core.probes import ProbesState
 from nasclustergui.core.settings import Settings
 from nasclustergui.core.stored import stored_fields
 from nasclustergui.keyvalue.nodes.drain import parse_drains
@@ -60,6 +62,7 @@ STORED_TYPES = {
     "gluster": GlusterState,
     "k3s": K3sState,
     "monitoring": MonitoringState,
+    "probes": ProbesState,
     "scaling": ScalingState,
     "share": ShareState,
     "etcd_alarm": types.Alarm,
@@ -71,6 +74,7 @@ STORED_TYPES = {
     "etcd_status": types.MemberStatus,
     "acknowledgement": Acknowledgement,
     "alert_rule": AlertRule,
+    "endpoint_history": EndpointHistory,
     "etcd_service_registration": EtcdRegistration,
     "benchmark_run": BenchmarkRun,
     "dismissed_service": Dismissal,

@@ -1,0 +1,74 @@
+"""The table rows for endpoints and their probes."""
+
+from __future__ import annotations
+
+from nasclustergui.cluster.probes.texts import (
+    level_label,
+    outcome_label,
+    response_time_text,
+    result_details,
+    status_details,
+    status_label,
+    target_text,
+)
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.probes import EndpointStatus, ProbeOutcome, ProbeResult
+from nasclustergui.core.units import DASH, exact_time
+from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.theme.states import DisplayState
+
+STALE_SECONDS = 90.0  # Beyond the probe's own interval. Longer than the pause between two results in a recording.
+_DISPLAY_STATES = {
+    ProbeOutcome.OK: DisplayState.OK,
+    ProbeOutcome.SLOW: DisplayState.WAITING,
+    ProbeOutcome.FAILED: DisplayState.CRITICAL,
+    ProbeOutcome.NOT_CHECKED: DisplayState.UNKNOWN,
+}
+
+
+def is_stale(result: ProbeResult) -> bool:
+    return wall_time() - result.at > result.probe.interval + STALE_SECONDS
+
+
+def display_state(status: EndpointStatus) -> DisplayState:
+    if status.failed_results and not status.is_down:
+        return DisplayState.WARNING
+    if status.outcome is ProbeOutcome.OK and any(map(is_stale, status.results)):
+        return DisplayState.STALE
+    return _DISPLAY_STATES[status.outcome]
+
+
+def endpoint_row(status: EndpointStatus) -> Row:
+    endpoint = status.endpoint
+    stale = any(map(is_stale, status.results))
+    probed_at = max((result.at for result in status.results), default=None)
+    cells = (
+        Cell(endpoint.name, secondary_text=endpoint.kind),
+        Cell(status_label(status), CellKind.STATE, state=display_state(status), stale=stale),
+        Cell(level_label(status.level)),
+        Cell(response_time_text(status.seconds), CellKind.NUMBER, stale=stale),
+        Cell(exact_time(probed_at) if probed_at else DASH),
+        Cell(status_details(status)),
+    )
+    return Row(
+        endpoint.key,
+        cells,
+        children=tuple(_result_row(status, result) for result in status.results),
+        sort_values=(endpoint.name, None, status.level.depth if status.level else None, status.seconds, probed_at),
+        data=status,
+    )
+
+
+def _result_row(status: EndpointStatus, result: ProbeResult) -> Row:
+    probe = result.probe
+    stale = is_stale(result)
+    cells = (
+        Cell(target_text(probe.target, [probe.node])),
+        Cell(outcome_label(result.outcome), CellKind.STATE, state=_DISPLAY_STATES[result.outcome], stale=stale),
+        Cell(level_label(probe.level)),
+        Cell(response_time_text(result.seconds), CellKind.NUMBER, stale=stale),
+        Cell(exact_time(result.at)),
+        Cell(result_details(result)),
+    )
+    sort_values = (probe.target, None, probe.level.depth, result.seconds, result.at)
+    return Row(f"{status.endpoint.key}/{probe.short_key}", cells, sort_values=sort_values, data=status)

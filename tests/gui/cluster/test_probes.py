@@ -1,0 +1,88 @@
+"""The endpoints on the Overview, the Probes page and the timeline."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from PySide6.QtWidgets import QApplication
+
+from nasclustergui.core.availability import EndpointHistory
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.probes import PROBES_UNAVAILABLE, ProbesState
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.window.main_window import MainWindow
+from nasclustergui.window.workspace import Workspace
+from tests.gui.test_problem_buttons import IdleJobs, StaticSession, show_state
+from tests.support import cluster_scenes
+from tests.support.probe_states import office, probed_cluster, result, share, smb_probe
+
+
+@pytest.fixture
+def space(qapp: QApplication) -> Iterator[Workspace]:
+    jobs = IdleJobs()
+    frame = MainWindow()
+    made = Workspace(frame, StaticSession(cluster_scenes.PROFILE), jobs)
+    frame.resize(1366, 768)
+    frame.show()
+    yield made
+    made.close()
+    jobs.close()
+    frame.close()
+
+
+def save_screenshot(space: Workspace, path: Path) -> None:
+    QApplication.processEvents()
+    space.main_window.grab().save(str(path))
+
+
+def test_the_overview_lists_failures_first_and_leads_to_their_probes(space: Workspace, output: Path) -> None:
+    show_state(space, office())
+    card = space.overview.endpoints
+    assert [line.text.replace("\u00a0", " ") for line in card.list.lines] == [
+        "team, SMB share, Failed",
+        "scans, SMB share, Slow · 2.6 s",
+        "data, Volume, 4 ms",
+        "dns, Published port, Not checked",
+    ]
+    save_screenshot(space, output / "probes-overview.png")
+    card.list.clicked.emit(card.list.model().index(0))
+    assert space.main_window.current_page() is space.probes_page
+    selected = space.probes_page.tree.current_row()
+    assert [row.cells[1].text for row in selected.children] == ["OK", "Failed", "OK"]
+    save_screenshot(space, output / "probes.png")
+
+
+def test_an_old_result_is_not_green(space: Workspace) -> None:
+    show_state(space, probed_cluster(share("team", result(smb_probe(1), at=wall_time() - 600))))
+    assert [line.state for line in space.overview.endpoints.list.lines] == [DisplayState.STALE]
+
+
+@pytest.mark.parametrize(
+    ("probes", "view"),
+    [(ProbesState(), "loading"), (ProbesState(is_complete=True), "empty"), (PROBES_UNAVAILABLE, "empty")],
+)
+def test_without_endpoints(space: Workspace, probes: ProbesState, view: str) -> None:
+    show_state(space, replace(cluster_scenes.healthy(), probes=probes))
+    assert not space.overview.endpoints.isVisible()
+    space.main_window.show_page("probes")
+    assert space.probes_page.stack.current_view_name() == view
+
+
+def test_the_timeline_gives_the_availability_and_each_outage(space: Workspace, output: Path) -> None:
+    now = wall_time()
+    history = EndpointHistory("SMB share", "team", ((now - 80_000, now),), ((now - 5000, now - 4999),))
+    space.timeline.availability.show_histories({"share/smb/team": history}, error="")
+    space.main_window.show_page("timeline")
+    space.timeline.page_layout.tabs.bar.setCurrentIndex(1)
+    tree = space.timeline.availability.tree
+    assert tree.select_key("share/smb/team")
+    assert [cell.text.replace("\u00a0", " ") for cell in tree.current_row().cells[1:6]] == [
+        *["99.99 %"] * 3,
+        "1",
+        "1 s",
+    ]
+    assert len(tree.current_row().children) == 1
+    save_screenshot(space, output / "probes-availability.png")
