@@ -72,12 +72,12 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     problems.extend(machine_problems(state))
     problems.extend(discovery_problems(state))
     problems.extend(smb_balancer_problems(state))
-    problems.extend(probe_problems(state.probes, problems))
     names = {"nodes": _("Nodes")} | {subsystem.id: subsystem.name for subsystem in subsystems()}
     problems.extend(
         _unreadable_problem(name, names[name], error, state.read_at.get(name))
         for name, error in state.read_errors.items()
     )
+    problems.extend(probe_problems(state.probes, problems))
     # suggest removing a node only if there are no problems
     if all(problem.severity <= Severity.INFO for problem in problems):
         problems.extend(spare_node_suggestion(state))

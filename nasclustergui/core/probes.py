@@ -89,6 +89,8 @@ class Probe:
         has_fallback: Whether clients turn to the endpoint's other targets of the same kind if this one fails, as with
             the members of etcd. The failure is then a warning until all of them fail.
         is_standby: Whether it checks a node that would take over. It then runs only in the reboot check.
+        may_be_unused: Whether the target may be closed on purpose, like Consul's DNS. UNREACHABLE, DENIED and MISSING
+            then count only once the vantage point has reached `service`, whatever the site.
         interval: For an expensive probe, the least number of seconds between two runs while it succeeds.
         explained_by: Prefixes of the keys of the problems that would explain a failure.
         advice: What to try if nothing explains a failure.
@@ -104,6 +106,7 @@ class Probe:
     service: str = ""
     has_fallback: bool = False
     is_standby: bool = False
+    may_be_unused: bool = False
     interval: float = 0.0
     explained_by: tuple[str, ...] = ()
     advice: str = ""

@@ -23,6 +23,7 @@ from nasclustergui.subsystem import Manager
 UNKNOWN_NETWORK_TIMEOUT = 1.0
 MANAGER_GRACE = 1.0  # Seconds for a manager to report its own timeout.
 _CLOSED_NETWORK_FAILURES = (FailureKind.UNREACHABLE, FailureKind.DENIED)
+_UNUSED_TARGET_FAILURES = (*_CLOSED_NETWORK_FAILURES, FailureKind.MISSING)
 
 Observations = dict[str, list[Observation]]  # By the probe's key.
 
@@ -69,7 +70,7 @@ class VantagePoints:
         self._reached.add(
             self._memory_key(seen.vantage, probe)
             for probe, seen in pairs
-            if seen.succeeded and probe.site is ProbeSite.NETWORK
+            if seen.succeeded and (probe.site is ProbeSite.NETWORK or probe.may_be_unused)
         )
         observations: Observations = {probe.key: [] for probe in probes}
         for probe, seen in pairs:
@@ -125,6 +126,8 @@ class VantagePoints:
 
     def _judge(self, probe: Probe, seen: Observation) -> Observation:
         """Turn a miss into "not checked" if the vantage point may simply be outside the service's network."""
+        if probe.may_be_unused and seen.failure in _UNUSED_TARGET_FAILURES:
+            return seen if self._has_reached(seen.vantage, probe) else replace(seen, outcome=ProbeOutcome.NOT_CHECKED)
         if probe.site is not ProbeSite.NETWORK or seen.failure not in _CLOSED_NETWORK_FAILURES:
             return seen
         is_closed_locally = seen.failure is FailureKind.UNREACHABLE and seen.vantage == probe.node != WORKSTATION
