@@ -202,7 +202,9 @@ class ProbeResult:
 
     @property
     def seconds(self) -> float | None:
-        """The longest time that a successful observation took."""
+        """The longest time that an observation took, or None unless the probe has succeeded."""
+        if self.failures:
+            return None
         return max((observation.seconds for observation in self.observations if observation.succeeded), default=None)
 
 
@@ -251,7 +253,9 @@ class EndpointStatus:
 
     @property
     def seconds(self) -> float | None:
-        """The response time of its slowest successful probe."""
+        """The response time of its slowest successful probe, or None while it is down."""
+        if self.is_down:
+            return None
         return max((result.seconds for result in self.results if result.seconds is not None), default=None)
 
 

@@ -117,7 +117,7 @@ def not_checked_reason(observation: Observation) -> str:
 def result_details(result: ProbeResult) -> str:
     """Say how a probe fails, or else from where it was checked and from where not."""
     if result.failures:
-        return join_sentences(result_title(result), evidence_text([result]))
+        return evidence_text([result])
     return _checked_from_text(result.observations) or _("No connected node can run this probe.")
 
 

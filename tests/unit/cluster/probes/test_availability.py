@@ -32,8 +32,8 @@ def test_an_outage_lasts_from_the_first_failure_to_the_last() -> None:
 
 
 def test_a_suspended_workstation_observes_nothing() -> None:
-    history = watched(range(0, 3000, 1000), down=range(3000))[KEY]
-    assert history.outages == history.probed == ((0, 0), (985, 1000), (1985, 2000))
+    history = watched(range(1000, 4000, 1000), down=range(1000, 4000))[KEY]
+    assert history.outages == history.probed == ((1000, 1000), (1985, 2000), (2985, 3000))
 
 
 def test_two_windows_count_the_same_time_once(tmp_path: Path) -> None:
