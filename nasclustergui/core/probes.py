@@ -91,6 +91,8 @@ class Probe:
         is_standby: Whether it checks a node that would take over. It then runs only in the reboot check.
         may_be_unused: Whether the target may be closed on purpose, like Consul's DNS. UNREACHABLE, DENIED and MISSING
             then count only once the vantage point has reached `service`, whatever the site.
+        is_lasting: Whether it stays right, also after failovers and restarts, until the configuration is changed.
+            Only then can Prometheus run it while the application is closed.
         interval: For an expensive probe, the least number of seconds between two runs while it succeeds.
         explained_by: Prefixes of the keys of the problems that would explain a failure.
         advice: What to try if nothing explains a failure.
@@ -106,6 +108,7 @@ class Probe:
     service: str = ""
     has_fallback: bool = False
     is_standby: bool = False
+    is_lasting: bool = False
     may_be_unused: bool = False
     interval: float = 0.0
     explained_by: tuple[str, ...] = ()
