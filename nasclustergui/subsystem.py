@@ -78,6 +78,9 @@ class Cluster(Protocol):
     def request_refresh(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem's state. Thread-safe."""
 
+    def known_endpoints(self) -> tuple[Endpoint, ...] | None:
+        """Return the endpoints of all subsystems, or None unless all have been read lately. Does no I/O."""
+
     def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
         """Return a store, by default the one with the data that all administrators share (see `core.store_kind`).
 

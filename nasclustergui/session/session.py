@@ -18,6 +18,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import PlanInputReader, Replanner
 from nasclustergui.core.store_kind import StoreKind, cluster_store_kind, no_store_error, require_cluster_store_kind
@@ -179,6 +180,9 @@ class Session:
         )
         return manager
 
+    def known_endpoints(self) -> tuple[Endpoint, ...] | None:
+        return self.prober.known_endpoints
+
     def request_refresh(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem with this ID."""
         self.on_change(subsystem)
@@ -306,6 +310,11 @@ class Session:
                 for name, reading in state.states_by_subsystem.items()
             },
         )
+
+    def read_endpoints(self, job: Job) -> tuple[Endpoint, ...] | None:
+        """Read everything once, and return the `known_endpoints`."""
+        self.prober.note_endpoints(self.read_all(job))
+        return self.known_endpoints()
 
     def add_probe_results(self, state: ClusterState, job: Job) -> ClusterState:
         """Probe the endpoints of a state that was read once, and return it with the results."""

@@ -237,8 +237,9 @@ class ClusterController(QObject):
         for poller in self.pollers.values():
             poller.poll_now()
         self._scan_again()
-        self.session.prober.probe_soon()
-        self._poll_probes()
+        if self.probe_poller is not None:
+            self.session.prober.probe_soon()
+            self.probe_poller.poll_now()
         # A service's own command-line tool never formats or mounts disks.
         if after is None or any(step.node and step.command.argv[:1] != (step.driver,) for step in after.steps):
             self.disk_poller.poll_now()

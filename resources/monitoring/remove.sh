@@ -19,11 +19,11 @@ for unit; do
       remove_peer_filter
       ;;
     *-exporter)
-      for name in nascluster-bricks nascluster-split-brain nascluster-virtual-ips; do
+      for name in nascluster-bricks nascluster-split-brain nascluster-virtual-ips nascluster-probes; do
         systemctl disable -q --now "$name.timer" "$name.service" 2> /dev/null
         rm -f "/etc/systemd/system/$name".* "/var/lib/prometheus/node-exporter/$name".*
       done
-      rm -rf /usr/local/lib/nascluster-bricks
+      rm -rf /usr/local/lib/nascluster-bricks /usr/local/lib/nascluster-probes /var/lib/nascluster-probes
       systemctl daemon-reload
       ;;
   esac

@@ -374,7 +374,15 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     cluster.sh(1, f"{GLUSTER} create data node3:/bricks/d1/data && {GLUSTER} start data")
     cluster.sh(3, "systemctl start nascluster-bricks")  # Otherwise its timer does this within 15 s
     # This lab has no history, no etcd, no replicated volume and no virtual IP
-    without_data = ("disk-fills", "etcd-no-quorum", "split-brain", "split-brain-unknown", "virtual-ip-down")
+    without_data = (
+        "disk-fills",
+        "etcd-no-quorum",
+        "probe-failed",
+        "probes-unknown",
+        "split-brain",
+        "split-brain-unknown",
+        "virtual-ip-down",
+    )
     rules = [
         rule.query
         for rule in (default_rules() | prometheus_only_rules()).values()

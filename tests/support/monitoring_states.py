@@ -13,11 +13,13 @@ from nasclustergui.subsystems.monitoring.model import (
     PORTS,
     PROMETHEUS_SERVER,
     Alert,
+    MonitoredProbes,
     MonitoringComponent,
     MonitoringNode,
     MonitoringState,
     Receivers,
     ScrapeTarget,
+    ScrapingFacts,
     Silence,
 )
 from nasclustergui.subsystems.monitoring.parse import FEDERATION_PATH
@@ -106,6 +108,11 @@ PROBLEM_STATES = {
     },
     "an older Prometheus knows no bricks": replace(
         healthy_monitoring(), receivers=Receivers(webhooks=("https://example.org/",))
+    ),
+    "Prometheus runs outdated probes": replace(
+        _central_node_with(scraping_facts=ScrapingFacts(probes_checksum="old")),
+        receivers=Receivers(webhooks=("https://example.org/",)),
+        pending_probes=MonitoredProbes("new", ("probe_runner",), "[]"),
     ),
     "two nodes gather": replace(
         healthy_monitoring(), nodes=(managed_node(1), replace(managed_node(1), node="node2", is_central=False))

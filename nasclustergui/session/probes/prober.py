@@ -49,11 +49,13 @@ class Prober:
 
     Attributes:
         reached: The services that each vantage point has reached before.
+        known_endpoints: The endpoints as of the latest state, or None if part of the cluster could not be read.
     """
 
     def __init__(self, cluster: ProbedCluster) -> None:
         self._cluster = cluster
         self.reached = ReachedServices(cluster.profile.name)
+        self.known_endpoints: tuple[Endpoint, ...] | None = None
         self._unable_nodes: set[str] = set()
         self._job = Job(PROBES_ID, unlisted=True)
         self._lock = threading.Lock()
@@ -87,7 +89,7 @@ class Prober:
         """
         if self._cluster.playback is not None:
             return self._replay()
-        endpoints = find_endpoints(state)
+        endpoints = self.note_endpoints(state)
         probes = [probe for probe, _id in subsystems_by_probe(endpoints).values()]
         self._findings.keep_only(probes)
         due = self._claim_due_probes(probes)
@@ -100,6 +102,12 @@ class Prober:
         all_were_read = all(subsystem.id in state.read_errors for subsystem in state.never_read_subsystems)
         self._is_complete = self._is_complete or (all_were_read and self._findings.has_results_for(probes))
         return self._record(self._findings.snapshot(endpoints, is_complete=self._is_complete))
+
+    def note_endpoints(self, state: ClusterState) -> tuple[Endpoint, ...]:
+        """Return the state's endpoints, and keep them as `known_endpoints` if the state is complete."""
+        endpoints = find_endpoints(state)
+        self.known_endpoints = None if state.read_errors or state.never_read_subsystems else endpoints
+        return endpoints
 
     def probe_soon(self) -> None:
         """Make all probes due, such as after a change."""

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringNode,
     MonitoringState,
 )
+from nasclustergui.subsystems.monitoring.scraping.probes import lacks_probes
 
 # A plan stores a rule or silence shortly before the central node receives it. That is not worth an event.
 _TRANSIENT_PROBLEM_KEYS = ("monitoring/unloaded-rules", "monitoring/lost-silences", "monitoring/outdated-receivers")
@@ -49,6 +50,7 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             action=setup_action,
             subject="monitoring",
         )
+    yield from _outdated_probes_problem(state)
     if state.external_error:
         yield Problem(
             key="monitoring/external-server",
@@ -88,6 +90,24 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
                 subject=target_name,
                 caused_by_nodes=(target_name,),
             )
+
+
+def _outdated_probes_problem(state: MonitoringState) -> Iterator[Problem]:
+    probes = state.pending_probes
+    if probes is None or not state.receivers.entries or any(node_state.unreachable for node_state in state.nodes):
+        return
+    managed = (node_state for node_state in state.nodes if node_state.component(NODE_EXPORTER).is_managed_by_app)
+    if any(lacks_probes(node_state, probes) for node_state in managed):
+        yield Problem(
+            key="monitoring/old-probes",
+            severity=Severity.INFO,
+            title=_("The probes that Prometheus runs are outdated"),
+            text=_(
+                "Until Prometheus is set up again, new endpoints raise no alerts, and removed ones raise false ones."
+            ),
+            action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
+            subject="monitoring",
+        )
 
 
 def _failing_rule_problems(state: MonitoringState) -> Iterator[Problem]:

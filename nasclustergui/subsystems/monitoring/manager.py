@@ -27,6 +27,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.core.store_kind import cluster_store_kind
+from nasclustergui.core.unchanged import LastResultCache
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.http import DEFAULT_TIMEOUT, NodeHttpClient
 from nasclustergui.remote.node import run_query
@@ -57,6 +58,7 @@ from nasclustergui.subsystems.monitoring.model import (
     Acknowledgement,
     Alert,
     AlertRule,
+    MonitoredProbes,
     MonitoringNode,
     MonitoringState,
     Receivers,
@@ -66,6 +68,7 @@ from nasclustergui.subsystems.monitoring.model import (
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 from nasclustergui.subsystems.monitoring.postconditions import MonitoringVerifier
 from nasclustergui.subsystems.monitoring.read import alerting_files_query, node_query
+from nasclustergui.subsystems.monitoring.scraping.probes import lacks_probes, monitored_probes
 from nasclustergui.subsystems.monitoring.verification import VERIFIERS, has_connected_peer, read_receivers_revision
 
 if TYPE_CHECKING:
@@ -113,6 +116,7 @@ class MonitoringManager(Manager[MonitoringState]):
         self._snapshots: dict[str, MonitoringSnapshot] = {}
         self._notifications: dict[str, DeliveryTracker] = {}
         self._state = MonitoringState()
+        self._monitored_probes = LastResultCache[MonitoredProbes]()
 
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
@@ -207,6 +211,7 @@ class MonitoringManager(Manager[MonitoringState]):
             external_server=self._external_name,
             external_error=external.error,
             rule_errors=self._track_rule_errors(snapshots) if due else self._state.rule_errors,
+            pending_probes=self._pending_probes(node_states),
         )
         if not due and names and _shared_settings(state) != _shared_settings(self._state):
             self.invalidate_cache()  # Another administrator changed the settings, and with them the central node
@@ -214,6 +219,14 @@ class MonitoringManager(Manager[MonitoringState]):
             return self.read(job)
         self._state = state
         return state
+
+    def _pending_probes(self, node_states: Sequence[MonitoringNode]) -> MonitoredProbes | None:
+        endpoints = self._cluster.known_endpoints()
+        if endpoints is None:
+            return None
+        names = [node_state.node for node_state in node_states]
+        probes = self._monitored_probes.get_or_compute((endpoints, names), lambda: monitored_probes(endpoints, names))
+        return probes if any(lacks_probes(node_state, probes) for node_state in node_states) else None
 
     def _track_rule_errors(self, snapshots: Iterable[MonitoringSnapshot]) -> tuple[tuple[str, str], ...]:
         """Remember which rules have failed, and return the errors of those that also failed in the previous reading."""

@@ -65,6 +65,7 @@ class ScrapingFacts(NamedTuple):
         allowed_node_addresses: The addresses of nodes that may connect; empty if access is not restricted.
         allowed_sources: Other addresses and networks that the administrator has allowed.
         supports_ip_filter: False if systemd was found to ignore the restriction.
+        probes_checksum: Of the probes that the node runs for Prometheus; empty if it runs none.
     """
 
     addresses: tuple[str, ...] = ()
@@ -73,6 +74,15 @@ class ScrapingFacts(NamedTuple):
     allowed_node_addresses: tuple[str, ...] = ()
     allowed_sources: tuple[str, ...] = ()
     supports_ip_filter: bool = True
+    probes_checksum: str = ""
+
+
+class MonitoredProbes(NamedTuple):
+    """The probes that the nodes run for Prometheus. `entries` is their list as JSON, for `collector.py`."""
+
+    checksum: str
+    modules: tuple[str, ...]
+    entries: str
 
 
 @stored_as(
@@ -362,6 +372,7 @@ class MonitoringState:
         external_error: Why that server could not be read.
         has_local_only_settings: Whether this workstation still has settings from before the cluster had a store.
         rule_errors: Name and error of each rule whose query failed in the last two readings.
+        pending_probes: The probes that some node lacks. None if all nodes have them, or if the endpoints are unknown.
     """
 
     nodes: tuple[MonitoringNode, ...] = ()
@@ -383,6 +394,7 @@ class MonitoringState:
     store: StoreKind = StoreKind.ETCD
     has_local_only_settings: bool = False
     rule_errors: tuple[tuple[str, str], ...] = ()
+    pending_probes: MonitoredProbes | None = None
 
     @property
     def retention_days_or_default(self) -> int:

@@ -58,6 +58,7 @@ from nasclustergui.subsystems.monitoring.scraping.access import (
     current_allowed_sources,
 )
 from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
+from nasclustergui.subsystems.monitoring.scraping.probes import probe_steps
 
 ICON = "activity"
 LOCKED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
@@ -353,6 +354,8 @@ def _setup_steps(
         if is_alerting and outdated and component.name == ALERTMANAGER and not state.store_error:
             yield from _fill_alertmanager_steps(state, node_state, is_central=node == alerting_nodes[0])
     yield from exporter_steps(node_state)
+    if not _is_unmanaged(node_state.component(NODE_EXPORTER)):
+        yield from probe_steps(node_state, state.pending_probes)
     if is_alerting and not peer and node_state.component(PROMETHEUS_SERVER).central_and_standby:
         yield standby.remove_restriction_step(node)
 

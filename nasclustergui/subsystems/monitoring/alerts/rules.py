@@ -56,6 +56,13 @@ _VIRTUAL_IP_QUERY = (
     f"0 * max by (address, vrrp_instance) ({_CONFIGURED_VIRTUAL_IPS}) "
     "unless on (address) nascluster_virtual_ip_held == 1"
 )
+# See resources/probes/collector.py. A probe fails if it does so from at least half of the nodes that run it, and a
+# check fails if all its probes do.
+_PROBE_QUERY = "max by (check) (avg by (check, probe) (nascluster_probe_success))"
+_PROBE_REPORT_AGE_QUERY = (
+    f"max by ({NODE_LABEL}, instance) (node_time_seconds) - "
+    f"max by ({NODE_LABEL}, instance) (nascluster_probe_report_seconds)"
+)
 
 
 class FiringPeriod(NamedTuple):
@@ -168,6 +175,22 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
             for_seconds=60,
             severity=critical,
             note=_("No reachable node holds this virtual IP. Check keepalived and HAProxy."),
+        ),
+        AlertRule(
+            "probe-failed",
+            query=_PROBE_QUERY,
+            fires_above=False,
+            threshold=0.6,
+            for_seconds=60,
+            severity=critical,
+            note=_("Clients are not served. If the endpoint was removed on purpose, set up Prometheus again."),
+        ),
+        AlertRule(
+            "probes-unknown",
+            query=_PROBE_REPORT_AGE_QUERY,
+            threshold=300,
+            for_seconds=60,
+            note=_("The probes on this node no longer report. Check nascluster-probes.service."),
         ),
         AlertRule(
             "disk-full",

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.job_runner import run_query, run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_json, print_line, print_stderr, read_password_file
@@ -243,6 +243,8 @@ def send_test_notification(session: Session, options: Namespace) -> Exit:
 
 def setup(session: Session, options: Namespace) -> Exit:
     """Set up Prometheus. Omitted options keep their current values."""
+    if run_without_progress("endpoints", session.read_endpoints) is None:
+        print_stderr(_("The probes are not installed or updated, because part of the cluster cannot be read."))
     state = read_state(session)
     central_node = options.central_node or setup_plans.default_central_node(state)
     days = options.days

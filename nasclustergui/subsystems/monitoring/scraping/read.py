@@ -9,10 +9,12 @@ from nasclustergui.subsystems.monitoring.model import ScrapingFacts
 
 EXPORTER_PORT = 19100
 EXPORTER_FOLDER = "/usr/local/lib/nascluster-exporter"
+PROBES_FOLDER = "/usr/local/lib/nascluster-probes"
 ACCESS_FILE = "/etc/systemd/system/prometheus.service.d/nascluster-access.conf"
 SCRAPING_FACTS_SCRIPT = f"""{TAGGED_INTERFACES_SCRIPT}[ ! -x /usr/bin/python3 ] || echo @python
 read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [0:]+ 0A' /proc/net/tcp &&
   echo "@exporter $checksum"
+[ ! -e /etc/systemd/system/timers.target.wants/nascluster-probes.timer ] || sed 's/^/@probes /' {PROBES_FOLDER}/started
 [ ! -e {ACCESS_FILE} ] ||
   sed -n 's/^# Nodes:/@nodes/p; s/^# Others:/@others/p; s/^# Not enforced/@unfiltered/p' {ACCESS_FILE}
 echo @end"""
@@ -30,4 +32,5 @@ def parse_scraping_facts(result: Result) -> ScrapingFacts | None:
         allowed_node_addresses=tuple(" ".join(tags.get("nodes", ())).split()),
         allowed_sources=tuple(" ".join(tags.get("others", ())).split()),
         supports_ip_filter="unfiltered" not in tags,
+        probes_checksum="".join(tags.get("probes", ())),
     )

@@ -108,6 +108,9 @@ class FakeSession:
     def connect_all(self) -> None:
         """Do nothing; there is nothing to connect to."""
 
+    def read_endpoints(self, job: Job) -> tuple[()]:
+        return ()
+
     def read_once(self, job: Job) -> MonitoringState:
         return self.state
 

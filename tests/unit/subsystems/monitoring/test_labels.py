@@ -50,7 +50,8 @@ def exporter_labels(disk: str) -> dict[str, str]:
 def manager_answering(values: list[tuple[dict[str, str], float]], monkeypatch: pytest.MonkeyPatch) -> MonitoringManager:
     """Return a manager with one unmanaged Prometheus that returns these series for every query."""
     machines = SimpleNamespace(current_state=lambda: SimpleNamespace(nodes=()))
-    manager = MonitoringManager(SimpleNamespace(profile=PROFILE, nodes_manager=machines))  # type: ignore[arg-type]
+    cluster = SimpleNamespace(profile=PROFILE, nodes_manager=machines, known_endpoints=lambda: None)
+    manager = MonitoringManager(cluster)
 
     def get(node: str, path: str, job: Job, make: Any, query: Any = None, **_more: Any) -> Any:
         times = [query.get("start", 0) + n * query.get("step", 1) for n in range(5)]

@@ -23,6 +23,15 @@ DEAD_HOLDER = {UP: "1 1 0x30", CONFIGURED: "1 2", 'nascluster_virtual_ip_report_
 LEADER = 'etcd_server_has_leader{job="services",node="a"}'
 
 
+def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
+    """Return the series of one check. Each probe has one result per node."""
+    return {
+        f'nascluster_probe_success{{check="x",probe="{probe}",node="node{number}"}}': f"{result}x30"
+        for probe, results in results_by_probe.items()
+        for number, result in enumerate(results)
+    }
+
+
 @pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is not installed")
 @pytest.mark.parametrize(
     ("rule", "series", "fires"),
@@ -33,6 +42,10 @@ LEADER = 'etcd_server_has_leader{job="services",node="a"}'
         pytest.param(
             "virtual-ip-down", DEAD_HOLDER | {'nascluster_virtual_ip_held{address="x"}': "1x30"}, False, id="taken over"
         ),
+        pytest.param("probe-failed", probe_series(a=(1, 1, 0)), False, id="one node cannot reach it"),
+        pytest.param("probe-failed", probe_series(a=(1, 0, 0)), True, id="only its own node reaches it"),
+        pytest.param("probe-failed", probe_series(a=(1, 0)), True, id="the other of two nodes cannot reach it"),
+        pytest.param("probe-failed", probe_series(a=(0, 0), b=(1, 1)), False, id="clients have a fallback"),
         pytest.param("etcd-no-quorum", {UP: "1x30"}, False, id="no etcd"),
         pytest.param("etcd-no-quorum", {LEADER: "1 1"}, True, id="all members are gone"),
         pytest.param(

@@ -1,0 +1,92 @@
+"""Install the probes on the nodes, so that Prometheus alerts on them while the application is closed."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Sequence
+from hashlib import sha256
+from typing import Any
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
+from nasclustergui.core.probes import Endpoint, Probe, ProbeSite
+from nasclustergui.core.resources import resource_text
+from nasclustergui.machines.files import write_files_step
+from nasclustergui.machines.scripts import shell
+from nasclustergui.remote.probes import FOLDER, module_names, module_source, probe_request
+from nasclustergui.subsystems.monitoring.model import MonitoredProbes, MonitoringNode
+from nasclustergui.subsystems.monitoring.scraping.read import PROBES_FOLDER
+
+TIMER = "nascluster-probes.timer"
+METRICS_FILE = "/var/lib/prometheus/node-exporter/nascluster-probes.prom"
+NETWORK_VANTAGE_POINTS = 3  # Enough for a majority.
+_START = """rm -f "$4" && systemctl daemon-reload && systemctl enable -q "$1" && systemctl restart "$1" &&
+  echo "$2" | install -m 644 /dev/stdin "$3/started"
+"""
+
+
+def monitored_probes(endpoints: Iterable[Endpoint], nodes: Sequence[str]) -> MonitoredProbes:
+    """Choose the probes that stay right without the application, and the nodes that run each."""
+    probes: dict[str, Probe] = {}
+    entries: dict[str, dict[str, Any]] = {}
+    for endpoint in endpoints:
+        for probe in endpoint.probes:
+            if probe.is_lasting and probe.site is not ProbeSite.MANAGER and probe.key not in probes:
+                probes[probe.key] = probe
+                entries[probe.key] = _entry(endpoint, probe, nodes)
+    modules = module_names(probes.values()) or ("probe_runner",)
+    # Without the labels, which are in the language of the administrator who installs them.
+    identity = [sorted((key, entry["nodes"]) for key, entry in entries.items()), _program_files(modules)]
+    return MonitoredProbes(sha256(json.dumps(identity).encode()).hexdigest(), modules, json.dumps([*entries.values()]))
+
+
+def _entry(endpoint: Endpoint, probe: Probe, nodes: Sequence[str]) -> dict[str, Any]:
+    """Describe the probe for `collector.py`. An alert needs all probes with the same `check` to fail."""
+    is_network = probe.site is ProbeSite.NETWORK
+    if probe.has_fallback:
+        check = f"{endpoint.kind} {endpoint.name} ({probe.kind})"
+    elif probe.node and not is_network:
+        check = _("{target} on {nodes}").format(target=probe.target, nodes=probe.node)
+    else:
+        check = probe.target
+    return {
+        "id": probe.short_key,
+        "request": probe_request(probe),
+        "interval": probe.interval,
+        "service": (probe.service or probe.short_key) if is_network else "",
+        "labels": {"check": check, "probe": probe.short_key, "level": probe.level.value},
+        "nodes": list(nodes[:NETWORK_VANTAGE_POINTS]) if is_network else sorted(probe.runs_on)[:1] or [probe.node],
+    }
+
+
+def _program_files(modules: Iterable[str]) -> dict[str, str]:
+    units = ("nascluster-probes.service", TIMER)
+    return {
+        f"{PROBES_FOLDER}/collector.py": resource_text(FOLDER, "collector.py"),
+        **{f"{PROBES_FOLDER}/{module}.py": module_source(module) for module in modules},
+        **{f"/etc/systemd/system/{unit}": resource_text(FOLDER, unit) for unit in units},
+    }
+
+
+def lacks_probes(node_state: MonitoringNode, probes: MonitoredProbes) -> bool:
+    """Return whether the node is known to have other probes than these. With none wanted, it needs no collector."""
+    facts = node_state.scraping_facts
+    if facts is None or (not facts.probes_checksum and not json.loads(probes.entries)):
+        return False
+    return facts.probes_checksum != probes.checksum
+
+
+def probe_steps(node_state: MonitoringNode, probes: MonitoredProbes | None) -> Iterator[Step]:
+    """Yield the steps that are needed unless the node runs these probes. They follow the node exporter's setup."""
+    if probes is None or not lacks_probes(node_state, probes):
+        return
+    node = node_state.node
+    own = [entry for entry in json.loads(probes.entries) if node in entry["nodes"]]
+    files = _program_files(probes.modules) | {f"{PROBES_FOLDER}/probes.json": json.dumps(own, indent=1) + "\n"}
+    yield write_files_step(node, _("Install the probes"), files)
+    start = shell(_START, TIMER, probes.checksum, PROBES_FOLDER, METRICS_FILE)
+    has_reported = command_succeeds(_("The probes have run"), shell('test -s "$1"', METRICS_FILE), timeout=40.0)
+    yield Step(_("Start the probes"), node, start, driver="nodes").with_postconditions(
+        unit_is_enabled(TIMER), has_reported
+    )
