@@ -148,6 +148,10 @@ class Manager(ABC, Generic[S]):
         """Run a probe whose site is MANAGER. Raise ProbeFailed if it fails; any other NasError means "not checked"."""
         raise NotImplementedError
 
+    def add_probe_findings(self, state: S) -> S:
+        """Return a state that was read before the probes ran, with what `run_probe` has found since."""
+        return state
+
     def past_events(self, job: Job) -> tuple[Event, ...]:
         """Return the events from before the window was opened, as far as the service keeps them."""
         return ()

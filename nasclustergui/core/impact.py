@@ -82,6 +82,8 @@ class FailureEffect:
             remaining etcd members without a quorum. Otherwise, they keep it working and must stay up.
         remedy_plan_factory: Builds a plan that removes the cause, if there is one.
         avoided_by_switchover: Whether the subsystem's `switchover_steps` remove the cause.
+        endpoint_keys: The endpoints that it is about. If a probe finds them down, the reboot check drops a prediction
+            that they would stay available.
     """
 
     harm: Harm
@@ -94,6 +96,7 @@ class FailureEffect:
     surviving_nodes: frozenset[str] = frozenset()
     remedy_plan_factory: Callable[[], Plan] | None = field(default=None, compare=False)
     avoided_by_switchover: bool = False
+    endpoint_keys: frozenset[str] = frozenset()
 
     @property
     def explanation(self) -> str:

@@ -318,7 +318,13 @@ class Session:
 
     def add_probe_results(self, state: ClusterState, job: Job) -> ClusterState:
         """Probe the endpoints of a state that was read once, and return it with the results."""
-        return replace(state, probes=self.prober.probe_once(state, job))
+        probes = self.prober.probe_once(state, job)
+        managers = self.managers()
+        states = {
+            name: managers[name].add_probe_findings(reading) if name in managers else reading
+            for name, reading in state.states_by_subsystem.items()
+        }
+        return replace(state, states_by_subsystem=states, probes=probes)
 
     def close(self) -> None:
         """Close all connections, streams and threads without waiting."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.cluster.probes.texts import evidence_text, result_title
@@ -28,4 +29,5 @@ def probe_effects(probes: ProbesState, nodes: Collection[str]) -> Iterator[Subsy
             effect = FailureEffect(Harm.OUTAGE, title, text, _("Fix this first, then repeat the check."))
         else:
             effect = FailureEffect(Harm.NONE, title, join_sentences(_("It fails already."), evidence))
-        yield SubsystemEffect(statuses[0].endpoint.subsystem_id, effect)
+        down = frozenset(status.endpoint.key for status in statuses if status.is_down)
+        yield SubsystemEffect(statuses[0].endpoint.subsystem_id, replace(effect, endpoint_keys=down))

@@ -101,6 +101,8 @@ def decide_reboot(
     names = tuple(sorted(set(nodes)))
     reasons = [*_lock_reasons(lock), *failure_effects(state, nodes)]
     reasons = [reason for reason in reasons if not (after_switchover and reason.effect.avoided_by_switchover)]
+    down = {key for reason in live_check_effects.get(names, ()) for key in reason.effect.endpoint_keys}
+    reasons = [each for each in reasons if each.effect.harm >= Harm.UNKNOWN or not each.effect.endpoint_keys & down]
     reasons = reasons or [SubsystemEffect("nodes", FailureEffect(Harm.NONE, _("Nothing else is affected")))]
     sorted_reasons = sorted(
         (*live_check_effects.get(names, ()), *reasons),
