@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Prints what identifies a node, and the RBD images that it maps. Needs neither Ceph's programs nor its monitors.
+# Prints what identifies a node, the RBD images that it maps and its enabled object gateways.
+# Needs neither Ceph's programs nor its monitors.
 # The caller replaces OWN_INTERFACES by a command like `ip -o addr`.
 echo "@hostname $(uname -n)"
 OWN_INTERFACES | while read -r _ _ _ address _; do
@@ -16,4 +17,7 @@ done
 if [ -r /etc/ceph/rbdmap ]; then
   awk '$1 ~ /^[^#]/ { print "@boot", $1 }' /etc/ceph/rbdmap
 fi
+for unit in /etc/systemd/system/*.wants/ceph-radosgw@*.service /etc/systemd/system/*.wants/ceph-*@rgw.*.service; do
+  [ -L "$unit" ] && echo "@gateway ${unit##*/}"
+done
 echo @end

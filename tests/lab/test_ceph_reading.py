@@ -115,8 +115,8 @@ def test_window_names_each_fault(cluster: Lab) -> None:
         effects = CEPH.check_reboot(
             app.controller.state.state_of(CEPH), None, app.session, frozenset({"node1"}), Job("check")
         )
-        assert [effect.title for effect in effects] == ["Not all Ceph daemons respond: osd.*"]
-        app.wait_for_problem("rbd on node")
+        assert [effect.title for effect in effects] == ["Not all Ceph daemons respond: osd.1, osd.2"]
+        assert app.wait_for_problem("osd.1 on node2 is not responding") is Severity.CRITICAL
         assert images.tree.tree_model.visible_row_count() == 4
         for n in (2, 3):
             cluster.exec(n, "systemctl", "kill", "--signal=CONT", f"ceph-osd@{n - 1}")

@@ -12,6 +12,8 @@ from itertools import combinations
 import pytest
 
 from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.core.job import Job
+from nasclustergui.core.probes import ProbeLevel
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.subsystem import CEPH
@@ -106,6 +108,32 @@ def test_prediction_matches_a_real_client(cluster: Lab, session: Session, number
             cluster.exec(n, "systemctl", "start", unit)
     print(numbers, output)
     assert json.loads(output) == {"read": approved, "write": approved}
+
+
+def test_osd_whose_key_is_gone_would_not_start(cluster: Lab, session: Session) -> None:
+    state = wait_for_state(session, is_settled)
+
+    def titles() -> list[str]:
+        effects = CEPH.check_reboot(state, None, session, frozenset({"node2"}), Job("check"))
+        return [f"{effect.title}: {effect.text}" for effect in effects if effect.harm is Harm.OUTAGE]
+
+    assert not titles()
+    cluster.sh(1, "ceph auth get osd.1 -o /tmp/key && ceph auth del osd.1")
+    try:
+        (title,) = titles()
+    finally:
+        cluster.exec(1, "ceph", "auth", "import", "-i", "/tmp/key")
+    assert title.startswith("osd.1 would not start again on node2: The monitors do not accept the key")
+
+
+def test_round_trips_reach_each_pool_and_leave_nothing(cluster: Lab, session: Session) -> None:
+    state = wait_for_state(session, is_settled)
+    probes = [probe for endpoint in CEPH.endpoints(state, session.profile) for probe in endpoint.probes]
+    round_trips = [probe for probe in probes if probe.level is ProbeLevel.ROUND_TRIP]
+    assert {probe.arguments["pool"] for probe in round_trips} == set(POOLS)
+    for probe in round_trips:
+        session.require_manager(CEPH).run_probe(probe, WAIT_SECONDS, Job("probe"))
+    assert "nascluster-probe" not in cluster.exec(1, "rados", "--pool=erasure", "--all", "ls").stdout
 
 
 @pytest.mark.long

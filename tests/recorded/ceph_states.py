@@ -9,6 +9,7 @@ from nasclustergui.subsystems.ceph.model import (
     CephHost,
     CephState,
     ClientIo,
+    CrushRule,
     DaemonKind,
     HealthCheck,
     HealthStatus,
@@ -108,7 +109,16 @@ def without_manager() -> CephState:
     return replace(healthy(), daemons=(), placement_groups=(), statistics_error="No manager is active.")
 
 
+def with_rule(*hosts: frozenset[int]) -> CephState:
+    """The pool vms uses a rule that finds these OSDs on each host."""
+    vms, backups = healthy().pools
+    rule = CrushRule("fast", "default~nvme", "host", domains=hosts)
+    return replace(healthy(), pools=(replace(vms, crush_rule=rule.name), backups), crush_rules=(rule,))
+
+
 TROUBLES = {
+    "a CRUSH rule finds no OSD": with_rule(),
+    "an address is blocklisted": replace(healthy(), blocklisted_addresses=("10.0.0.9",)),
     "an OSD is down": degraded(),
     "two OSDs are down": with_osds_down(degraded(), 1),
     "a failed OSD is out": replace(

@@ -78,6 +78,22 @@ def inactive_pg_count(state: CephState, pool: Pool) -> int:
     )
 
 
+def is_blocked(state: CephState, pool: Pool) -> bool:
+    """Return whether Ceph's maps show that the pool serves no I/O, or not all of it."""
+    return state.is_paused or bool(inactive_pg_count(state, pool)) or usable_domain_count(state, pool) == 0
+
+
+def usable_domain_count(state: CephState, pool: Pool) -> int | None:
+    """Count the failure domains that the pool's CRUSH rule finds, or return None if the rule is unknown.
+
+    OSDs that are down count, because they are reported by themselves.
+    """
+    if (rule := state.rule_of(pool)) is None:
+        return None
+    unused = {osd.id for osd in state.osds if osd.is_up and not osd.is_in}
+    return sum(not domain <= unused for domain in rule.domains)
+
+
 def is_clean(state: CephState, groups: PlacementGroups) -> bool:
     """Return whether the groups are clean. The manager's report can be older than the failure of an OSD."""
     return groups.is_clean and groups.acting <= state.running_osd_ids

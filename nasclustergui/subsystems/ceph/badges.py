@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.subsystems.ceph.availability import inactive_pg_count, is_clean
+from nasclustergui.subsystems.ceph.availability import is_blocked, is_clean
 from nasclustergui.subsystems.ceph.health import health_check_severity
 from nasclustergui.subsystems.ceph.model import (
     CephFileSystem,
@@ -52,8 +52,10 @@ def usage_bar_state(flags: frozenset[str]) -> str:
 def pool_badge(state: CephState, pool: Pool) -> StatusBadge:
     placement = state.placement_groups_of(pool)
     states = {name for groups in placement for name in groups.states}
-    if state.is_paused or inactive_pg_count(state, pool):
+    if is_blocked(state, pool):
         return StatusBadge(DisplayState.CRITICAL, _("I/O blocked"))
+    if pool.name in state.unresponsive_pools:
+        return StatusBadge(DisplayState.CRITICAL, _("Not responding"))
     if pool.is_full:
         return StatusBadge(DisplayState.CRITICAL, _("Full"))
     if "inconsistent" in states:
@@ -66,6 +68,8 @@ def pool_badge(state: CephState, pool: Pool) -> StatusBadge:
         return StatusBadge(DisplayState.WARNING, _("Nearly full"))
     if any(groups.is_stuck for groups in placement):
         return StatusBadge(DisplayState.WARNING, _("Recovery stuck"))
+    if any(groups.is_clean and "remapped" in groups.states for groups in placement):
+        return StatusBadge(DisplayState.WARNING, _("Remapped"))
     if all(is_clean(state, groups) for groups in placement):
         return StatusBadge(DisplayState.OK, _("Healthy"))
     return StatusBadge(DisplayState.BUSY, _("Recovering"))

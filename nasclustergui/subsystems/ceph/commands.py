@@ -44,6 +44,16 @@ def _derive_rbd_program(profile: CephProfile) -> list[str]:
 
 def interactive_ceph(profile: CephProfile) -> Command:
     """Build the command for a `ceph` that reads one query per line and answers each in JSON."""
+    return _launch(profile, "launch.py", *JSON_FORMAT)
+
+
+def pool_probes(profile: CephProfile) -> Command:
+    """Build the command for `probe_pools.py`. A wrapper that cannot run it prints its version and ends."""
+    return _launch(profile, "probe_pools.py", "--version")
+
+
+def _launch(profile: CephProfile, script: str, *arguments: str) -> Command:
+    """Build the command that runs a script with the interpreter and the options of Ceph's own `ceph` script."""
     unbuffered = "PYTHONUNBUFFERED=1"
     program = _ceph_program(profile)
     start = 0  # Where the command that runs Ceph's own program begins
@@ -55,9 +65,9 @@ def interactive_ceph(profile: CephProfile) -> Command:
         "-c",
         load_compact_script("ceph", "launch.sh"),
         "sh",
-        resource_text("ceph", "launch.py"),
+        resource_text("ceph", script),
     )
-    return Command(("env", unbuffered, *program, *JSON_FORMAT), timeout=None, include_in_recording=False)
+    return Command(("env", unbuffered, *program, *arguments), timeout=None, include_in_recording=False)
 
 
 def _ceph_program(profile: CephProfile) -> list[str]:

@@ -62,7 +62,8 @@ def _missing_node_gaps(state: CephState, inventory: DaemonInventory) -> Iterator
 def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Find a command that works on the node, and ask it for the hosts of the monitors and OSDs."""
     from nasclustergui.subsystems.ceph import commands
-    from nasclustergui.subsystems.ceph.parse import ip_of, parse_document, translate_parse_errors
+    from nasclustergui.subsystems.ceph.addresses import ip_of
+    from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
 
     for command in KNOWN_COMMANDS:
         profile = CephProfile(command=command)

@@ -6,13 +6,16 @@ from collections.abc import Collection, Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.subsystems.ceph.availability import inactive_pg_count
+from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.check_advice import advice_for
+from nasclustergui.subsystems.ceph.check_texts import check_advice, check_title, placement_remedy
 from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, HealthStatus
+from nasclustergui.subsystems.ceph.placement import has_shortfall, is_blocked_by_rule, rule_problems
 
 # Ceph rates these as warnings, although clients are blocked.
 _OUTAGE_CHECKS = frozenset({"PG_AVAILABILITY", "POOL_FULL", "OBJECT_UNFOUND", "FS_WITH_FAILED_MDS"})
 _CHECKS_AFTER_OSD_DOWN = frozenset({"OSD_HOST_DOWN", "OSD_RACK_DOWN", "OSD_ROOT_DOWN", "PG_DEGRADED"})
+_DEGRADED_STATES = frozenset({"degraded", "undersized"})
 _CAUSE_OF_CHECK = dict.fromkeys(_CHECKS_AFTER_OSD_DOWN, "OSD_DOWN") | {
     "POOL_FULL": "OSD_FULL",
     "POOL_NEARFULL": "OSD_NEARFULL",
@@ -21,12 +24,30 @@ _CAUSE_OF_CHECK = dict.fromkeys(_CHECKS_AFTER_OSD_DOWN, "OSD_DOWN") | {
 
 
 def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:
-    # `_availability_problems` reports a missing manager.
-    found = [_check_problem(state, check) for check in state.checks if check.code != "MGR_DOWN"]
+    redundant = _redundant_check_codes(state)
+    found = [_check_problem(state, check) for check in state.checks if check.code not in redundant]
+    found += rule_problems(state)
+    found += _blocklist_problems(state)
     found += _availability_problems(state)
     found += _unreported_osd_problems(state)
     found += _image_problems(state)
     return tuple(sorted(found, key=lambda problem: (-problem.severity, -problem.urgency)))
+
+
+def _redundant_check_codes(state: CephState) -> set[str]:
+    """Return the checks that would only repeat another problem."""
+    codes = {"MGR_DOWN"}
+    if any(check.code == "OSD_DOWN" and not check.muted for check in state.checks):
+        codes |= _CHECKS_AFTER_OSD_DOWN
+    if any(is_blocked(state, pool) for pool in state.pools):
+        codes.add("PG_AVAILABILITY")
+    if state.flags == {"pauserd", "pausewr"} and state.pools:
+        codes.add("OSDMAP_FLAGS")
+    degraded_pool_ids = {groups.pool_id for groups in state.placement_groups if groups.states & _DEGRADED_STATES}
+    degraded = [pool for pool in state.pools if pool.id in degraded_pool_ids]
+    if degraded and all(has_shortfall(state, pool) for pool in degraded):
+        codes.add("PG_DEGRADED")
+    return codes
 
 
 def health_check_severity(check: HealthCheck) -> Severity:
@@ -40,14 +61,14 @@ def _details_action(tab: str, key: str = "") -> Action:
 
 
 def _check_problem(state: CephState, check: HealthCheck) -> Problem:
-    advice = advice_for(check.code)
+    advice = check_advice(state, check)
     nodes = _responsible_nodes(state, check.code)
     details = check.details[:2] or (check.summary,)
     cause = _CAUSE_OF_CHECK.get(check.code)
     return Problem(
         key=f"ceph/check/{check.code}",
         severity=health_check_severity(check),
-        title=f"Ceph: {check.summary}",
+        title=check_title(state, check),
         text=advice.explanation or join_sentences(*details),
         advice=(advice.remedy,),
         action=_details_action(advice.tab, check.code if advice.tab == "health" else ""),
@@ -87,17 +108,33 @@ def _availability_problems(state: CephState) -> Iterator[Problem]:
             subject="Ceph",
         )
     # Ceph raises PG_AVAILABILITY only after a minute.
-    if blocked := [pool.name for pool in state.pools if state.is_paused or inactive_pg_count(state, pool)]:
+    blocked = [pool for pool in state.pools if is_blocked(state, pool) and not is_blocked_by_rule(state, pool)]
+    if blocked:
         advice = advice_for("PG_AVAILABILITY")
         yield Problem(
             key="ceph/blocked",
             severity=Severity.CRITICAL,
-            title=_("Ceph blocks I/O to {pools}").format(pools=summarize_names(blocked)),
-            text=advice.explanation,
-            advice=(_("Clear the flag “pause”.") if state.is_paused else advice.remedy,),
+            title=_("Ceph blocks I/O to {pools}").format(pools=summarize_names(pool.name for pool in blocked)),
+            text=_("The flag “pause” blocks all clients.") if state.is_paused else advice.explanation,
+            advice=(_("Clear the flag “pause”.") if state.is_paused else placement_remedy(state, blocked),),
             action=_details_action(advice.tab),
             subject="Ceph",
             urgency=Urgency.SERVICE_OUTAGE,
+        )
+
+
+def _blocklist_problems(state: CephState) -> Iterator[Problem]:
+    if addresses := state.blocklisted_addresses:
+        command = "ceph osd blocklist range rm" if "/" in addresses[0] else "ceph osd blocklist rm"
+        advice = _("Unless they are fenced on purpose, remove the entries, as with “{command} {address}”.")
+        yield Problem(
+            key="ceph/blocklist",
+            severity=Severity.WARN,
+            title=_("Ceph refuses all clients at {addresses}").format(addresses=summarize_names(addresses)),
+            text=_("These addresses are on the OSDs' blocklist, so their clients can neither read nor write."),
+            advice=(advice.format(command=command, address=addresses[0]),),
+            action=_details_action("health"),
+            subject="Ceph",
         )
 
 
@@ -120,7 +157,11 @@ def _unreported_osd_problems(state: CephState) -> Iterator[Problem]:
 
 
 def _image_problems(state: CephState) -> Iterator[Problem]:
+    # The images of a pool that serves no I/O cannot be listed either, which is not a problem of its own.
+    stopped = {pool.name for pool in state.pools if is_blocked(state, pool)} | state.unresponsive_pools
     for pool, error in state.image_errors.items():
+        if pool in stopped:
+            continue
         yield Problem(
             key=f"ceph/images/{pool}",
             severity=Severity.WARN,
@@ -129,7 +170,6 @@ def _image_problems(state: CephState) -> Iterator[Problem]:
             advice=(_("Check Ceph's health."),),
             action=_details_action("images"),
             subject=pool,
-            caused_by_problems=("ceph/blocked",),
         )
     if unreadable := [image for image in state.images if image.error]:
         yield Problem(

@@ -1,4 +1,4 @@
-"""Ask the nodes for their addresses and the images that they have mapped."""
+"""Ask the nodes for their addresses, their mapped images and their object gateways."""
 
 from __future__ import annotations
 
@@ -50,7 +50,13 @@ def parse_host(node: str, result: Result, fsid: str) -> CephHost:
             addresses=tuple(tags.get("address", ())),
             mappings=tuple(_mappings(node, tags.get("mapping", ()), fsid)),
             rbdmap_images=tuple(spec if "/" in spec else f"rbd/{spec}" for spec in tags.get("boot", ())),
+            gateway_units=tuple(sorted({unit for unit in tags.get("gateway", ()) if _is_of_cluster(unit, fsid)})),
         )
+
+
+def _is_of_cluster(unit: str, fsid: str) -> bool:
+    """Return whether a gateway's unit can belong to the cluster. Those of cephadm contain its ID."""
+    return not fsid or unit.startswith(("ceph-radosgw@", f"ceph-{fsid}@"))
 
 
 def _mappings(node: str, lines: Sequence[str], fsid: str) -> Iterator[ImageMapping]:

@@ -5,17 +5,19 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 from nasclustergui.core.command import Result, check_result
 from nasclustergui.core.errors import CommandFailed, CommandTimeout, NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.core.units import format_duration
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.ceph import commands
-from nasclustergui.subsystems.ceph.availability import inactive_pg_count
+from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.model import CephState, ImageSnapshot, Pool, RbdImage, TrashedImage
 from nasclustergui.subsystems.ceph.parse import parse_document, parse_documents, translate_parse_errors
 
@@ -55,21 +57,24 @@ class RbdReader:
         images: list[RbdImage] = []
         trash: list[TrashedImage] = []
         errors = {}
-        for pool in (pool for pool in state.pools if pool.can_hold_images):
-            try:
-                _require_available(state, pool)
-                pool_images = self._list_images(pool.name)
-                pool_trash = parse_trash(pool.name, self.query("trash", "ls", "--long", f"--pool={pool.name}"))
-            except NasError as error:
-                errors[pool.name] = str(error)
-                pool_images = [image for image in previous.images if image.pool == pool.name]
-                pool_trash = [image for image in previous.trash if image.pool == pool.name]
-            images += pool_images
-            trash += pool_trash
+        # In parallel, so that several hung pools cost only one timeout.
+        tasks = {pool.name: partial(self._list_pool, state, pool) for pool in state.pools if pool.can_hold_images}
+        for name, result in gather_outcomes(tasks, self.job).items():
+            if isinstance(result, NasError):
+                errors[name] = str(result)
+                result = previous
+            images += [image for image in result.images if image.pool == name]
+            trash += [image for image in result.trash if image.pool == name]
         listing = ImageListing(tuple(images), tuple(trash), errors)
         if sum("rbd" in pool.applications for pool in state.pools) > 1:
             return self._with_data_pools(state, listing, previous)
         return listing
+
+    def _list_pool(self, state: CephState, pool: Pool, _job: Job) -> ImageListing:
+        _require_available(state, pool)
+        images = self._list_images(pool.name)
+        trash = parse_trash(pool.name, self.query("trash", "ls", "--long", f"--pool={pool.name}"))
+        return ImageListing(tuple(images), tuple(trash))
 
     def _with_data_pools(self, state: CephState, listing: ImageListing, previous: ImageListing) -> ImageListing:
         """Add the data pools, largest images first. An image's data pool is read again only if it was renamed."""
@@ -109,7 +114,7 @@ class RbdReader:
 
 def _require_available(state: CephState, pool: Pool) -> None:
     """Refuse at once where `rbd` is likely to hang."""
-    if state.is_paused or inactive_pg_count(state, pool):
+    if is_blocked(state, pool) or pool.name in state.unresponsive_pools:
         raise ServiceDown(_("I/O to the pool is blocked."))
 
 

@@ -8,7 +8,8 @@ from itertools import combinations
 
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, quorum_breaking_sets
-from nasclustergui.subsystems.ceph.availability import osd_ids_on, pool_availability
+from nasclustergui.subsystems.ceph.availability import is_blocked, osd_ids_on, pool_availability
+from nasclustergui.subsystems.ceph.endpoints import pool_endpoint_key
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Osd, Pool
 
 
@@ -122,6 +123,10 @@ def _availability_effects(
             seconds_left_range=estimate if is_recovering else None,
             surviving_nodes=related,
         )
+    elif affected and (is_blocked(state, pool) or pool.name in state.unresponsive_pools):
+        title = _("Pool {pool} already blocks I/O").format(pool=pool.name)
+        advice = _("Clear the flag “pause”.") if state.is_paused else _("Fix this first, then repeat the check.")
+        yield FailureEffect(Harm.UNKNOWN, title, advice=advice)
     elif availability.uncertain_pgs:
         is_stuck = any(groups.is_stuck for groups in affected)
         yield FailureEffect(
@@ -133,8 +138,16 @@ def _availability_effects(
             seconds_left_range=estimate,
         )
     elif availability.degraded_pgs and not pool.is_internal:
-        title = _("Pool {pool} would stay available with fewer copies").format(pool=pool.name)
-        yield FailureEffect(Harm.REDUCED_REDUNDANCY, title, surviving_nodes=related)
+        if pool.is_full:
+            title = _("Pool {pool} is full and would keep refusing writes, with fewer copies")
+        else:
+            title = _("Pool {pool} would stay available with fewer copies")
+        yield FailureEffect(
+            Harm.REDUCED_REDUNDANCY,
+            title.format(pool=pool.name),
+            surviving_nodes=related,
+            endpoint_keys=frozenset({pool_endpoint_key(pool)}),
+        )
 
 
 def _manager_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:

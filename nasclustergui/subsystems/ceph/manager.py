@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.command import Command, Result
@@ -12,6 +13,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.probes import Probe
 from nasclustergui.core.profile import CephProfile, Profile
 from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.recording.states import record_and_replay
@@ -23,6 +25,7 @@ from nasclustergui.subsystems.ceph.drivers import DRIVERS
 from nasclustergui.subsystems.ceph.image_listing import RbdReader
 from nasclustergui.subsystems.ceph.inventory import ImageInventory
 from nasclustergui.subsystems.ceph.model import DRIVER, CephHost, CephState
+from nasclustergui.subsystems.ceph.pool_prober import PoolProber
 from nasclustergui.subsystems.ceph.read import ClusterReader
 
 
@@ -38,9 +41,11 @@ class CephManager(Manager[CephState]):
     def _connect(self, profile: CephProfile) -> None:
         self._client = CephClient(self.nodes, profile)
         self._reader = ClusterReader(self._client)
+        self._pool_prober = PoolProber(self.nodes, profile)
 
     def _reconnect(self, profile: CephProfile) -> None:
         self._client.close()
+        self._pool_prober.close()
         self._connect(profile)
 
     # ---- Reading
@@ -55,6 +60,7 @@ class CephManager(Manager[CephState]):
         self._check_same_cluster(state)
         self._fsid = state.fsid
         self._last_admin_node = state.admin_node
+        state = self.add_probe_findings(state)
         if fresh_images:
             self._inventory.refresh(state, job)
         elif self._cluster.is_polling:
@@ -95,6 +101,14 @@ class CephManager(Manager[CephState]):
         text = _("Ceph's monitors do not respond. They have probably lost quorum.")
         return ServiceDown(text, hint=join_sentences(evidence, advice), details=str(timeout))
 
+    # ---- Probes
+
+    def run_probe(self, probe: Probe, timeout: float, job: Job) -> None:
+        self._pool_prober.run(self._client.node, timeout, job, **probe.arguments)
+
+    def add_probe_findings(self, state: CephState) -> CephState:
+        return replace(state, unresponsive_pools=self._pool_prober.unresponsive_pools())
+
     # ---- Plans
 
     def check_precondition(self, step: Step, job: Job) -> None:
@@ -132,3 +146,4 @@ class CephManager(Manager[CephState]):
     def close(self) -> None:
         self._inventory.expire()
         self._client.close()
+        self._pool_prober.close()

@@ -46,12 +46,22 @@ class HealthCheck:
 
 
 @dataclass(frozen=True)
+class Listener:
+    """An address at which a daemon accepts connections. `uses_tls` applies to gateways."""
+
+    host: str
+    port: int
+    uses_tls: bool = False
+
+
+@dataclass(frozen=True)
 class Monitor:
     name: str
     node: str = ""
     address: str = ""
     in_quorum: bool = True
     is_leader: bool = False
+    listeners: tuple[Listener, ...] = ()
 
 
 class DaemonKind(StrEnum):
@@ -75,6 +85,7 @@ class ServiceDaemon:
     node: str = ""
     status: str = "active"
     file_system_or_zone: str = ""
+    listeners: tuple[Listener, ...] = ()
 
     @property
     def is_standby(self) -> bool:
@@ -110,6 +121,7 @@ class Osd:
         devices: Its disks, such as "/dev/sdb".
         flags: Flags such as "noout", "nearfull" or "full" that are set for this OSD itself.
         inherited_flags: Those of its device class and of all CRUSH buckets above it.
+        listeners: Its addresses for clients. `cluster_listeners` are those for other OSDs.
     """
 
     id: int
@@ -129,6 +141,8 @@ class Osd:
     used: int | None = None
     pg_count: int | None = None
     latency_ms: int | None = None
+    listeners: tuple[Listener, ...] = ()
+    cluster_listeners: tuple[Listener, ...] = ()
 
     @property
     def name(self) -> str:
@@ -137,6 +151,22 @@ class Osd:
     @property
     def used_fraction(self) -> float | None:
         return self.used / self.size if self.used is not None and self.size else None
+
+
+@dataclass(frozen=True)
+class CrushRule:
+    """Where a CRUSH rule places copies.
+
+    Attributes:
+        root: The bucket that it starts from, followed by "~" and the device class if it has one.
+        failure_domain: The type of the buckets that get one copy each, such as "host"; "" if that is not so simple.
+        domains: The IDs of the OSDs with a CRUSH weight in each such bucket, or else in each root.
+    """
+
+    name: str
+    root: str = ""
+    failure_domain: str = ""
+    domains: tuple[frozenset[int], ...] = ()
 
 
 @dataclass(frozen=True)
@@ -152,6 +182,8 @@ class Pool:
         quota_bytes: 0 if there is no quota; likewise `quota_objects`.
         stored: The users' data, without replicas.
         max_available: How much more of it fits before the first OSD is full.
+        is_tiered: Whether it is a cache tier or has one.
+        has_snapshots: Whether there are snapshots of the whole pool.
     """
 
     id: int
@@ -170,6 +202,9 @@ class Pool:
     stored: int | None = None
     objects: int | None = None
     max_available: int | None = None
+    crush_rule: str = ""
+    is_tiered: bool = False
+    has_snapshots: bool = False
 
     @property
     def is_full(self) -> bool:
@@ -348,6 +383,7 @@ class CephHost:
 
     Attributes:
         rbdmap_images: The "POOL/IMAGE" entries of /etc/ceph/rbdmap.
+        gateway_units: The enabled systemd units of object gateways.
         error: Why the node could not be read. The other fields are then from the last time it could.
     """
 
@@ -357,6 +393,7 @@ class CephHost:
     mappings: tuple[ImageMapping, ...] = ()
     rbdmap_images: tuple[str, ...] = ()
     error: str = ""
+    gateway_units: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -372,6 +409,8 @@ class CephState:
         statistics_error: Why the manager's data is missing: placement groups, usage, recovery and client I/O.
         images_loaded: Whether the images have been listed yet. That happens in the background.
         image_errors: By pool, why its images could not be listed. `images` then has the last known ones.
+        blocklisted_addresses: The IP addresses and networks all of whose clients are refused.
+        unresponsive_pools: The names of the pools whose latest probe got no answer.
     """
 
     profile: CephProfile = field(default_factory=CephProfile)
@@ -399,12 +438,18 @@ class CephState:
     images_loaded: bool = False
     image_errors: Mapping[str, str] = field(default_factory=dict)
     read_at: float = 0.0
+    crush_rules: tuple[CrushRule, ...] = ()
+    blocklisted_addresses: tuple[str, ...] = ()
+    unresponsive_pools: frozenset[str] = frozenset()
 
     def osd(self, osd_id: int) -> Osd | None:
         return next((osd for osd in self.osds if osd.id == osd_id), None)
 
     def pool(self, name: str) -> Pool | None:
         return next((pool for pool in self.pools if pool.name == name), None)
+
+    def rule_of(self, pool: Pool) -> CrushRule | None:
+        return next((rule for rule in self.crush_rules if rule.name == pool.crush_rule), None)
 
     def image(self, spec: str) -> RbdImage | None:
         pool, _slash, name = spec.partition("/")
@@ -438,7 +483,7 @@ class CephState:
 
     @property
     def is_paused(self) -> bool:
-        return "pausewr" in self.flags
+        return not self.flags.isdisjoint({"pauserd", "pausewr"})
 
     @property
     def quorum_size(self) -> int:

@@ -11,11 +11,14 @@ from typing import Any
 
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.ceph.addresses import blocklisted_addresses, gateway_listeners, ip_of, messenger_listeners
+from nasclustergui.subsystems.ceph.crush import parse_rules
 from nasclustergui.subsystems.ceph.model import (
     CephFileSystem,
     CephHost,
     CephState,
     ClientIo,
+    CrushRule,
     DaemonKind,
     HealthCheck,
     HealthStatus,
@@ -65,14 +68,6 @@ def parse_document(output: str) -> Any:
         return parse_documents(output)[0]
 
 
-def ip_of(address: str) -> str:
-    """Return the IP address in one of Ceph's, such as "10.0.0.1:6789/0" or "v2:[fd00::1]:3300/0"."""
-    endpoint = re.sub(r"^(v1|v2|any):", "", address).partition("/")[0]
-    if endpoint.startswith("["):
-        return endpoint[1:].partition("]")[0]
-    return endpoint.partition(":")[0] if endpoint.count(":") == 1 else endpoint
-
-
 class NodeLocator:
     """Finds the node of a daemon. An address or a host name that several nodes share identifies none of them."""
 
@@ -100,6 +95,7 @@ def parse_state(answers: QueryResults, hosts: tuple[CephHost, ...]) -> CephState
         has_statistics = "osd df" in answers
         totals = status["pgmap"] if has_statistics else {}
         usage = answers.get("df detail", answers["df"])
+        rules = parse_rules(answers.get("osd crush rule dump", ()), answers["osd tree"]["nodes"])
         return CephState(
             fsid=status["fsid"],
             versions=tuple(sorted({banner.split()[2] for banner in answers["versions"]["overall"]})),
@@ -113,7 +109,7 @@ def parse_state(answers: QueryResults, hosts: tuple[CephHost, ...]) -> CephState
             daemons=(*_managers(answers, locator), *_metadata_servers(answers, locator), *_gateways(status, locator)),
             file_systems=tuple(_file_system(entry["mdsmap"]) for entry in answers["fs dump"]["filesystems"]),
             osds=tuple(_osds(answers, locator)),
-            pools=tuple(_pools(osd_map, usage["pools"] if has_statistics else ())),
+            pools=tuple(_pools(osd_map, usage["pools"] if has_statistics else (), rules)),
             placement_groups=_placement_groups(answers["pg dump pgs_brief"]) if has_statistics else (),
             recovery=Recovery(
                 degraded_objects=int(totals.get("degraded_objects", 0)),
@@ -128,6 +124,8 @@ def parse_state(answers: QueryResults, hosts: tuple[CephHost, ...]) -> CephState
                 write_iops=int(totals.get("write_op_per_sec", 0)),
             ),
             hosts=hosts,
+            crush_rules=tuple(rules.values()),
+            blocklisted_addresses=blocklisted_addresses(osd_map),
         )
 
 
@@ -153,6 +151,7 @@ def _monitors(quorum: Any, locator: NodeLocator) -> Iterator[Monitor]:
             address=ip_of(monitor["public_addr"]),
             in_quorum=name in quorum["quorum_names"],
             is_leader=name == quorum["quorum_leader_name"],
+            listeners=messenger_listeners(monitor["public_addrs"]),
         )
 
 
@@ -173,10 +172,13 @@ def _metadata_servers(answers: QueryResults, locator: NodeLocator) -> Iterator[S
     servers = [(mds_map["fs_name"], server) for mds_map in maps for server in mds_map["info"].values()]
     servers += [("", server) for server in answers["fs dump"]["standbys"]]
     for file_system, server in servers:
-        node = locator.node_of(server["addr"])
-        status = _metadata_server_status(server)
         yield ServiceDaemon(
-            DaemonKind.METADATA_SERVER, server["name"], node=node, status=status, file_system_or_zone=file_system
+            DaemonKind.METADATA_SERVER,
+            server["name"],
+            node=locator.node_of(server["addr"]),
+            status=_metadata_server_status(server),
+            file_system_or_zone=file_system,
+            listeners=messenger_listeners(server["addrs"]),
         )
 
 
@@ -198,9 +200,13 @@ def _gateways(status: Any, locator: NodeLocator) -> Iterator[ServiceDaemon]:
     for key, gateway in status["servicemap"]["services"].get("rgw", {}).get("daemons", {}).items():
         if key != "summary":
             metadata = gateway["metadata"]
-            node = locator.node_of(gateway["addr"], metadata.get("hostname", ""))
-            zone = metadata.get("zone_name", "")
-            yield ServiceDaemon(DaemonKind.GATEWAY, metadata.get("id", key), node=node, file_system_or_zone=zone)
+            yield ServiceDaemon(
+                DaemonKind.GATEWAY,
+                metadata.get("id", key),
+                node=locator.node_of(gateway["addr"], metadata.get("hostname", "")),
+                file_system_or_zone=metadata.get("zone_name", ""),
+                listeners=tuple(dict.fromkeys(gateway_listeners(gateway["addr"], metadata))),
+            )
 
 
 def _osds(answers: QueryResults, locator: NodeLocator) -> Iterator[Osd]:
@@ -235,6 +241,8 @@ def _osds(answers: QueryResults, locator: NodeLocator) -> Iterator[Osd]:
             used=int(usage["kb_used"]) * _KIB if usage else None,
             pg_count=int(usage["pgs"]) if usage else None,
             latency_ms=latencies.get(osd_id) if entry["up"] else None,
+            listeners=messenger_listeners(entry["public_addrs"]) if entry["up"] else (),
+            cluster_listeners=messenger_listeners(entry["cluster_addrs"]) if entry["up"] else (),
         )
 
 
@@ -252,7 +260,7 @@ def _crush_location(item_id: int, parents: Mapping[int, Any]) -> dict[str, str]:
     return _crush_location(parent["id"], parents) | {parent["type"]: parent["name"]}
 
 
-def _pools(osd_map: Any, usages: Sequence[Any]) -> Iterator[Pool]:
+def _pools(osd_map: Any, usages: Sequence[Any], rules: Mapping[int, CrushRule]) -> Iterator[Pool]:
     usage_by_id = {entry["id"]: entry["stats"] for entry in usages}
     for pool in osd_map["pools"]:
         usage = usage_by_id.get(pool["pool"])
@@ -276,6 +284,9 @@ def _pools(osd_map: Any, usages: Sequence[Any]) -> Iterator[Pool]:
             stored=int(usage["stored"]) if usage else None,
             objects=int(usage["objects"]) if usage else None,
             max_available=_max_available(usage, data_chunks=data_chunks, size=int(pool["size"])) if usage else None,
+            crush_rule=rules[pool["crush_rule"]].name if pool["crush_rule"] in rules else "",
+            is_tiered=bool(pool["tiers"]) or pool["tier_of"] >= 0,
+            has_snapshots=bool(pool["pool_snaps"]),
         )
 
 

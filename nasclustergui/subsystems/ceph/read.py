@@ -87,6 +87,7 @@ def _map_versions(answers: QueryResults) -> dict[str, object]:
     return {
         "osd dump": osd_map["epoch"],
         "osd tree": osd_map["epoch"],
+        "osd crush rule dump": osd_map["epoch"],
         "osd metadata": osd_starts,
         "quorum_status": status["election_epoch"],
         "mgr dump": manager_epoch,

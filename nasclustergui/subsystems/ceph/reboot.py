@@ -3,18 +3,24 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.probes import ProbeOutcome
+from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.availability import is_clean, osd_ids_on
-from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.boot_readiness import start_effects
+from nasclustergui.subsystems.ceph.diagnosis import CONTACT_TIMEOUT
+from nasclustergui.subsystems.ceph.endpoints import messenger_probes
+from nasclustergui.subsystems.ceph.model import CephState, Listener
 
 LIVENESS_TIMEOUT = 15.0  # Seconds
 _ANSWERING_OSD = re.compile(r"^(osd\.\d+): \{", re.MULTILINE)
@@ -23,7 +29,20 @@ _ANSWERING_OSD = re.compile(r"^(osd\.\d+): \{", re.MULTILINE)
 def check_reboot(
     state: CephState, _manager: object, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
-    """Check that the daemons which have to take over respond. Ceph lists a frozen one as up for a while."""
+    """Check that the nodes' daemons could start again, and that those which have to take over respond."""
+    yield from _flag_effects(state, nodes)
+    tasks: dict[str, Callable[[Job], list[FailureEffect]]] = {
+        f"start on {node}": partial(start_effects, state, cluster.nodes, node)
+        for node in sorted(nodes.intersection(cluster.nodes.online_names()))
+    }
+    tasks["liveness"] = partial(_liveness_effects, state, cluster, nodes)
+    results = gather_outcomes(tasks, job).values()
+    yield from (effect for result in results if not isinstance(result, NasError) for effect in result)
+    if error := next((result for result in results if isinstance(result, NasError)), None):
+        raise error
+
+
+def _flag_effects(state: CephState, nodes: frozenset[str]) -> Iterator[FailureEffect]:
     has_osds = bool(osd_ids_on(state, nodes) & state.running_osd_ids)
     if has_osds and _has_flag(state, nodes, "noup"):
         yield FailureEffect(
@@ -35,13 +54,37 @@ def check_reboot(
     if has_osds and _has_flag(state, nodes, "norecover"):
         title = _("The OSDs would not catch up after the reboot")
         yield FailureEffect(Harm.DEGRADED, title, _("Recovery stays suspended until you clear the flag “norecover”."))
-    targets = ["osd.*"] if has_osds else []
+
+
+def _liveness_effects(state: CephState, cluster: Cluster, nodes: frozenset[str], job: Job) -> list[FailureEffect]:
+    """Find daemons that are frozen or cut off, which Ceph lists as up for a while.
+
+    `ceph tell` would wait for such a daemon until its timeout, so it is asked only if all of them send their banner.
+    """
+    osds = [osd for osd in state.osds if osd.is_up] if osd_ids_on(state, nodes) & state.running_osd_ids else []
     voting = [monitor for monitor in state.monitors if monitor.in_quorum]
-    if any(monitor.node in nodes for monitor in voting):
-        targets += [f"mon.{monitor.name}" for monitor in voting if monitor.node not in nodes]
-    if unresponsive := _unresponsive_targets(state, cluster, targets, job):
-        title = _("Not all Ceph daemons respond: {daemons}").format(daemons=summarize_names(unresponsive))
-        yield FailureEffect(Harm.UNKNOWN, title, _("Ceph has not marked them down yet."), temporary=True)
+    loses_monitor = any(monitor.node in nodes for monitor in voting)
+    monitors = {f"mon.{each.name}": each for each in voting if loses_monitor and each.node not in nodes}
+    listeners = {osd.name: osd.listeners for osd in osds} | {name: each.listeners for name, each in monitors.items()}
+    targets = ["osd.*", *monitors] if osds else list(monitors)
+    unresponsive = _silent_daemons(state, cluster, listeners, job) or _unresponsive_targets(
+        state, cluster, targets, job
+    )
+    if not unresponsive:
+        return []
+    title = _("Not all Ceph daemons respond: {daemons}").format(daemons=summarize_names(unresponsive))
+    return [FailureEffect(Harm.UNKNOWN, title, _("Ceph has not marked them down yet."), temporary=True)]
+
+
+def _silent_daemons(
+    state: CephState, cluster: Cluster, listeners: Mapping[str, Sequence[Listener]], job: Job
+) -> list[str]:
+    # Only the first address, which is the one that `ceph tell` uses.
+    probes = {name: probe for name, each in listeners.items() for probe in messenger_probes(name, "", each[:1])}
+    if not probes:
+        return []
+    observations = probe_from_node(cluster.nodes[state.admin_node], list(probes.values()), CONTACT_TIMEOUT, job)
+    return [name for name, seen in zip(probes, observations, strict=True) if seen.outcome is ProbeOutcome.FAILED]
 
 
 def pending_recovery(

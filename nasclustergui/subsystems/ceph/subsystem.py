@@ -20,6 +20,8 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     problems = lazy_hook("health")
     events = lazy_hook("events")
     settings = lazy_hook("events")  # The configured values, for comparing two points in time.
+    endpoints = lazy_hook("endpoints")
+    diagnose = lazy_hook("diagnosis")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

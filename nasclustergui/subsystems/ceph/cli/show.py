@@ -14,7 +14,7 @@ from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph import badges, columns, status_text
-from nasclustergui.subsystems.ceph.check_advice import advice_for
+from nasclustergui.subsystems.ceph.check_texts import check_advice
 from nasclustergui.subsystems.ceph.model import CephState, Osd
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.ui.tables.columns import Column, build_text_rows
@@ -47,7 +47,7 @@ def show_health(session: Session, options: Namespace) -> Exit:
 
 def _print_checks(state: CephState, *, with_details: bool) -> None:
     for check in state.checks:
-        advice = advice_for(check.code)
+        advice = check_advice(state, check)
         print_line()
         print_line(f"{check.code} ({badges.health_check_badge(check).label}): {check.summary}")
         for line in filter(None, (advice.explanation, advice.remedy, *(check.details if with_details else ()))):

@@ -23,7 +23,14 @@ from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.widgets.parts import ProblemBanner
 
 # The problems that no row explains, by the start of their keys
-_BANNER_PROBLEMS = ("ceph/statistics", "ceph/blocked", "ceph/images/")
+_BANNER_PROBLEMS = (
+    "ceph/statistics",
+    "ceph/blocked",
+    "ceph/images/",
+    "ceph/rule/",
+    "ceph/osd-contact/",
+    "ceph/blocklist",
+)
 
 
 class CephPage(ServicePage):

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.ceph import columns, summary
-from nasclustergui.subsystems.ceph.check_advice import advice_for
+from nasclustergui.subsystems.ceph.check_texts import check_advice
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, RbdImage
 from nasclustergui.subsystems.ceph.page import rows
@@ -114,9 +114,9 @@ class HealthTable(CephTable):
     def _explain_check(self) -> None:
         check = self.selected_item(HealthCheck)
         self.explanation.setVisible(check is not None)
-        if check is None:
+        if check is None or self.state is None:
             return
-        advice = advice_for(check.code)
+        advice = check_advice(self.state, check)
         details = [printable(line) for line in check.details[:MAX_DETAIL_LINES]]
         if len(check.details) > MAX_DETAIL_LINES:
             details.append("…")

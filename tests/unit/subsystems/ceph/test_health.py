@@ -8,7 +8,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.ceph.badges import pool_badge
 from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, HealthStatus, Osd
 from nasclustergui.subsystems.ceph.subsystem import CEPH
-from tests.recorded.ceph_states import GIB, degraded, healthy, with_osds_down, without_manager
+from tests.recorded.ceph_states import GIB, degraded, groups, healthy, with_osds_down, with_rule, without_manager
 
 
 def with_warning(code: str, *, muted: bool = False) -> CephState:
@@ -32,10 +32,55 @@ def test_severity_follows_what_clients_notice(state: CephState, expected: list[S
     assert [problem.severity for problem in CEPH.problems(state, ())] == expected
 
 
-def test_degraded_data_is_a_consequence_of_the_osd_and_its_node() -> None:
-    cause, consequence = CEPH.problems(degraded(), ())
-    assert consequence.caused_by_problems == (cause.key,)
-    assert cause.caused_by_nodes == ("node3",)
+def test_osd_that_is_down_is_one_problem() -> None:
+    host_down = HealthCheck("OSD_HOST_DOWN", HealthStatus.WARNING, "1 host (1 osds) down")
+    (problem,) = CEPH.problems(replace(degraded(), checks=(*degraded().checks, host_down)), ())
+    assert (problem.title, problem.caused_by_nodes) == ("osd.2 on node3 is down", ("node3",))
+
+
+def test_full_pool_is_named_with_its_quota() -> None:
+    vms, backups = healthy().pools
+    pools = (vms, replace(backups, flags=frozenset({"full", "full_quota"})))
+    (problem,) = CEPH.problems(replace(with_warning("POOL_FULL"), pools=pools), ())
+    assert problem.title == "Ceph pool backups has reached its quota"
+    assert "2.0\xa0TiB" in problem.text
+    assert problem.advice == ("Raise the quota or delete data.",)
+
+
+def test_headline_takes_the_names_from_the_details() -> None:
+    check = HealthCheck("OSD_NEARFULL", HealthStatus.WARNING, "1 nearfull osd(s)", ("osd.4 is near full",))
+    (problem,) = CEPH.problems(replace(healthy(), checks=(check,)), ())
+    assert problem.title == "Ceph: 1 nearfull osd(s) (osd.4)"
+
+
+def test_blocked_pools_name_the_osds_to_start() -> None:
+    (problem,) = CEPH.problems(with_osds_down(healthy(), 0, 1), ())
+    assert problem.advice == ("Bring osd.0, osd.1 on node1, node2 back up.",)
+
+
+def test_rule_with_too_few_hosts_is_the_only_problem() -> None:
+    checks = tuple(HealthCheck(code, HealthStatus.WARNING, "summary") for code in ("PG_AVAILABILITY", "PG_DEGRADED"))
+    placement = (groups(1, (0,), "undersized+peered"), groups(2, (0, 1, 2)))
+    state = replace(with_rule(frozenset({0})), checks=checks, placement_groups=placement)
+    (problem,) = CEPH.problems(state, ())
+    assert problem.title == "CRUSH rule fast finds 1 of the 3 hosts that pool vms needs"
+    assert problem.severity is Severity.CRITICAL
+    assert problem.advice == ("Add OSDs of the class nvme below default, or give the pool another rule.",)
+
+
+def test_rule_without_osds_blocks_a_pool_whose_groups_look_clean() -> None:
+    state = with_rule()
+    (problem,) = CEPH.problems(state, ())
+    assert (problem.title, problem.severity) == ("CRUSH rule fast finds no OSD for pool vms", Severity.CRITICAL)
+    assert [pool_badge(state, pool).label for pool in state.pools] == ["I/O blocked", "Healthy"]
+
+
+def test_osd_that_is_out_without_a_replacement_is_a_warning() -> None:
+    state = with_rule(frozenset({0}), frozenset({1}), frozenset({2}))
+    assert not CEPH.problems(state, ())
+    osds = tuple(replace(osd, is_in=osd.id != 2) for osd in state.osds)
+    (problem,) = CEPH.problems(replace(state, osds=osds), ())
+    assert (problem.severity, problem.advice) == (Severity.WARN, ("Mark osd.2 in again, or add OSDs elsewhere.",))
 
 
 def test_capacity_respects_the_quota() -> None:

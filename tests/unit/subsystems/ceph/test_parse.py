@@ -10,10 +10,11 @@ import pytest
 from nasclustergui.core.codec import from_json_data, to_json_data
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
+from nasclustergui.subsystems.ceph.addresses import ip_of
 from nasclustergui.subsystems.ceph.hosts import parse_host
 from nasclustergui.subsystems.ceph.image_listing import parse_images
 from nasclustergui.subsystems.ceph.model import CephHost, CephState, ImageMapping
-from nasclustergui.subsystems.ceph.parse import NodeLocator, ip_of, parse_documents, parse_state
+from nasclustergui.subsystems.ceph.parse import NodeLocator, parse_documents, parse_state
 from nasclustergui.subsystems.ceph.read import MANAGER_QUERIES
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "ceph"

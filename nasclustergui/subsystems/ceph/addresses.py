@@ -1,0 +1,51 @@
+"""Parse the network addresses in Ceph's maps."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from nasclustergui.subsystems.ceph.model import Listener
+
+_WILDCARDS = ("", "0.0.0.0", "::")
+_DEFAULT_PORTS = {False: 80, True: 443}  # Of a gateway's endpoint, by whether it uses TLS
+_FRONTEND_OPTION = re.compile(r"\b(ssl_)?(port|endpoint)=(\S+)")
+_FRONTEND_ADDRESS = re.compile(r"(?:(?P<host>\[.+\]|[\d.]+\.\d+):?)?(?P<port>\d*)(?P<tls>s?)")
+
+
+def ip_of(address: str) -> str:
+    """Return the IP address in one of Ceph's, such as "10.0.0.1:6789/0" or "v2:[fd00::1]:3300/0"."""
+    endpoint = re.sub(r"^(v1|v2|any):", "", address).partition("/")[0]
+    if endpoint.startswith("["):
+        return endpoint[1:].partition("]")[0]
+    return endpoint.partition(":")[0] if endpoint.count(":") == 1 else endpoint
+
+
+def messenger_listeners(addresses: Any) -> tuple[Listener, ...]:
+    """Return the addresses in an entry such as "public_addrs". A daemon that never ran has none."""
+    found = (Listener(ip_of(entry["addr"]), int(entry["addr"].rpartition(":")[2])) for entry in addresses["addrvec"])
+    return tuple(listener for listener in found if listener.port and listener.host not in _WILDCARDS)
+
+
+def gateway_listeners(own_address: str, metadata: Mapping[str, str]) -> Iterator[Listener]:
+    """Yield the addresses of a gateway's frontends, such as "beast port=80 ssl_endpoint=[::]:443".
+
+    Where it listens on all addresses, that is the one from which it talks to the cluster.
+    """
+    frontends = (value for key, value in metadata.items() if key.startswith("frontend_config#"))
+    for frontend in filter(lambda value: value.startswith(("beast", "civetweb")), frontends):
+        for ssl_prefix, _option, values in _FRONTEND_OPTION.findall(frontend):
+            for match in filter(None, map(_FRONTEND_ADDRESS.fullmatch, values.split("+"))):
+                uses_tls = bool(ssl_prefix or match["tls"])
+                host = (match["host"] or "").strip("[]")
+                port = int(match["port"] or _DEFAULT_PORTS[uses_tls])
+                yield Listener(ip_of(own_address) if host in _WILDCARDS else host, port, uses_tls)
+
+
+def blocklisted_addresses(osd_map: Any) -> tuple[str, ...]:
+    """Return the blocklist's entries for whole addresses. Those for one client are routine, as after a broken lock."""
+    addresses = [ip_of(entry) for entry in osd_map.get("blocklist", ()) if entry.endswith(":0/0")]
+    ranges = (entry.removeprefix("cidr:") for entry in osd_map.get("range_blocklist", ()))
+    networks = [f"{ip_of(entry)}/{entry.rpartition('/')[2]}" for entry in ranges]
+    return tuple(sorted({*addresses, *networks}))

@@ -1,0 +1,85 @@
+"""Check that a node's Ceph daemons could start again: their configuration, their devices and their keys."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.impact import FailureEffect, Harm
+from nasclustergui.core.job import Job
+from nasclustergui.core.resources import resource_text
+from nasclustergui.remote.node import Nodes, run_checked
+from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
+
+CHECK_TIMEOUT = 20.0  # Seconds
+# Passes on only the names in `ceph auth ls`, so that the keys stay on the node.
+_NAMES_ONLY = ("sh", "-c", '"$@" | grep -E "^[a-z]+[.][^[:space:]]+$"', "sh")
+
+
+def start_effects(state: CephState, nodes: Nodes, node: str, job: Job) -> list[FailureEffect]:
+    """Return a reason for each fault that would keep a daemon of the node down. Raises NasError."""
+    daemons = [f"mon.{monitor.name}" for monitor in state.monitors if monitor.node == node and monitor.in_quorum]
+    daemons += [daemon.full_name for daemon in state.daemons if daemon.node == node]
+    daemons += [osd.name for osd in state.osds if osd.node == node and osd.is_up]
+    if not daemons:
+        return []
+    argv = ("python3", "-ISc", resource_text("ceph", "check_start.py"), state.fsid, *daemons)
+    result = run_checked(nodes[node], Command(argv, timeout=CHECK_TIMEOUT, include_in_recording=False), job)
+    reports = parse_document(result.stdout)
+    with translate_parse_errors():
+        # A daemon in a container cannot be logged in as, but its key can be looked up. Monitors share theirs.
+        untried = [report for report in reports if not report["logged_in"] and not report["daemon"].startswith("mon.")]
+        if untried and (known := _entities_with_keys(state, nodes, job)):
+            for report in untried:
+                if known.isdisjoint(_entity_names(report["daemon"])):
+                    report["faults"].append(("key", ""))
+        return list(fault_effects(node, reports))
+
+
+def fault_effects(node: str, reports: Sequence[Any]) -> Iterator[FailureEffect]:
+    """Turn the reports of `check_start.py` into reasons. Daemons with the same fault share one."""
+    daemons_by_fault: dict[tuple[str, str], list[str]] = {}
+    for report in reports:
+        for kind, evidence in report["faults"]:
+            daemons_by_fault.setdefault((kind, evidence), []).append(report["daemon"])
+    for (kind, evidence), daemons in daemons_by_fault.items():
+        text, advice = _fault_texts(kind)
+        title = _("{daemons} would not start again on {node}").format(daemons=summarize_names(daemons), node=node)
+        yield FailureEffect(Harm.OUTAGE, title, join_sentences(text.format(evidence=evidence)), advice)
+
+
+def _fault_texts(kind: str) -> tuple[str, str]:
+    return {
+        "missing": (_("{evidence} is missing or empty."), _("Restore it before the reboot.")),
+        "permission": (_("The daemon's user has no access to {evidence}."), _("Correct its owner and mode.")),
+        "configuration": (
+            _("The node's ceph.conf is missing or unusable: {evidence}"),
+            _("Restore it, for example with “ceph config generate-minimal-conf” on another node."),
+        ),
+        "key": (
+            _("The monitors do not accept the key in the daemon's keyring."),
+            _("Compare the keyring with “ceph auth get”, and register it again with “ceph auth add”."),
+        ),
+        "no-monitor": (
+            _("No monitor responds at the addresses in the node's ceph.conf."),
+            _("Check mon_host in that file, and the network between the node and the monitors."),
+        ),
+    }[kind]
+
+
+def _entity_names(daemon: str) -> tuple[str, ...]:
+    if daemon.startswith("rgw."):
+        return f"client.{daemon}", f"client.{daemon.removeprefix('rgw.')}"
+    return (daemon,)
+
+
+def _entities_with_keys(state: CephState, nodes: Nodes, job: Job) -> frozenset[str]:
+    """Return the names that have a key, or nothing if the profile's user may not list them."""
+    listing = commands.ceph(state.profile, "auth", "ls", timeout=CHECK_TIMEOUT)
+    command = replace(listing, argv=(*_NAMES_ONLY, *listing.argv), include_in_recording=False)
+    return frozenset(nodes[state.admin_node].run(command, job).stdout.split())

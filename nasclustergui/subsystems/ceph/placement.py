@@ -1,0 +1,77 @@
+"""Pools whose CRUSH rule cannot place all copies. Ceph reports some of these as healthy."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.subsystems.ceph.availability import inactive_pg_count, usable_domain_count
+from nasclustergui.subsystems.ceph.model import CephState, CrushRule, Pool
+
+
+def has_shortfall(state: CephState, pool: Pool) -> bool:
+    """Return whether the pool's rule finds too few failure domains, even with all OSDs up."""
+    rule = state.rule_of(pool)
+    if rule is None:
+        return False
+    required = pool.size if rule.failure_domain else 1
+    return (usable_domain_count(state, pool) or 0) < required
+
+
+def is_blocked_by_rule(state: CephState, pool: Pool) -> bool:
+    found = usable_domain_count(state, pool) or 0
+    return has_shortfall(state, pool) and found < pool.min_size and (not found or bool(inactive_pg_count(state, pool)))
+
+
+def shortfall_advice(state: CephState, pool: Pool) -> str:
+    """Return how to give the pool's rule enough OSDs, or "" if it has them."""
+    rule = state.rule_of(pool)
+    if rule is None or not has_shortfall(state, pool):
+        return ""
+    out = {osd.id for osd in state.osds if osd.is_up and not osd.is_in}
+    if unused := [f"osd.{osd_id}" for domain in rule.domains if domain <= out for osd_id in sorted(domain)]:
+        return _("Mark {osds} in again, or add OSDs elsewhere.").format(osds=summarize_names(unused))
+    bucket, _tilde, device_class = rule.root.partition("~")
+    if device_class:
+        text = _("Add OSDs of the class {device_class} below {bucket}, or give the pool another rule.")
+    else:
+        text = _("Add OSDs below {bucket}, or give the pool another rule.")
+    return text.format(bucket=bucket, device_class=device_class)
+
+
+def rule_problems(state: CephState) -> Iterator[Problem]:
+    for rule in state.crush_rules:
+        if pools := [pool for pool in state.pools if pool.crush_rule == rule.name and has_shortfall(state, pool)]:
+            yield _rule_problem(state, rule, pools)
+
+
+def rule_problem_key(rule_name: str) -> str:
+    return f"ceph/rule/{rule_name}/shortfall"
+
+
+def _rule_problem(state: CephState, rule: CrushRule, pools: list[Pool]) -> Problem:
+    pools = sorted(pools, key=lambda pool: (not is_blocked_by_rule(state, pool), pool.is_internal, -pool.size))
+    worst = pools[0]
+    found = usable_domain_count(state, worst)
+    if not found:
+        title = _("CRUSH rule {rule} finds no OSD for pool {pool}")
+    elif rule.failure_domain == "host":
+        title = _("CRUSH rule {rule} finds {found} of the {size} hosts that pool {pool} needs")
+    else:
+        title = _("CRUSH rule {rule} finds {found} of the {size} failure domains ({type}) that pool {pool} needs")
+    blocked = [pool for pool in pools if is_blocked_by_rule(state, pool)]
+    if blocked:
+        text = _("Clients can neither read nor write: {pools}.")
+    else:
+        text = _("Ceph cannot place all copies, so placement groups stay undersized or remapped: {pools}.")
+    return Problem(
+        key=rule_problem_key(rule.name),
+        severity=Severity.CRITICAL if blocked else Severity.WARN,
+        title=title.format(rule=rule.name, found=found, size=worst.size, type=rule.failure_domain, pool=worst.name),
+        text=text.format(pools=summarize_names(pool.name for pool in blocked or pools)),
+        advice=(shortfall_advice(state, worst),),
+        action=Action("ceph.pools", subject=worst.name, label=_("Show details")),
+        subject=worst.name,
+        urgency=Urgency.SERVICE_OUTAGE if blocked else Urgency.CAUSES_OTHER_PROBLEMS,
+    )

@@ -1,0 +1,174 @@
+"""Check whether Ceph's daemons on this node could start again. Changes nothing, and prints no key.
+
+Usage: check_start.py FSID DAEMON…, with names such as osd.1, mon.a or rgw.a.
+Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
+"""
+
+import errno
+import json
+import os
+import subprocess
+import sys
+
+LOGIN_TIMEOUT = 6  # Seconds
+KEY_ERRORS = (errno.EACCES, errno.EPERM)
+UNIT_PREFIXES = {"rgw": ("ceph-radosgw@rgw.", "ceph-radosgw@")}
+DATA_FILES = {"osd": ("fsid", "whoami"), "mon": ("store.db/CURRENT",)}
+DEVICE_LINKS = ("block", "block.db", "block.wal")
+
+
+def run(*argv):
+    return subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False)
+
+
+def read_text(path):
+    try:
+        with open(path, errors="replace") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def last_error(result):
+    return result.stderr.strip().rpartition("\n")[2]
+
+
+def packaged_process(kind, name):
+    """Return the process ID and instance name of a daemon that runs from the packages' own unit, or None."""
+    for prefix in UNIT_PREFIXES.get(kind, (f"ceph-{kind}@",)):
+        unit = prefix + name
+        process_id = run("systemctl", "show", "--property=MainPID", "--value", "--", unit).stdout.strip()
+        if read_text(f"/proc/{process_id}/comm").strip() in (f"ceph-{kind}", "radosgw"):
+            return process_id, unit.partition("@")[2]
+    return None
+
+
+def configuration_options(process_id):
+    """Return the options with which the running daemon has chosen its configuration file."""
+    words = read_text(f"/proc/{process_id}/cmdline").replace("=", "\0").split("\0")
+    options = []
+    for index, word in enumerate(words[:-1]):
+        if word in ("--cluster", "--conf", "-c", "--keyring"):
+            options += words[index : index + 2]
+    for variable in read_text(f"/proc/{process_id}/environ").split("\0"):
+        if variable.startswith("CEPH_CONF="):
+            options += ["--conf", variable.partition("=")[2]]
+    return options
+
+
+def can_access(process_id, path, mode):
+    """Return whether the user of the process may read or write a file."""
+    status = dict(line.partition(":")[::2] for line in read_text(f"/proc/{process_id}/status").splitlines())
+    child = os.fork()
+    if not child:
+        try:
+            os.setgroups([int(group) for group in status["Groups"].split()])
+            os.setgid(int(status["Gid"].split()[1]))
+            os.setuid(int(status["Uid"].split()[1]))
+            os._exit(0 if os.access(path, mode) else 1)
+        finally:
+            os._exit(0)
+    return not os.waitpid(child, 0)[1]
+
+
+def is_rebuilt_at_boot(directory):
+    """Return whether it is the tmpfs that ceph-volume fills from the OSD's disk."""
+    mounts = (line.split() for line in read_text("/proc/mounts").splitlines())
+    return any(fields[1:3] == [os.path.realpath(directory), "tmpfs"] for fields in mounts)
+
+
+def device_links(directory):
+    return [path for path in (os.path.join(directory, name) for name in DEVICE_LINKS) if os.path.lexists(path)]
+
+
+def file_faults(paths, process_id=None, mode=os.R_OK):
+    for path in paths:
+        if not os.path.exists(path) or (os.path.isfile(path) and not os.path.getsize(path)):
+            yield "missing", f"{path} ({os.readlink(path)})" if os.path.islink(path) else path
+        elif process_id and not can_access(process_id, path, mode):
+            yield "permission", path
+
+
+def data_faults(kind, directory, process_id):
+    if kind == "osd" and is_rebuilt_at_boot(directory):
+        return list(file_faults(device_links(directory)))
+    paths = [os.path.join(directory, name) for name in DATA_FILES.get(kind, ())]
+    devices = []
+    if kind == "osd" and read_text(os.path.join(directory, "type")).strip() not in ("filestore", "memstore"):
+        devices = sorted({os.path.join(directory, "block"), *device_links(directory)})
+    return [*file_faults(paths, process_id), *file_faults(devices, process_id, os.R_OK | os.W_OK)]
+
+
+def check_packaged(kind, process_id, instance):
+    """Return the faults, and the command that logs in as the daemon would, or None."""
+    entity = f"client.{instance}" if kind == "rgw" else f"{kind}.{instance}"
+    options = [*configuration_options(process_id), "--admin-socket=", "--log-file="]
+    program = os.readlink(f"/proc/{process_id}/exe").replace(" (deleted)", "")
+    faults = list(file_faults([program]))
+    result = run("ceph-conf", "--name", entity, *options, "--dump-all")
+    if result.returncode:
+        return [*faults, ("configuration", last_error(result))], None
+    settings = dict(line.partition(" = ")[::2] for line in result.stdout.splitlines())
+    directory = settings[f"{kind}_data"]
+    faults += data_faults(kind, directory, process_id)
+    if settings.get("auth_cluster_required") == "none":
+        return faults, ["rados", "--name", entity, *options]
+    # `ceph-conf` lists several places by default, whereas a daemon looks in its data directory.
+    is_configured = "," not in settings["keyring"] and kind != "mon"
+    keyring = settings["keyring"] if is_configured else os.path.join(directory, "keyring")
+    if kind == "rgw" and not os.path.exists(keyring):
+        keyring = next(filter(os.path.exists, settings["keyring"].split(",")), keyring)
+    # A gateway reads its key before it gives up root's privileges.
+    if key_faults := list(file_faults([keyring], None if kind == "rgw" else process_id)):
+        return faults if is_rebuilt_at_boot(directory) else faults + key_faults, None
+    return faults, ["rados", "--name", "mon." if kind == "mon" else entity, *options, "--keyring", keyring]
+
+
+def check_cephadm(kind, directory):
+    """Check the files that cephadm's unit needs. It recreates an OSD's links from the disk at each start."""
+    names = ("config", "unit.run", *(() if kind == "osd" else ("keyring", *DATA_FILES.get(kind, ()))))
+    return list(file_faults([os.path.join(directory, name) for name in names]))
+
+
+def start_login(command):
+    argv = [*command, "--no-mon-config", f"--client-mount-timeout={LOGIN_TIMEOUT}", "lspools"]
+    return subprocess.Popen(
+        argv, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, errors="replace"
+    )
+
+
+def login_faults(process):
+    try:
+        errors = process.communicate(timeout=LOGIN_TIMEOUT + 2)[1]
+    except subprocess.TimeoutExpired:
+        process.kill()
+        return [("no-monitor", "")]
+    if not process.returncode:
+        return []
+    if any(os.strerror(code) in errors for code in KEY_ERRORS):
+        return [("key", "")]
+    if os.strerror(errno.ETIMEDOUT) in errors or "timed out" in errors:
+        return [("no-monitor", "")]
+    return [("configuration", errors.strip().rpartition("\n")[2])]
+
+
+def main(fsid, daemons):
+    reports = []
+    logins = []
+    for daemon in daemons:
+        kind, _dot, name = daemon.partition(".")
+        report = {"daemon": daemon, "logged_in": False, "faults": []}
+        reports.append(report)
+        if os.path.isdir(f"/var/lib/ceph/{fsid}/{daemon}"):
+            report["faults"] = check_cephadm(kind, f"/var/lib/ceph/{fsid}/{daemon}")
+        elif found := packaged_process(kind, name):
+            report["faults"], command = check_packaged(kind, *found)
+            if command:
+                logins.append((report, start_login(command)))
+    for report, process in logins:
+        report["logged_in"] = True
+        report["faults"] += login_faults(process)
+    sys.stdout.write(json.dumps(reports) + "\n")
+
+
+main(sys.argv[1], sys.argv[2:])

@@ -1,0 +1,100 @@
+"""Faults that Ceph's own health does not show. A real client on the workstation is the judge."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from tests.lab.ceph_reading import CEPH_LAB, WAIT_SECONDS, read_json, run_cli
+from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
+from tests.lab.services import ceph
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = CEPH_LAB
+CLIENT = """
+import rados, sys
+limits = {"client_mount_timeout": "6", "rados_osd_op_timeout": "6"}
+with rados.Rados(conf={"mon_host": sys.argv[1], "key": sys.argv[2], **limits}) as client:
+    pool = client.open_ioctx("vms")
+    for name in map(str, range(16)):
+        pool.write_full(name, b"data")
+        pool.read(name)
+"""
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _pool(cluster: Lab) -> None:
+    ceph.run_commands(cluster.spec, "osd pool create vms 8", "osd pool application enable vms test")
+    ceph.wait_until_clean(cluster.spec)
+
+
+def client_works(lab: Lab) -> bool:
+    key = ceph.query(lab.spec, "auth", "get-key", "client.admin")["key"]
+    monitors = ",".join(lab.address(n) for n in (1, 2, 3))
+    return not lab.hub("/usr/bin/python3", "-c", CLIENT, monitors, key, check=False, timeout=WAIT_SECONDS).returncode
+
+
+@contextmanager
+def fault(lab: Lab, node: int, script: str, undo: str) -> Iterator[None]:
+    lab.sh(node, script)
+    try:
+        yield
+    finally:
+        lab.sh(node, undo)
+    assert wait_until(lambda: client_works(lab), WAIT_SECONDS, pause=2)
+
+
+def critical_status(lab: Lab) -> str:
+    assert not client_works(lab)
+    status = run_cli(lab, "status", check=False).stdout
+    assert "Critical." in status.splitlines()[0], status
+    return status
+
+
+def test_healthy_pool_is_checked_by_access(cluster: Lab) -> None:
+    assert client_works(cluster)
+    assert "3 of 3 endpoints respond (2 by access, 1 by contact)" in run_cli(cluster, "probe").stdout
+
+
+def test_osd_that_only_the_workstation_cannot_reach(cluster: Lab) -> None:
+    with fault(cluster, 3, "iptables -A INPUT -s 10.77.0.1 -p tcp --dport 6800:7300 -j DROP", undo="iptables -F"):
+        assert "osd.2 on node3 cannot be reached" in critical_status(cluster)
+
+
+def test_hung_osd_that_stays_up(cluster: Lab) -> None:
+    hang = "ceph osd set nodown; systemctl kill --signal=STOP ceph-osd@2"
+    with fault(cluster, 3, hang, undo="systemctl kill --signal=CONT ceph-osd@2; ceph osd unset nodown"):
+        status = critical_status(cluster)
+        assert "osd.2 on node3 is not responding" in status.splitlines()[0]
+        assert any(line.startswith("vms") and "Not responding" in line for line in status.splitlines())
+
+
+def test_cut_between_two_osd_nodes(cluster: Lab) -> None:
+    cut = f"iptables -A INPUT -s {cluster.address(2)} -p tcp --dport 6800:7300 -j DROP"
+    cluster.exec(1, "ceph", "osd", "set", "nodown")
+    with fault(cluster, 3, cut, undo="iptables -F; ceph osd unset nodown"):
+        # New connections fail at once, and requests when the leases end.
+        assert wait_until(lambda: not client_works(cluster), WAIT_SECONDS)
+        assert wait_until(lambda: "cannot be reached from node2" in run_cli(cluster, "status", check=False).stdout, 120)
+        answer = read_json(cluster, "node may-reboot node1")
+        assert answer["answer"] == "no"
+        assert not [reason for reason in answer["reasons"] if "vms would stay available" in reason["title"]]
+
+
+def test_rule_without_osds(cluster: Lab) -> None:
+    rule = "ceph osd crush add-bucket empty root; ceph osd crush rule create-replicated nowhere empty host"
+    set_rule = "ceph osd pool set vms crush_rule"
+    with fault(cluster, 1, f"{rule}; {set_rule} nowhere", undo=f"{set_rule} replicated_rule"):
+        assert "CRUSH rule nowhere finds no OSD for pool vms" in critical_status(cluster).splitlines()[0]
+
+
+@pytest.mark.parametrize(
+    ("path", "expected"),
+    [("/etc/ceph/ceph.conf", "ceph.conf"), ("/var/lib/ceph/osd/ceph-1/block", "block is missing")],
+)
+def test_daemon_that_lacks_a_file_forbids_the_reboot(cluster: Lab, path: str, expected: str) -> None:
+    with fault(cluster, 2, f"mv {path} /tmp/moved", undo=f"mv /tmp/moved {path}"):
+        answer = run_cli(cluster, "node may-reboot node2", check=False).stdout
+        assert answer.startswith("NO.")
+        assert any("would not start again on node2" in line and expected in line for line in answer.splitlines())
