@@ -60,6 +60,14 @@ class NfsClient:
         self._call("open", path.encode(), os.O_RDWR, byref(handle))
         self._call("lockf", handle, NFS4_F_TLOCK, c_uint64(1))
 
+    def round_trip(self, path: str) -> None:
+        """Write a file of several packets, read it back and delete it."""
+        content = os.urandom(2 * WRITE_BYTES)
+        self.write(path, content)
+        if self.read(path) != content:
+            raise OSError(errno.EIO, "read: wrong content")
+        self._call("unlink", path.encode())
+
     def churn(self, name: str) -> None:
         """Create, list, rename, read and delete a file, which makes the server allocate and release its handles."""
         content = os.urandom(2 * WRITE_BYTES)

@@ -1,0 +1,102 @@
+"""Inject random faults into labs, and compare the application's verdict with what real clients experience."""
+
+import argparse
+import signal
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+
+from tests.faults.campaign import Campaign
+from tests.faults.kinds import Kind, possible_faults
+from tests.faults.report import progress_line, summary
+from tests.faults.results import Mode, Result, append_result, has_passed, load_results
+from tests.faults.scenes import SCENES
+from tests.faults.stage import running_stage
+from tests.lab.paths import LabError
+
+RESULTS = Path(__file__).parents[1] / "output" / "faults.jsonl"
+DEFAULT_DRAWS = 210
+
+
+def build_parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="./run faults", description=__doc__)
+    add = parser.add_argument
+    add("--seed", type=int, default=Campaign.seed, metavar="N", help="default: %(default)s")
+    add("--draws", type=int, default=DEFAULT_DRAWS, metavar="N", help="for all scenes together (default: %(default)s)")
+    add("--scene", nargs="+", choices=SCENES, default=list(SCENES), metavar="NAME", help="%(choices)s")
+    add("--kind", nargs="+", choices=list(map(str, Kind)), default=list(Kind), metavar="KIND", help="%(choices)s")
+    add("--round-trips", action=argparse.BooleanOptionalAction, help="judge in one mode only (default: in both)")
+    add(
+        "--reboot-rate",
+        type=float,
+        default=Campaign.reboot_rate,
+        metavar="FRACTION",
+        help="how many of the draws really reboot the node after a GO (default: %(default)s)",
+    )
+    add("--only", nargs="+", metavar="DRAW", help="run these draws, such as gluster:hang:node2:etcd:node1")
+    add("--list", action="store_true", help="list the possible faults of the scenes")
+    add("--output", type=Path, default=RESULTS, metavar="FILE", help="append the results to FILE")
+    add("--summary", type=Path, nargs="*", metavar="FILE", help="only sum up the results of earlier runs")
+    return parser
+
+
+def draws_by_scene(options: argparse.Namespace) -> dict[str, Sequence[int | str]]:
+    """Return the names or numbers of each scene's draws."""
+    if options.only:
+        scenes = dict.fromkeys(name.partition(":")[0] for name in options.only)
+        return {scene: [name for name in options.only if name.startswith(f"{scene}:")] for scene in scenes}
+    return {
+        scene: range(len(range(position, options.draws, len(options.scene))))
+        for position, scene in enumerate(options.scene)
+    }
+
+
+def list_faults(scenes: Sequence[str]) -> None:
+    for scene in scenes:
+        with running_stage(SCENES[scene], [Mode.NO_ROUND_TRIPS], Campaign().lab_name) as stage:
+            for fault in possible_faults(stage.inventories(), stage.scene.options):
+                print(f"{scene}:{fault.name}")
+
+
+def run_campaign(options: argparse.Namespace) -> bool:
+    """Run the campaign and print its summary, also after an interruption. Return whether it passed."""
+    modes = {None: tuple(Mode), True: [Mode.ROUND_TRIPS], False: [Mode.NO_ROUND_TRIPS]}[options.round_trips]
+    campaign = Campaign(options.seed, modes, options.kind, options.reboot_rate)
+    results: list[Result] = []
+    is_complete = True
+
+    def report(result: Result) -> None:
+        results.append(result)
+        append_result(options.output, result)
+        print(progress_line(result), flush=True)
+
+    try:
+        for scene, draws in draws_by_scene(options).items():
+            try:
+                campaign.run(scene, draws, report)
+            except LabError as error:
+                print(f"The scene {scene} was given up: {error}", file=sys.stderr)
+                is_complete = False
+    finally:
+        print(f"\n{summary(results)}")
+    return is_complete and has_passed(results)
+
+
+def main() -> int:
+    parser = build_parser()
+    options = parser.parse_args()
+    if unknown := draws_by_scene(options).keys() - SCENES.keys():
+        parser.error(f"unknown scene: {', '.join(sorted(unknown))}")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))  # undo the fault and remove the lab
+    if options.list:
+        list_faults(options.scene)
+        return 0
+    if options.summary is None:
+        return 0 if run_campaign(options) else 1
+    results = [result for file in options.summary or [options.output] for result in load_results(file)]
+    print(summary(results))
+    return 0 if has_passed(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
