@@ -209,6 +209,7 @@ nav:
       - glossary.md
       - adding-a-subsystem.md
       - lab.md
+      - fault-campaign.md
       - bench.md
       - translations.md
       - packaging.md

@@ -1,0 +1,52 @@
+"""The fault campaign: the status and the reboot check must agree with real clients. See docs/fault-campaign.md."""
+
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from tests.faults.campaign import Campaign
+from tests.faults.kinds import Kind
+from tests.faults.report import summary
+from tests.faults.results import Result, has_passed, load_results
+from tests.faults.scenes import SCENES
+from tests.lab.requirements import lab_name, require_lab, require_programs
+from tests.lab.services.consul import CONSUL_PROGRAMS
+from tests.lab.services.k3s import KUBERNETES
+
+pytestmark = pytest.mark.lab
+DRAWS_PER_SCENE = 30
+PARALLEL_LABS = 2
+
+
+def test_short_campaign() -> None:
+    """These faults take effect at once and last, so the outcome does not depend on timing."""
+    require_lab()
+    campaign = Campaign(seed=1, kinds=[Kind.STOP], reboot_rate=0, lab_name=lab_name("faults"))
+    draws = ["gluster:none:cluster:-:node1", "gluster:stop:all:haproxy:node3", 0, 1]
+    results: list[Result] = []
+    campaign.run("gluster", draws, results.append)
+    assert [list(result.client_failures) for result in results[:2]] == [[], ["web"]]
+    assert len(results) == len(draws)
+    assert has_passed(results), summary(results)
+
+
+@pytest.mark.long
+def test_long_campaign(output: Path) -> None:
+    require_lab()
+    require_programs(CONSUL_PROGRAMS)
+    require_programs(KUBERNETES)
+    file = output / "fault-campaign.jsonl"
+    file.unlink(missing_ok=True)
+
+    def run_scene(scene: str) -> None:
+        options = (f"--scene={scene}", f"--draws={DRAWS_PER_SCENE}", f"--output={file}")
+        subprocess.run([sys.executable, "-m", "tests.faults", *options], check=False)
+
+    with ThreadPoolExecutor(PARALLEL_LABS) as pool:
+        list(pool.map(run_scene, SCENES))
+    results = load_results(file)
+    assert len(results) >= 200, summary(results)
+    assert has_passed(results), summary(results)
