@@ -57,6 +57,20 @@ def test_healthy_pool_is_checked_by_access(cluster: Lab) -> None:
     assert "3 of 3 endpoints respond (2 by access, 1 by contact)" in run_cli(cluster, "probe").stdout
 
 
+@pytest.mark.parametrize(
+    ("command", "summary"), [("ceph --cluster ceph --id admin", "2 by access"), ("/root/site.ceph", "3 by contact")]
+)
+def test_pools_are_probed_with_the_profiles_command(cluster: Lab, command: str, summary: str) -> None:
+    cluster.sh(1, r"""printf '#!/bin/sh\nexec ceph "$@"\n' >/root/site.ceph; chmod +x /root/site.ceph""")
+    original = cluster.profile_path.read_text()
+    section = f'[ceph]\nnodes = ["node1"]\ncommand = "{command}"\n'
+    cluster.profile_path.write_text(original.partition("[ceph]")[0] + section)
+    try:
+        assert f"3 of 3 endpoints respond ({summary}" in run_cli(cluster, "probe").stdout
+    finally:
+        cluster.profile_path.write_text(original)
+
+
 def test_osd_that_only_the_workstation_cannot_reach(cluster: Lab) -> None:
     with fault(cluster, 3, "iptables -A INPUT -s 10.77.0.1 -p tcp --dport 6800:7300 -j DROP", undo="iptables -F"):
         assert "osd.2 on node3 cannot be reached" in critical_status(cluster)

@@ -27,6 +27,7 @@ from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskK
 from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngineStatus, ScalingState
 from tests.recorded import (
     balancer_troubles,
+    ceph_diagnoses,
     ceph_states,
     discovery_problems,
     docker_troubles,
@@ -60,6 +61,7 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     yield from _peers()
     yield from _etcd()
     yield from nfs.troubles()
+    yield from ceph_diagnoses.troubles()
     yield from drbd_states.troubles()
     yield from discovery_problems.troubles()
     with_consul = replace(cluster_scenes.healthy(), profile=consul_states.PROFILE)

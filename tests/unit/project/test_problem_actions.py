@@ -41,7 +41,7 @@ def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.Monke
         make(self, *args, **more)  # type: ignore[arg-type]
 
     monkeypatch.setattr(Problem, "__init__", note)
-    for _what, state in TROUBLES:
+    for _what, state in troubles():  # Again, since the problems of a diagnosis are created with the state.
         find_problems(state)
         for subsystem, now in state.subsystem_states:  # Also cover the problems that block removing a node.
             for node in state.nodes.nodes:

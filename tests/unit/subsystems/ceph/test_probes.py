@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.probes import FailureKind, Probe, ProbeLevel, ProbeSite
 from nasclustergui.remote.probes import probe_from_workstation
@@ -15,12 +16,12 @@ from nasclustergui.subsystems.ceph.addresses import blocklisted_addresses, gatew
 from nasclustergui.subsystems.ceph.badges import pool_badge
 from nasclustergui.subsystems.ceph.boot_readiness import fault_effects
 from nasclustergui.subsystems.ceph.crush import parse_rules
-from nasclustergui.subsystems.ceph.diagnosis import contact_problems
 from nasclustergui.subsystems.ceph.endpoints import messenger_probes
 from nasclustergui.subsystems.ceph.model import CephHost, CephState, DaemonKind, Listener
 from nasclustergui.subsystems.ceph.parse import parse_state
 from nasclustergui.subsystems.ceph.subsystem import CEPH
-from tests.recorded.ceph_states import GIB, NODES, healthy, with_rule
+from tests.recorded import ceph_diagnoses
+from tests.recorded.ceph_states import GIB, healthy, with_rule
 from tests.support.cluster_scenes import PROFILE
 
 ANSWERS = json.loads((Path(__file__).parents[3] / "recorded/ceph/16-degraded.json").read_text("utf-8"))
@@ -108,14 +109,13 @@ def test_messenger_must_send_its_banner(greeting: bytes, expected: FailureKind |
     assert seen.failure is expected
 
 
-@pytest.mark.parametrize(
-    ("missed_from", "title"),
-    [(NODES, "osd.2 on node3 is not responding"), (("node1",), "osd.2 on node3 cannot be reached from node1")],
-)
-def test_diagnosis_tells_a_hung_osd_from_a_cut(missed_from: tuple[str, ...], title: str) -> None:
-    state = healthy()
-    contacts = {osd: {node: osd.id != 2 or node not in missed_from for node in NODES} for osd in state.osds}
-    assert [problem.title for problem in contact_problems(state, contacts, ())] == [title]
+def test_diagnosis_gives_one_problem_that_names_the_cause() -> None:
+    titles = [[problem.title for problem in find_problems(state)] for _what, state in ceph_diagnoses.troubles()]
+    assert titles == [
+        ["osd.2 on node3 is not responding"],
+        ["osd.2 on node3 cannot be reached from node1"],
+        ["The OSDs on node3 cannot be reached from this workstation"],
+    ]
 
 
 def test_pool_that_does_not_respond_says_so_in_its_row() -> None:
