@@ -259,8 +259,10 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
         is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, brick_set), strict=True)
     ]
     access = brick_set_access(volume, online_and_current)
+    # If only the counts are known, an outdated brick may be missing the worst kind of change.
     bricks_missing_entries = sum(
-        is_up and brick.missing_changes is MissingChanges.ENTRY for is_up, brick in zip(up, brick_set, strict=True)
+        is_up and not is_current and brick.missing_changes in (MissingChanges.ENTRY, None)
+        for is_up, is_current, brick in zip(up, online_and_current, brick_set, strict=True)
     )
     if (
         bricks_missing_entries

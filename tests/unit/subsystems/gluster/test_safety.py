@@ -174,3 +174,12 @@ def test_impact_of_one_and_two_failures(
 
 def test_dispersed_volume_with_redundancy_2_survives_two_failures() -> None:
     assert worst_availability(volume(VolumeType.DISPERSE, range(1, 7), redundancy=2), 2) is Availability.FULL
+
+
+@pytest.mark.parametrize(("node", "loses_files"), [("node1", False), ("node2", True)])
+def test_pending_heals_of_unknown_kind_count_as_the_worst(node: str, loses_files: bool) -> None:
+    """Without getfattr only the counts are known. node1 is behind, and may still have deleted files."""
+    counts = ({"heal_pending": count} for count in (0, 3, 3))
+    data = with_bricks(volume(options={"cluster.quorum-type": "none"}), *counts)
+    (impact,) = node_loss_impact(state(data), [node]).volumes
+    assert impact.loses_unhealed_files is loses_files
