@@ -48,9 +48,11 @@ UNCOUNTED_LINE = re.compile(r"^(?P<path>/.*?)(?: +N/A){6,7} *(?:\n|\Z)", re.MULT
 # A line of the plain list for a directory that has no limit of the listed kind.
 WITHOUT_LIMIT = re.compile(r"^/.*?(?: +N/A){2}(?: +\d\S*){1,2}(?: +N/A){3} *(?:\n|\Z)", re.MULTILINE)
 # Arguments: "limit-set" or "limit-objects", then directories on a brick. See `parse_stored_limits`.
+# On a brick, the attribute's name ends with the volume's quota version, such as ".1".
 LIMIT_SCRIPT = """limit=$1; shift
 for path do
-  getfattr -h --absolute-names -e hex -n "trusted.glusterfs.quota.$limit" -- "$path" 2>/dev/null | grep = || echo -
+  getfattr -h --absolute-names -e hex -d -m "^trusted.glusterfs.quota.$limit" -- "$path" 2>/dev/null |
+    grep ^trusted | tail -n 1 | grep = || echo -
 done"""
 DEFAULT_SOFT_LIMIT_MARKER = 2**64 - 1  # a stored soft limit that stands for the volume's default
 # seconds; listing takes 0.2 s, but 10 s while a node of the volume is offline, and holds the lock throughout
