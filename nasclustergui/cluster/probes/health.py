@@ -29,7 +29,7 @@ def probe_problems(probes: ProbesState, rule_problems: Sequence[Problem]) -> lis
     known_keys = {problem.key for problem in rule_problems}
     causes = [cause for cause in probes.causes if cause.key not in known_keys]
     candidates = sorted(
-        (problem for problem in (*causes, *rule_problems) if problem.severity >= Severity.WARN),
+        (problem for problem in (*causes, *rule_problems) if _can_explain_failures(problem)),
         key=lambda problem: (-problem.severity, -problem.urgency),
     )
     endpoints = {status.endpoint.key: status.endpoint for status in probes.endpoints}
@@ -41,6 +41,12 @@ def probe_problems(probes: ProbesState, rule_problems: Sequence[Problem]) -> lis
         if not explanations or explanations[0].severity < problem.severity:
             problems.append(problem)
     return problems
+
+
+def _can_explain_failures(problem: Problem) -> bool:
+    """Accept faults, and notices about settings that may be intended but can make clients fail."""
+    is_restriction = problem.severity is Severity.INFO and problem.urgency == Urgency.CAUSES_OTHER_PROBLEMS
+    return problem.severity >= Severity.WARN or is_restriction
 
 
 def _group_failures(statuses: Sequence[EndpointStatus]) -> dict[str, _Failure]:
