@@ -208,6 +208,7 @@ class NodeComponent(NamedTuple):
         removal_blocker: A sentence on why the node cannot simply be removed from the cluster.
         stale: Whether the data comes from an earlier reading.
         is_virtual_ip: Whether it is a virtual IP that moves to another node on failure.
+        disk_error: A sentence on why the file system that should hold `path` does not work.
     """
 
     node: str
@@ -230,6 +231,7 @@ class NodeComponent(NamedTuple):
     removal_blocker: str = ""
     stale: bool = False
     is_virtual_ip: bool = False
+    disk_error: str = ""
 
     @property
     def row_severity(self) -> str:

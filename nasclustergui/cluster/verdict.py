@@ -69,6 +69,7 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     problems = list(nodes_health.problems(state.nodes, state.unreachable_but_serving_nodes))
     for subsystem, subsystem_state in state.subsystem_states:
         problems.extend(_mark_stale(subsystem.problems(subsystem_state, state.offline_nodes), subsystem.id, state))
+    problems = nodes_health.without_covered_disks(problems, state.nodes)
     problems.extend(machine_problems(state))
     problems.extend(discovery_problems(state))
     problems.extend(smb_balancer_problems(state))

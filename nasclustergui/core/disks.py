@@ -8,6 +8,9 @@ from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
 
+# Mount options that mean read-only. Since Linux 6.15, ext4 shows the second one instead of “ro” after an error.
+READ_ONLY_OPTIONS = frozenset({"ro", "emergency_ro"})
+
 
 @dataclass(frozen=True)
 class Disk:

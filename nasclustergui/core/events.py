@@ -77,6 +77,8 @@ class Problem:
         caused_by_problems: The keys of problems that would each explain this one. It is listed as a consequence of
             the first that exists.
         due_to_maintenance: Whether it is a running maintenance, or is expected because of one.
+        covered_paths: The node and path of directories whose disk space it reports on. The nodes' own warnings about
+            these disks are then left out.
     """
 
     key: str
@@ -95,6 +97,7 @@ class Problem:
     caused_by_nodes: tuple[str, ...] = ()
     caused_by_problems: tuple[str, ...] = ()
     due_to_maintenance: bool = False
+    covered_paths: tuple[tuple[str, str], ...] = ()
 
 
 class TimelineEventKind(StrEnum):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from nasclustergui.core.disks import find_mount_point
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.events import Action, Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
@@ -14,6 +15,7 @@ from nasclustergui.remote.ssh.link import LinkState
 DISK_FULL_PERCENT = 90.0
 MEMORY_FULL_PERCENT = 95.0
 ALL_UNREACHABLE_KEY = "nodes/all"
+SYSTEM_DISK_MOUNTS = ("/", "/var")  # If these are full, all services on the node suffer.
 
 
 def problems(state: NodesState, powered_on: Collection[str] = ()) -> tuple[Problem, ...]:
@@ -25,6 +27,21 @@ def problems(state: NodesState, powered_on: Collection[str] = ()) -> tuple[Probl
             node_problems.extend(_disk_problems(node))
             node_problems.extend(_memory_problems(node))
     return tuple(node_problems)
+
+
+def without_covered_disks(all_problems: Sequence[Problem], state: NodesState) -> list[Problem]:
+    """Drop the warnings about full data disks that a service already reports as its own problem."""
+    covered_keys = set()
+    for node_name, path in (place for problem in all_problems for place in problem.covered_paths):
+        node = state.node(node_name)
+        mount = find_mount_point(path, [fs.mount for fs in node.filesystems]) if node else None
+        if mount and mount not in SYSTEM_DISK_MOUNTS:
+            covered_keys.add(_disk_problem_key(node_name, mount))
+    return [problem for problem in all_problems if problem.key not in covered_keys]
+
+
+def _disk_problem_key(node: str, mount: str) -> str:
+    return f"nodes/{node}/disk/{mount}"
 
 
 def _all_unreachable_problems(state: NodesState, powered_on: Collection[str]) -> Iterator[Problem]:
@@ -135,11 +152,10 @@ def _disk_problems(node: NodeState) -> Iterator[Problem]:
             title = _("{mount} on {node} is {percent} full")
             title = title.format(mount=fs.mount, node=node.name, percent=format_percent(fs.used_percent))
             text = _("Free space: {free}.").format(free=format_size(fs.free))
-            advice = _("Free up space or add bricks before writes fail.")
+            advice = _("Free up space on {mount}, or enlarge it.").format(mount=fs.mount)
             show_disks = Action("nodes.disks", node.name, _("Show disks"))
-            key = f"nodes/{node.name}/disk/{fs.mount}"
             yield Problem(
-                key=key,
+                key=_disk_problem_key(node.name, fs.mount),
                 severity=Severity.WARN,
                 title=title,
                 text=text,

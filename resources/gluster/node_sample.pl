@@ -1,5 +1,5 @@
 # Prints the GlusterFS processes, task states and disconnected peers of this node, and which of the bricks in @ARGV have
-# an empty heal index. Follows glusterd.pl. Prints nothing and fails unless glusterd responds.
+# an empty heal index and a working disk. Follows glusterd.pl. Prints nothing and fails unless glusterd responds.
 
 sub start_time {
     (split " ", text "/proc/$_[0]/stat")[21];
@@ -14,6 +14,14 @@ sub index_is_empty {
         $listed = 1;
     }
     $listed && !$!;
+}
+
+# Whether the brick can be listed and is not below a read-only mount. If not, the caller examines it in detail.
+my @read_only_mounts = text("/proc/self/mounts") =~ m{^\S+ (/\S+) \S+ (?:ro\b|\S*,emergency_ro\b)}mg;
+sub disk_works {
+    my ($path) = @_;
+    my @names = entries "$path/.glusterfs";
+    @names && !grep index("$path/", "$_/") == 0, @read_only_mounts;
 }
 
 my ($peers) = pool_list 3 or exit 1;
@@ -38,13 +46,15 @@ for my $number (map /^(\d+)\.uuid/, sort keys %peer) {
     push @lines, $peer{"$number.uuid"} . " Disconnected";
 }
 
-# A child reads the indices, so that a hung disk cannot block the rest of the sample.
+# A child reads the bricks, so that a hung disk cannot block the rest of the sample.
 pipe my $from_child, my $to_parent or exit 1;
 my $child = fork // exit 1;
 if (!$child) {
     close STDOUT;
     close STDERR;
-    syswrite $to_parent, join "", map "empty-index $_\n", grep index_is_empty($_), @ARGV;
+    my @found = map "empty-index $_\n", grep index_is_empty($_), @ARGV;
+    push @found, map "working-disk $_\n", grep disk_works($_), @ARGV;
+    syswrite $to_parent, join "", @found;
     exit;
 }
 close $to_parent;

@@ -217,6 +217,8 @@ def test_corruption_is_detected_and_healed_only_from_good_copies(
         "both names",
     )
     app.wait(lambda: found() == {"/dir/a"}, "the healed files to leave the list", 60)
+    title = "Volume data: 1 file is corrupted"
+    app.wait(lambda: title in [problem.title for problem in app.controller.problems], "the alert", 90)
     check_audit("Heal 3 corrupted files in data")
 
 

@@ -70,9 +70,7 @@ def test_hung_glusterd_is_reported(program: WindowProcess, app: MonitoredApp, cl
     assert names(app) == VOLUMES
     assert queried_node(app) != asked
     text = app.alert(f"GlusterFS is waiting for node{asked}")
-    assert (
-        f"glusterd on node{asked} is not responding, which blocks GlusterFS commands. Clients are unaffected." in text
-    )
+    assert f"glusterd on node{asked} is not responding, which blocks GlusterFS commands." in text
     assert "systemctl restart glusterd" in text
     assert "Brick status as of" in text
     assert app.row(app.workspace.services["gluster"].tree, "dist").cells[2].text.startswith("Last seen ")
@@ -148,8 +146,7 @@ def test_etcd_without_leader_and_without_quorum(
     app.wait_for_alert("etcd has no leader")
     text = app.verdict_text()
     assert (
-        "The configuration cannot be changed and heartbeats are unavailable. Files on the volumes remain accessible."
-        in text
+        "The configuration cannot be changed and heartbeats are unavailable. GlusterFS does not depend on etcd." in text
     )
     assert f"Start etcd on {leader}" in text
     assert f"Start etcd on node{second}" in text

@@ -2,7 +2,14 @@
 
 from dataclasses import replace
 
-from nasclustergui.subsystems.gluster.model import PartlyConnectedClient
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.model import (
+    DiskFault,
+    PartlyConnectedClient,
+    QuotaEnforcement,
+    ReachedQuota,
+    ScrubFindings,
+)
 from tests.recorded.pools import peer, state, volume, with_bricks
 
 DATA = volume()
@@ -11,6 +18,18 @@ TROUBLES = {
     "a client has lost a brick": state(
         replace(DATA, partly_connected_clients=(PartlyConnectedClient("office", "/mnt/data", (DATA.bricks[0].name,)),))
     ),
+    "a brick's disk has failed": state(
+        with_bricks(
+            DATA, {"online": False, "disk_fault": DiskFault(BrickFault.DISK_ERRORS, "The disk returns errors.")}
+        )
+    ),
+    "one brick is full": state(with_bricks(DATA, {"free": 0})),
+    "all bricks are full": state(with_bricks(DATA, *[{"free": 0}] * 3)),
+    "quotas stop writes": state(
+        replace(DATA, quota=QuotaEnforcement((ReachedQuota("/", 1024), ReachedQuota("/home", 9, True)), ("node2",)))
+    ),
+    "a file is corrupted": state(replace(DATA, scrub=ScrubFindings(1, 0, (DATA.bricks[0].name,)))),
+    "a volume is read-only": state(replace(DATA, options={"features.read-only": "on"})),
     "nothing heals the backlog": state(
         with_bricks(replace(DATA, options={"cluster.self-heal-daemon": "off"}), {"heal_pending": 3})
     ),

@@ -201,6 +201,11 @@ def _machines() -> Iterator[tuple[str, ClusterState]]:
     yield "a disk with an only copy fails", disk("/bricks/d1", volume(VolumeType.DISTRIBUTE, (1, 2)))
     rebalancing = replace(TWO_SETS, tasks=(task(),))
     yield "a disk fails while files are moved", disk("/bricks/d1", rebalancing)
+    dead = MountedFileSystem("/dev/sdb", "xfs", "/backup", 100, 10, 90, None, None, has_io_errors=True)
+    yield (
+        "a file system returns errors",
+        replace(_pool(), machine_details={"node1": MachineDetails(MachineFacts(filesystems=(dead,)), 1.0)}),
+    )
     array = RaidArray("md0", "raid1", "active", missing_members=1)
     yield (
         "an array lacks a disk",

@@ -91,6 +91,7 @@ class MountedFileSystem:
     inodes: int | None
     inodes_used: int | None
     read_only: bool | None = None
+    has_io_errors: bool = False
 
     @property
     def used_percent(self) -> float | None:

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.disks import READ_ONLY_OPTIONS
 from nasclustergui.machines.details import network
 from nasclustergui.machines.details.model import (
     AvailableUpdates,
@@ -64,7 +65,9 @@ def parse_facts(node: str, result: Result) -> MachineFacts:
     return MachineFacts(
         hardware=_parse_hardware(sections),
         devices=parse_section("lsblk", lambda: parse_devices(sections["lsblk"]), default=None),
-        filesystems=parse_section("df", lambda: parse_mounted(sections["df"], sections["mounts"]), default=None),
+        filesystems=parse_section(
+            "df", lambda: parse_mounted(sections["df"], sections["mounts"], sections["failed"]), default=None
+        ),
         raid_arrays=(*parse_mdstat(sections["mdstat"]), *parse_pools(sections["zpool"])),
         interfaces=parse_section(
             "address", lambda: network.parse_interfaces(sections["address"], sections["links"]), default=None
@@ -292,12 +295,13 @@ def _mount_points(row: JsonRow) -> list[str]:
     return [mount for mount in mount_points if isinstance(mount, str) and mount]
 
 
-def parse_mounted(text: str, mounts: str) -> tuple[MountedFileSystem, ...]:
-    """Parse the script's `df` output and its "MOUNT OPTIONS" lines. Raises ValueError."""
+def parse_mounted(text: str, mounts: str, failed: str = "") -> tuple[MountedFileSystem, ...]:
+    """Parse the script's `df` output, its "MOUNT OPTIONS" lines and the failed mounts. Raises ValueError."""
     lines = text.splitlines()
     if not lines or "Mounted on" not in lines[0]:
         raise ValueError(text[:80])
     options = dict(_parse_mount_options(line) for line in mounts.splitlines())
+    failed_mounts = {unescape_mount_path(line) for line in failed.splitlines()}
     file_systems: dict[str, MountedFileSystem] = {}
     for line in lines[1:]:
         fields = line.split(None, 7)
@@ -306,7 +310,7 @@ def parse_mounted(text: str, mounts: str) -> tuple[MountedFileSystem, ...]:
             if kind == "overlay" and mount != "/":  # The root of a container, which repeats the usage of its disk.
                 continue
             size, used, free, inodes, inodes_used = (as_count(value) for value in counts)
-            read_only = "ro" in options[mount].split(",") if mount in options else None
+            read_only = not READ_ONLY_OPTIONS.isdisjoint(options[mount].split(",")) if mount in options else None
             file_systems[mount] = MountedFileSystem(
                 source=source,
                 type=kind,
@@ -317,6 +321,7 @@ def parse_mounted(text: str, mounts: str) -> tuple[MountedFileSystem, ...]:
                 inodes=inodes or None,
                 inodes_used=inodes_used,
                 read_only=read_only,
+                has_io_errors=mount in failed_mounts,
             )
     return tuple(file_systems[mount] for mount in sorted(file_systems))
 

@@ -39,7 +39,7 @@ class MachineInspector:
 
     def read_facts(self, name: str, job: Job) -> None:
         """Read hardware, disks, network, software and clock. Raises NasError, in which case older values are kept."""
-        self._read_and_store(name, "facts", lambda node: parse.parse_facts(name, node.run(scripts.FACTS, job)))
+        self._read_and_store(name, "facts", lambda node: parse.parse_facts(name, _query_facts(node, job)))
         self.read_clock(name, job)
 
     def read_clock(self, name: str, job: Job) -> None:
@@ -79,6 +79,13 @@ class MachineInspector:
         with self._lock:
             cached = self._details.get(name, MachineDetails())
             self._details[name] = replace(cached, **parts)  # type: ignore[arg-type]  # the keys are field names
+
+
+def _query_facts(node: Node, job: Job) -> Result:
+    try:
+        return node.run(scripts.FACTS, job)
+    except NotRecorded:
+        return node.run(scripts.LEGACY_FACTS_RECORDING_KEY, job)
 
 
 def _query_updates(node: Node, job: Job) -> Result:

@@ -45,6 +45,10 @@ s lsblk; guard 8 sh -c 'lsblk -J -b -o "$0,MOUNTPOINTS" || lsblk -J -b -o "$0,MO
 s df; guard 6 df -l -B1 -x tmpfs -x devtmpfs -x squashfs -x efivarfs \
   --output=source,fstype,size,used,avail,itotal,iused,target
 s mounts; awk '$1 ~ /^\// { print $2, $4 }' /proc/self/mounts
+s failed
+guard 4 sh -c 'grep ^/dev/ /proc/self/mounts | while read -r _source mount _rest; do
+  stat -- "$(printf %b "$mount")" 2>&1 | grep -q "Input/output error" && printf "%s\n" "$mount"
+done'
 s mdstat; cat /proc/mdstat 2>/dev/null
 s zpool; have zpool && guard 6 zpool list -H -o name,health
 s address; guard 4 ip -j -s -d address
@@ -125,5 +129,6 @@ s end
 FACTS = shell(FACTS_SCRIPT, timeout=45.0)  # seconds; each section has its own shorter timeout
 SMART = shell(SMART_SCRIPT, timeout=240.0)  # an unresponsive disk takes 13 s
 UPDATES = shell(UPDATES_SCRIPT, timeout=75.0)
-# Older recordings store the output of UPDATES under the digest of the script that was used at the time.
+# Older recordings store the outputs under the digests of the scripts that were used at the time.
+LEGACY_FACTS_RECORDING_KEY = Command(("sh", "-c", "<3ffdbcbe3bca3cbc>", "sh"))
 LEGACY_UPDATES_RECORDING_KEY = Command(("sh", "-c", "<b25f1b135acbab42>", "sh"))

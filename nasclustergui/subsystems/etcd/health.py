@@ -39,8 +39,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
     member_nodes = tuple(member.node or member.label for member in offline)
     if (state.members or state.members_require_root) and not state.has_leader:
         text = _(
-            "The configuration cannot be changed and heartbeats are unavailable. "
-            "Files on the volumes remain accessible."
+            "The configuration cannot be changed and heartbeats are unavailable. GlusterFS does not depend on etcd."
         )
         if state.members:
             needed = ngettext("{n} is required for quorum.", "{n} are required for quorum.", state.quorum.majority)

@@ -262,6 +262,7 @@ class StatusReading:
         queried_bricks: The bricks that were queried, whether or not a status came back.
         disconnected_peers: The UUIDs of the peers that each node lists as disconnected.
         stopped_heal_daemons: The UUIDs of the peers whose self-heal daemon has stopped.
+        working_disks: The node and path of each brick whose disk was seen to work.
         error: Why the latest attempt failed, or "". `hint` says what to do.
         blocking_nodes: The nodes that GlusterFS was waiting for.
         hung_nodes: The nodes of `blocking_nodes` on which only glusterd hangs.
@@ -283,6 +284,7 @@ class StatusReading:
     queried_bricks: frozenset[BrickKey] = frozenset()
     disconnected_peers: Mapping[str, frozenset[str]] = field(default_factory=dict)
     stopped_heal_daemons: frozenset[str] = frozenset()
+    working_disks: frozenset[tuple[str, str]] = frozenset()
     error: str = ""
     hint: str = ""
     blocking_nodes: tuple[str, ...] = ()

@@ -6,10 +6,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
-from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import short_time
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.full_bricks import is_full
 from nasclustergui.subsystems.gluster.model import (
     Brick,
+    DiskFault,
     GlusterState,
     Peer,
     PeerState,
@@ -17,6 +20,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
+from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.quorum_rules import (
     Access,
     brick_set_access,
@@ -72,7 +76,8 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
         return [_with_causes(_quorum_problem(volume, state), absent)]
     access = volume_access(volume)
     if len(access) > 1 and all(set_state is Access.NONE for set_state in access):
-        return [_with_causes(_no_access_problem(volume, offline_bricks, state), _hosts(offline_bricks))]
+        problem = _with_disk_faults(_no_access_problem(volume, offline_bricks, state), volume, offline_bricks)
+        return [_with_causes(problem, _hosts(offline_bricks))]
     problems = []
     for number, brick_set in enumerate(volume.brick_sets, 1):
         offline = [brick for brick in brick_set if brick.online is False]
@@ -80,7 +85,7 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
             tolerates_another_failure = tolerated_failures(volume, number - 1, state.peers) > 0
             advice = _recovery_advice(volume, offline, state)
             problem = _set_problem(volume, number, offline, tolerates_another_failure, *advice)
-            problems.append(_with_causes(problem, _hosts(offline)))
+            problems.append(_with_causes(_with_disk_faults(problem, volume, offline), _hosts(offline)))
     return problems
 
 
@@ -93,6 +98,57 @@ def _with_causes(problem: Problem, nodes: Iterable[str]) -> Problem:
     names = tuple(sorted(set(nodes)))
     peer_problems = (f"gluster/peer/{names[0]}",) if len(names) == 1 else ()
     return replace(problem, caused_by_nodes=names, caused_by_problems=peer_problems)
+
+
+def _with_disk_faults(problem: Problem, volume: Volume, offline_bricks: Sequence[Brick]) -> Problem:
+    """Name the failed and full disks in the title, and describe the failed ones first."""
+    nodes_by_cause = group_by_key(
+        (cause, brick.node_or_host) for brick in offline_bricks if (cause := _disk_cause(volume, brick))
+    )
+    if not nodes_by_cause:
+        return problem
+    causes = (cause.format(nodes=summarize_names(dict.fromkeys(nodes))) for cause, nodes in nodes_by_cause.items())
+    descriptions = dict.fromkeys(brick.disk_fault.description for brick in offline_bricks if brick.disk_fault)
+    return replace(
+        problem,
+        title=f"{problem.title} ({', '.join(causes)})",
+        text=join_sentences(*descriptions, problem.text),
+        covered_paths=tuple((brick.node, brick.path) for brick in offline_bricks if _disk_cause(volume, brick)),
+    )
+
+
+def _disk_cause(volume: Volume, brick: Brick) -> str:
+    """Return what is wrong with an offline brick's disk, with the placeholder {nodes}, or "".
+
+    A full disk is a cause too, because a brick stops when its health check cannot write.
+    """
+    if brick.disk_fault is None:
+        return _("full disk on {nodes}") if is_full(volume, brick) else ""
+    causes = {
+        BrickFault.DISK_ERRORS: _("failed disk on {nodes}"),
+        BrickFault.NOT_MOUNTED: _("disk not mounted on {nodes}"),
+        BrickFault.READ_ONLY: _("read-only disk on {nodes}"),
+    }
+    return causes.get(brick.disk_fault.kind, _("brick data missing on {nodes}"))
+
+
+def disk_fault_label(fault: DiskFault) -> str:
+    """Return the status of a brick with this fault, in a word or two."""
+    labels = {
+        BrickFault.DISK_ERRORS: _("Disk errors"),
+        BrickFault.NOT_MOUNTED: _("Not mounted"),
+        BrickFault.READ_ONLY: _("Read-only"),
+    }
+    return labels.get(fault.kind, _("Data missing"))
+
+
+def _disk_fault_advice(brick: Brick, fault: DiskFault) -> str:
+    advice = {
+        BrickFault.DISK_ERRORS: _("Replace the disk of {brick}. Restarting the brick does not help."),
+        BrickFault.NOT_MOUNTED: _("Mount the disk of {brick} and start the brick, or replace the disk."),
+        BrickFault.READ_ONLY: _("Replace the disk of {brick}, or repair its file system and mount it read-write."),
+    }
+    return advice.get(fault.kind, _("Mount the right disk for {brick}, or reset the brick.")).format(brick=brick.name)
 
 
 def _disconnected_peers(state: GlusterState) -> list[Peer]:
@@ -157,8 +213,11 @@ def _recovery_advice(
         "The bricks start with glusterd."
     )
     todo = [bring_online.format(nodes=", ".join(disconnected))] if disconnected else []
-    any_on_connected_peer = any(brick.host_uuid not in peers_by_uuid for brick in offline_bricks)
-    if hung := [brick for brick in offline_bricks if brick.hung]:
+    todo += [_disk_fault_advice(brick, brick.disk_fault) for brick in offline_bricks if brick.disk_fault]
+    startable = [brick for brick in offline_bricks if brick.host_uuid not in peers_by_uuid and not brick.disk_fault]
+    if full := [brick for brick in startable if is_full(volume, brick)]:
+        todo.append(_("Free up space or inodes on the disks of {bricks}.").format(bricks=_brick_names(full)))
+    if hung := [brick for brick in startable if brick.hung]:
         text = ngettext(
             (
                 "{bricks} is hung: its process exists but is not responding. "
@@ -171,18 +230,24 @@ def _recovery_advice(
             len(hung),
         )
         todo.append(text.format(bricks=_brick_names(hung)))
-    elif orphaned := [brick for brick in offline_bricks if brick.has_orphaned_process]:
+    elif orphaned := [brick for brick in startable if brick.has_orphaned_process]:
         text = ngettext(
             "{bricks} is running, but glusterd has lost track of it. Start the offline bricks to reconnect it.",
             "{bricks} are running, but glusterd has lost track of them. Start the offline bricks to reconnect them.",
             len(orphaned),
         )
         todo.append(text.format(bricks=_brick_names(orphaned)))
-    elif any_on_connected_peer:
-        todo += [_("If the node is online, start the offline bricks."), _("If the disk has failed, replace the brick.")]
+    elif startable:
+        todo.append(_("Start the offline bricks. If they stop again, read their logs in /var/log/glusterfs/bricks."))
     if any(brick.online is not False for brick in volume.bricks):
         todo.append(_("Until then, do not reboot other nodes that host bricks of {volume}.").format(volume=volume.name))
-    if any_on_connected_peer:
+    if failed := next((brick for brick in offline_bricks if brick.disk_fault), None):
+        if volume.active_task is not None:  # bricks cannot be replaced until the task has ended
+            return tuple(todo), Action("nodes.disks", failed.node, _("Show disks"))
+        return tuple(todo), Action("gluster.failed-disk", volume.name, _("Replace failed disk…"))
+    if full and full[0].node:  # the bricks would stop again
+        return tuple(todo), Action("nodes.disks", full[0].node, _("Show disks"))
+    if startable:
         return tuple(todo), Action("gluster.start-force", volume.name, _("Start offline bricks…"))
     peer = peers_by_uuid[offline_bricks[0].host_uuid]
     return tuple(todo), Action("gluster.peers", peer.name, _("Show peer"))
@@ -219,7 +284,7 @@ def _set_problem(
         else _("One more node failure may interrupt access.")
     )
     offline_text = _("Offline: {bricks}.").format(bricks=_brick_names(offline_bricks))
-    text = " ".join((_("Clients are unaffected."), tolerance, offline_text))
+    text = " ".join((_("The set still has quorum."), tolerance, offline_text))
     severity = Severity.WARN if tolerates_another_failure else Severity.CRITICAL
     online, total = online_and_total_replicas(volume, brick_set)
     title = _degraded_title(volume, all_replicas_online=online == total)

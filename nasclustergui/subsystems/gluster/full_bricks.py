@@ -11,22 +11,47 @@ from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 
 DEFAULT_RESERVE_PERCENT = 1  # default of storage.reserve
+# Without a reserve, a file system refuses writes while it still reports a few free blocks.
+UNUSABLE_BYTES = 512 * 1024
+
+
+def reserved_bytes(volume: Volume, brick: Brick) -> int:
+    """Return the free space at which the brick refuses writes. storage.reserve is a percentage, or from 100 a size."""
+    value = volume.options.get("storage.reserve", "").strip().removesuffix("%")
+    try:
+        reserve = float(value) if value.replace(".", "", 1).isdecimal() else parse_size(value)
+    except ValueError:
+        reserve = DEFAULT_RESERVE_PERCENT
+    return int(reserve if reserve >= 100 else (brick.size or 0) * reserve / 100)
+
+
+def has_no_space(volume: Volume, brick: Brick) -> bool:
+    if not brick.size or brick.free is None:
+        return False
+    return brick.free <= (reserved_bytes(volume, brick) or UNUSABLE_BYTES)
 
 
 def is_full(volume: Volume, brick: Brick) -> bool:
-    """Return whether the brick is out of inodes or has no more free space than storage.reserve.
+    """Return whether the brick is out of inodes or has no more free space than storage.reserve."""
+    return bool(brick.inodes and brick.inodes_free == 0) or has_no_space(volume, brick)
 
-    That option is a percentage, or a size if it is above 100.
-    """
-    if brick.inodes and brick.inodes_free == 0:
-        return True
-    if not brick.size or brick.free is None:
-        return False
-    try:
-        reserve = parse_size(volume.options.get("storage.reserve", "").strip().removesuffix("%"))
-    except ValueError:
-        reserve = DEFAULT_RESERVE_PERCENT
-    return brick.free <= (reserve if reserve > 100 else brick.size * reserve / 100)
+
+def full_bricks(volume: Volume) -> list[Brick]:
+    """Return the full bricks that are not offline."""
+    return [brick for brick in volume.bricks if brick.online is not False and is_full(volume, brick)]
+
+
+def sets_without_space(volume: Volume) -> list[tuple[Brick, ...]]:
+    """Return the sets that have enough bricks online, but refuse writes because too many of them are full."""
+    full = full_bricks(volume)
+    if not full:
+        return []
+    online = [brick for brick in volume.bricks if brick.online is not False]
+    return [
+        brick_set
+        for brick_set in volume.brick_sets
+        if _is_writable(volume, brick_set, online, full=[]) and not _is_writable(volume, brick_set, online, full)
+    ]
 
 
 def _is_writable(volume: Volume, brick_set: tuple[Brick, ...], online: list[Brick], full: list[Brick]) -> bool:

@@ -6,7 +6,8 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.units import format_count, format_percent, format_size
+from nasclustergui.core.units import format_count
+from nasclustergui.subsystems.gluster.bitrot.health import corruption_problem
 from nasclustergui.subsystems.gluster.brick_health import (
     brick_problems,
     rejected_peers_with_unknown_bricks,
@@ -31,8 +32,10 @@ from nasclustergui.subsystems.gluster.model import (
     Volume,
     VolumeStatus,
 )
+from nasclustergui.subsystems.gluster.options.health import write_restriction_notices
+from nasclustergui.subsystems.gluster.quota.health import quota_problems
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
-from nasclustergui.subsystems.gluster.space import fullest_set_usage
+from nasclustergui.subsystems.gluster.space_health import space_problem
 from nasclustergui.subsystems.gluster.versions import format_versions, group_by_version, major_versions, upgrade_advice
 
 
@@ -46,13 +49,16 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             candidates = (
                 _with_heal_causes(_heal_problem(volume, state), offline_brick_problems),
                 *(task_problem(volume, task) for task in volume.tasks),
-                _space_problem(volume),
+                space_problem(volume),
+                corruption_problem(volume),
                 _thin_arbiter_problem(volume),
             )
             detected += offline_brick_problems
             detected += [problem for problem in candidates if problem is not None]
             detected += unknown_brick_problems(volume, state)
             detected += client_problems(volume)
+            detected += quota_problems(volume)
+            detected += write_restriction_notices(volume)
     detected += peer_connection_problems(state)
     detected += heal_daemon_problems(state)
     detected += blocked_port_problems(state)
@@ -207,7 +213,7 @@ def _disconnected_text(peer: Peer, state: GlusterState) -> str:
     ]
     if bricks and all(brick.online for brick in bricks):
         text = _(
-            "The peer's bricks are still serving files, but GlusterFS rejects some configuration changes until "
+            "The peer's bricks are still running, but GlusterFS rejects some configuration changes until "
             "glusterd is running there again."
         )
     elif any(brick.online is not False for brick in bricks):
@@ -303,7 +309,7 @@ def task_problem(volume: Volume, task: Task) -> Problem | None:
         ),
     }[task.kind]
     if task.state is TaskState.RUNNING:
-        text = _("Files remain readable and writable, but the bricks are under higher load.")
+        text = _("The bricks are under higher load until it finishes.")
         advice: tuple[str, ...] = (_("Do not reboot nodes of this volume until the operation has finished."),)
         return volume_problem(
             volume,
@@ -363,10 +369,7 @@ def _pending_removal_problem(volume: Volume, task: Task, key: str) -> Problem:
             volume, key, severity=Severity.WARN, title=title, text=blocks_rebalance, advice=advice, action=stop
         )
     title = _("Volume {volume}: brick removal did not migrate all files")
-    text = (
-        _("The remaining files are still on their bricks and accessible to clients. None were lost.")
-        + f" {blocks_rebalance}"
-    )
+    text = _("The remaining files are still on their bricks. None were lost.") + f" {blocks_rebalance}"
     advice = (
         _("Bring all bricks of {volume} back online, and free up space on the remaining bricks.").format(
             volume=volume.name
@@ -409,33 +412,3 @@ def _thin_arbiter_problem(volume: Volume) -> Problem | None:
         action=Action("gluster.quorum", volume.name, _("Show quorum")),
     )
     return replace(problem, caused_by_nodes=(volume.thin_arbiter_node or host,))
-
-
-def _space_problem(volume: Volume) -> Problem | None:
-    usage = fullest_set_usage(volume)
-    if usage is None or not usage.nearly_full:
-        return None
-    text = _("{brick} is the fullest brick, with {percent} used. Writes will fail once it is full.").format(
-        brick=usage.brick.name, percent=format_percent(100 * usage.used_fraction)
-    )
-    title = _("Volume {volume} is nearly full")
-    if len(volume.brick_sets) > 1:
-        title = _("A set of volume {volume} is nearly full")
-        if volume.available_bytes is not None:
-            text += " " + _("The volume has {free} free in total.").format(free=format_size(volume.available_bytes))
-    advice = (_("Add bricks and rebalance, or delete files."),)
-    return volume_problem(
-        volume,
-        key="full",
-        severity=Severity.WARN,
-        title=title,
-        text=text,
-        advice=advice,
-        action=_add_space_action(volume),
-    )
-
-
-def _add_space_action(volume: Volume) -> Action:
-    if volume.active_task is not None:  # bricks cannot be added until the task has ended
-        return Action("gluster.show", volume.name, _("Show volume"))
-    return Action("gluster.add-brick", volume.name, _("Add bricks…"))

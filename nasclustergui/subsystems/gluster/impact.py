@@ -9,9 +9,10 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.client_health import client_effects
-from nasclustergui.subsystems.gluster.full_bricks import full_brick_effects
+from nasclustergui.subsystems.gluster.full_bricks import full_brick_effects, sets_without_space
 from nasclustergui.subsystems.gluster.health import task_problem
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.options.health import is_read_only
 from nasclustergui.subsystems.gluster.quorum_rules import Access, has_server_quorum_enabled, peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.rebalance.meter import create_rebalance_meter
 from nasclustergui.subsystems.gluster.safety import (
@@ -51,6 +52,7 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
         ]
         effects += client_effects(_without_disks(volume, scenario), state, scenario)
         effects += full_brick_effects(volume, scenario)
+        effects += _corruption_effects(volume, scenario)
         yield from effects
         if not any(effect.harm >= Harm.UNKNOWN for effect in effects):
             available.append(volume.name)
@@ -62,6 +64,8 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
             "{volumes} would remain readable and writable",
             len(available),
         )
+        if any(_refuses_writes(volume) for volume in affected if volume.name in available):
+            title = ngettext("{volumes} would keep its quorum", "{volumes} would keep their quorum", len(available))
         text = (
             _("During the outage, {volumes} could not tolerate another node failure.").format(
                 volumes=summarize_names(without_redundancy)
@@ -72,6 +76,33 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
         harm = Harm.REDUCED_REDUNDANCY if without_redundancy else Harm.NONE
         needed = frozenset[str]().union(*without_redundancy.values())
         yield FailureEffect(harm, title.format(volumes=summarize_names(available)), text, surviving_nodes=needed)
+
+
+def _refuses_writes(volume: Volume) -> bool:
+    quota = volume.quota
+    return bool(
+        sets_without_space(volume) or quota.reached_limits or quota.nodes_without_daemon or is_read_only(volume)
+    )
+
+
+def _corruption_effects(volume: Volume, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    """Yield an effect if a set would have to rely on bricks that hold corrupted copies."""
+    if volume.scrub.corrupted_count == volume.scrub.unreadable_count:
+        return
+    needed: list[str] = []
+    for brick_set in volume.brick_sets:
+        data_bricks = [brick for brick in brick_set if brick.online is not False and not brick.arbiter]
+        remaining = [brick.name for brick in data_bricks if not _is_lost(brick, scenario)]
+        corrupted = [name for name in remaining if name in volume.scrub.bricks]
+        if len(remaining) < len(data_bricks) and len(remaining) - len(corrupted) < volume.data_bricks_per_set:
+            needed += corrupted
+    if needed:
+        yield FailureEffect(
+            Harm.OUTAGE,
+            _("Corrupted files of {volume} may have no good copy left").format(volume=volume.name),
+            _("The scrubber has found corrupted copies on {bricks}.").format(bricks=summarize_names(needed)),
+            _("Heal the files from their good copies."),
+        )
 
 
 def _is_lost(brick: Brick, scenario: FailureScenario) -> bool:
@@ -280,6 +311,8 @@ def _explain_set_loss(
         reason = _("The thin arbiter is not responding.")
         advice = _("Check whether glusterfsd is running on {nodes}.")
         return join_sentences(text, reason), advice.format(nodes=host)
+    if faults := [brick.disk_fault for brick in brick_set if brick.disk_fault and not _is_lost(brick, scenario)]:
+        return join_sentences(text, faults[0].description), _("First repair or replace that disk.")
     if hung := [brick.name for brick in brick_set if brick.hung and not _is_lost(brick, scenario)]:
         reason = ngettext("{bricks} is not responding.", "{bricks} are not responding.", len(hung)).format(
             bricks=summarize_names(hung)

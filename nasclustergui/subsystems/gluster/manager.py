@@ -38,6 +38,7 @@ from nasclustergui.subsystems.gluster.drivers import (
 )
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter
 from nasclustergui.subsystems.gluster.follow import TaskProgressWaiter
+from nasclustergui.subsystems.gluster.inspection.watch import BrickInspectionWatch
 from nasclustergui.subsystems.gluster.liveness.watch import LivenessWatch
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
@@ -115,6 +116,7 @@ class GlusterManager(Manager[GlusterState]):
         )
         self._traffic = TrafficMonitor(partial(read_profile_counters, self.pool))
         self._liveness = LivenessWatch(self.pool)
+        self._inspections = BrickInspectionWatch(self.pool)
 
     @record_and_replay
     def read(self, job: Job, status_timeout: float = POLL_STATUS_TIMEOUT) -> GlusterState:
@@ -150,7 +152,8 @@ class GlusterManager(Manager[GlusterState]):
         merged = self._with_heal_progress(merged, reading.read_at)
         if not reading.error:
             self._liveness.start_if_due(merged)
-        merged = tuple(map(self._liveness.findings.apply, merged))
+        self._inspections.start_if_due(merged, reading.working_disks)
+        merged = tuple(self._inspections.apply(self._liveness.findings.apply(volume)) for volume in merged)
         self._volumes = merged = assemble.reuse_unchanged(self._volumes, merged)
         self._split_brain_watch.check_stuck_volumes(merged)
         self._traffic.sample_if_due(merged)
@@ -193,12 +196,14 @@ class GlusterManager(Manager[GlusterState]):
         return replace(state, volumes=assemble.with_split_brain(state.volumes, self._split_brain_watch.counts))
 
     def _read_with_liveness(self, job: Job, status_timeout: float) -> GlusterState:
-        """Read the state, including the result of a liveness probe that is due or running."""
-        findings = self._liveness.findings
+        """Read the state, including the results of the liveness probes and inspections that are due or running."""
+        findings = self._liveness.findings, self._inspections.findings
         state = self.read(job, status_timeout=status_timeout)
         self._liveness.wait(job)
+        self._inspections.wait(job)
         blocked_ports = self._liveness.ports.blocked_ports(state.volumes)
-        is_current = self._liveness.findings == findings and state.blocked_ports == blocked_ports
+        has_same_findings = (self._liveness.findings, self._inspections.findings) == findings
+        is_current = has_same_findings and state.blocked_ports == blocked_ports
         return state if is_current else self.read(job)
 
     def disconnected_nodes(self, job: Job) -> frozenset[str]:
@@ -320,6 +325,7 @@ class GlusterManager(Manager[GlusterState]):
         self._status_cache.expire()
         self._peer_resolver.expire()
         self._liveness.mark_due()
+        self._inspections.mark_due()
 
     def _expire_after_change(self, *, is_volume_change: bool) -> None:
         """Expire the cached status after a command.
@@ -328,6 +334,7 @@ class GlusterManager(Manager[GlusterState]):
         """
         self._definitions.invalidate_cache()
         self._status_cache.expire()
+        self._inspections.mark_due()
         if not is_volume_change:
             self._peer_resolver.expire()
 
@@ -336,6 +343,7 @@ class GlusterManager(Manager[GlusterState]):
         self._split_brain_watch.close()
         self._traffic.close()
         self._liveness.close()
+        self._inspections.close()
 
     def _with_tasks(self, volumes: tuple[Volume, ...], name: str, job: Job) -> tuple[Volume, ...]:
         """Return the volumes, with freshly read tasks for the named one."""

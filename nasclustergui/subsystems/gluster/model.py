@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import pgettext
 from nasclustergui.core.stored import stored_as
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 
 
 class VolumeType(StrEnum):
@@ -113,6 +114,14 @@ class Peer:
         return self.node or self.hostnames[0]
 
 
+@dataclass(frozen=True)
+class DiskFault:
+    """Why a brick cannot use its disk. `description` says it in a sentence."""
+
+    kind: BrickFault
+    description: str
+
+
 @stored_as(
     has_orphaned_process="lost", split_brain_count="split_brain", status_pending="awaited", missing_changes="lacks"
 )
@@ -130,6 +139,7 @@ class Brick:
         port: The port of its process; None while it is offline, like `pid`.
         has_orphaned_process: The process is running but glusterd reports it as offline, so new clients cannot connect.
         hung: glusterd reports it as online but it ignores pings. Clients cannot use it, so `online` is False.
+        disk_fault: What is wrong with its disk. `online` is False then, even while its process still runs.
         size: The size of its file system in bytes. `free`, `inodes` and `inodes_free` also describe the file system.
         heal_pending: The number of entries pending heal that this brick lists.
         split_brain_count: The number of entries in split-brain.
@@ -156,6 +166,7 @@ class Brick:
     split_brain_count: int | None = None
     missing_changes: MissingChanges | None = None
     hung: bool = False
+    disk_fault: DiskFault | None = None
 
     @cached_property
     def name(self) -> str:
@@ -166,6 +177,11 @@ class Brick:
     def node_or_host(self) -> str:
         """The node name, or the host name if the node is not in the profile."""
         return self.node or self.host
+
+    @property
+    def runs_on_failed_disk(self) -> bool:
+        """Whether its disk has failed, but GlusterFS has not stopped its process yet."""
+        return self.disk_fault is not None and self.pid is not None
 
     @property
     def inodes_used(self) -> int | None:
@@ -211,6 +227,45 @@ class BlockedPort:
     host: str
     port: int
     tested_from: str
+
+
+@dataclass(frozen=True)
+class ReachedQuota:
+    """A directory that has reached its hard limit, which is in bytes or in files and directories."""
+
+    path: str
+    limit: int
+    is_object_limit: bool = False
+
+
+@dataclass(frozen=True)
+class QuotaEnforcement:
+    """Where quotas stop writes to a volume.
+
+    Attributes:
+        nodes_without_daemon: The nodes whose quota daemon is not running, if the volume has any limit.
+        read_error: Why no brick could be read, or "".
+    """
+
+    reached_limits: tuple[ReachedQuota, ...] = ()
+    nodes_without_daemon: tuple[str, ...] = ()
+    read_error: str = ""
+
+
+@dataclass(frozen=True)
+class ScrubFindings:
+    """The files of a volume that the scrubber has marked as corrupted.
+
+    Attributes:
+        unreadable_count: How many of them have too few good copies or fragments online.
+        bricks: The names of the bricks that hold the corrupted copies.
+        read_error: Why no brick could be read, or "".
+    """
+
+    corrupted_count: int = 0
+    unreadable_count: int = 0
+    bricks: tuple[str, ...] = ()
+    read_error: str = ""
 
 
 @stored_as(run_time_seconds="seconds")
@@ -305,6 +360,8 @@ class Volume:
     thin_arbiter_node: str = ""
     thin_arbiter_online: bool | None = None
     partly_connected_clients: tuple[PartlyConnectedClient, ...] = ()
+    quota: QuotaEnforcement = QuotaEnforcement()
+    scrub: ScrubFindings = ScrubFindings()
 
     @property
     def set_size(self) -> int:

@@ -10,6 +10,8 @@ from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.core.units import format_size_pair
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import NodeComponent
+from nasclustergui.subsystems.gluster.brick_health import disk_fault_label
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
@@ -106,8 +108,15 @@ def _brick_component(node: str, volume: Volume, brick: Brick, indispensable: boo
         tooltip=f"{node}:{brick.path}",
         repair_action=_replacement_action(volume, brick),
         outage_affects_users=True,
+        disk_error=_disk_error(brick),
         removal_blocker=_("{node} hosts bricks. Remove it from the cluster instead.").format(node=node),
     )
+
+
+def _disk_error(brick: Brick) -> str:
+    """Return what is wrong with the file system that the brick should be on, or "" if that works."""
+    faults = (BrickFault.DISK_ERRORS, BrickFault.NOT_MOUNTED, BrickFault.READ_ONLY)
+    return brick.disk_fault.description if brick.disk_fault and brick.disk_fault.kind in faults else ""
 
 
 def _brick_status(volume: Volume, brick: Brick, indispensable: bool) -> tuple[str, str]:
@@ -115,6 +124,8 @@ def _brick_status(volume: Volume, brick: Brick, indispensable: bool) -> tuple[st
         return "stopped", _("Stopped")
     if brick.online is None:
         return "unknown", _("Unknown")
+    if brick.disk_fault:
+        return "critical", disk_fault_label(brick.disk_fault)
     if brick.hung:
         return "critical", _("Not responding")
     if brick.has_orphaned_process:
@@ -191,7 +202,7 @@ def _describe_access_without(
         Availability.NONE: _("Without this node, all files of {volumes} are inaccessible."),
         Availability.PARTIAL: _("Without this node, some files of {volumes} are inaccessible."),
         Availability.READ: _("Without this node, the files of {volumes} are read-only."),
-        Availability.FULL: _("The files of {volumes} remain accessible without this node."),
+        Availability.FULL: _("The other nodes have enough bricks of {volumes} for quorum."),
     }
     by_availability: dict[Availability, list[str]] = {availability: [] for availability in texts}
     for volume_impact in node_loss_impact(state, offline_nodes).volumes:

@@ -115,7 +115,10 @@ class StatusReader:
             before=replace(before, queried_bricks=brick_keys(started), versions=versions),
             job=job,
         )
-        reading = replace(reading, disconnected_peers=dict(self._disconnected_peers))
+        working_disks = frozenset(
+            (node, path) for node, sample in self._samples.items() for path in sample.paths_with_working_disk
+        )
+        reading = replace(reading, disconnected_peers=dict(self._disconnected_peers), working_disks=working_disks)
         if disconnected:
             self.on_partial_reading(reading)  # do not let disconnected nodes delay the result of the others
         return replace(reading, brick_processes=self._read_processes(disconnected, job))
@@ -387,7 +390,7 @@ class StatusReader:
 
 
 def _blocked_by_hung_glusterd(hung: Sequence[str]) -> BlockingNodes:
-    text = _("glusterd on {nodes} is not responding, which blocks GlusterFS commands. Clients are unaffected.")
+    text = _("glusterd on {nodes} is not responding, which blocks GlusterFS commands.")
     hint = _("Restart it there (systemctl restart glusterd). Its bricks may be interrupted briefly.")
     return BlockingNodes(tuple(hung), text.format(nodes=", ".join(hung)), hint, tuple(hung))
 

@@ -123,7 +123,7 @@ def _brick_member(volume: Volume, brick: Brick, scenario: FailureScenario) -> To
 def _brick_status(volume: Volume, brick: Brick, scenario: FailureScenario) -> tuple[str, str]:
     if volume.status is not VolumeStatus.STARTED:
         return "stopped", _("stopped")
-    if _is_on_failed_disk(brick, scenario):
+    if brick.disk_fault or _is_on_failed_disk(brick, scenario):
         return "critical", _("disk failed")
     if brick.online is None:
         return "unknown", _("unknown")

@@ -64,7 +64,7 @@ def test_offline_node_reports_file_impact_then_steps() -> None:
     assert problem.title == "node2 is not responding"
     assert problem.text.startswith(
         "Without this node, some files of dist are inaccessible. "
-        "The files of rep remain accessible without this node. No response"
+        "The other nodes have enough bricks of rep for quorum. No response"
     )
     assert problem.advice == (
         "Check the node's power and network connection, then its SSH server.",

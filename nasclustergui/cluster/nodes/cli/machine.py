@@ -236,6 +236,8 @@ def _filesystem_rows(facts: MachineFacts) -> TableRows:
     lines: TableRows = [(_("File system"), _("Type"), _("Size"), _("Used"), _("Inodes used"), _("Note"))]
     for item in facts.filesystems or ():
         remark = _("read-only") if item.read_only else ""
+        if item.has_io_errors:
+            remark = _("I/O errors")
         used = format_percent(item.used_percent)
         inodes = format_percent(item.inodes_percent)
         lines.append((item.mount, item.type, format_size(item.size), used, inodes, remark))

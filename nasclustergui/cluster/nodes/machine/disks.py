@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from nasclustergui.cluster.nodes.machine.health import components_on_disk
+from nasclustergui.cluster.nodes.machine.health import components_on_disk, disk_errors
 from nasclustergui.cluster.nodes.machine.status_text import health_label, smart_unavailable_text, warning_signs
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import (
     DASH,
     NBSP,
@@ -31,7 +31,7 @@ _EMPTY_SMART_CELLS = (EMPTY_CELL,) * 6
 
 
 class DisksView(TableWithNote):
-    """The table of disks. Its note reports SMART problems."""
+    """The table of disks. Its note reports failed disks and SMART problems."""
 
     def __init__(self) -> None:
         space_columns = [
@@ -69,7 +69,8 @@ class DisksView(TableWithNote):
         if self.survey is not None:
             rows = [_with_contents(row, self.survey) for row in rows]
         self.tree.update_rows(rows if node.online else list(map(as_stale, rows)))
-        self._general_note = _general_note(facts, reading.smart)
+        errors = disk_errors(state, node.name)
+        self._general_note = (join_sentences(*errors), "critical") if errors else _general_note(facts, reading.smart)
         self._update_note()
 
 
@@ -220,11 +221,20 @@ def _array_row(array: RaidArray) -> Row:
     return Row(f"array/{array.name}", cells)
 
 
+def _filesystem_status_cell(item: MountedFileSystem) -> Cell:
+    if item.has_io_errors:
+        return Cell(_("I/O errors"), CellKind.STATE, state=DisplayState.CRITICAL)
+    if item.read_only:
+        return Cell(_("Read-only"), CellKind.STATE, state=DisplayState.WARNING)
+    if item.free == 0 or item.inodes_percent == 100:
+        return Cell(_("Full") if item.free == 0 else _("No inodes left"), CellKind.STATE, state=DisplayState.WARNING)
+    return Cell(DASH if item.read_only is None else _("Writable"), color_role="text_secondary")
+
+
 def _filesystem_row(item: MountedFileSystem) -> Row:
-    writable = Cell(DASH if item.read_only is None else _("Writable"), color_role="text_secondary")
     cells = (
         Cell(item.mount, CellKind.NAME, "database", f"{item.type} · {item.source}"),
-        Cell(_("Read-only"), CellKind.STATE, state=DisplayState.WARNING) if item.read_only else writable,
+        _filesystem_status_cell(item),
         Cell(format_size(item.size), CellKind.NUMBER),
         _usage_cell(item.used_percent, _usage_text(item)),
         _usage_cell(item.inodes_percent),

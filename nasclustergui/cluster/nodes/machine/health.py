@@ -25,6 +25,8 @@ def machine_problems(state: ClusterState) -> tuple[Problem, ...]:
             problems.extend(_disk_problems(state, name, reading, smart))
         for array in reading.facts.raid_arrays if reading.facts is not None else ():
             problems.extend(_array_problems(name, array))
+        if reading.facts is not None:
+            problems.extend(_file_system_problems(state, name, reading.facts))
     return (*problems, *_clock_problems(state))
 
 
@@ -57,6 +59,32 @@ def components_on_disk(
         for component in state.components_on(node)
         if component.path and find_mount_point(component.path, known) in disk.mounts
     )
+
+
+def disk_errors(state: ClusterState, node: str) -> tuple[str, ...]:
+    """Return the faults of the node's disks that the subsystems have noticed, each as a sentence."""
+    return tuple(dict.fromkeys(component.disk_error for component in state.components_on(node) if component.disk_error))
+
+
+def _file_system_problems(state: ClusterState, node: str, facts: MachineFacts) -> Iterator[Problem]:
+    """Report the file systems that return errors, except those whose subsystem reports that itself."""
+    failed = [item for item in facts.filesystems or () if item.has_io_errors]
+    if not failed:
+        return
+    mounts = [item.mount for item in facts.filesystems or ()]
+    reported = {find_mount_point(part.path, mounts) for part in state.components_on(node) if part.disk_error}
+    for item in failed:
+        if item.mount not in reported:
+            yield Problem(
+                key=f"nodes/{node}/file-system/{item.mount}",
+                severity=Severity.WARN,
+                title=_("{mount} on {node} returns I/O errors").format(mount=item.mount, node=node),
+                text=_("The file system on {device} can be neither read nor written.").format(device=item.source),
+                advice=(_("Read the kernel log, then repair the file system or replace the disk."),),
+                action=_show_disks_action(node),
+                subject=node,
+                hidden_by_outage_of=node,
+            )
 
 
 def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: SmartData) -> Iterator[Problem]:

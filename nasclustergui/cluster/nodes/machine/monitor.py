@@ -7,6 +7,7 @@ from functools import partial
 
 from PySide6.QtCore import QObject, QTimer, Signal
 
+from nasclustergui.cluster.nodes.machine.health import disk_errors
 from nasclustergui.core.job import Job
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.details.read import MachineInspector
@@ -36,6 +37,7 @@ class MachineMonitor(QObject):
         self._names: tuple[str, ...] = ()
         self._online: frozenset[str] = frozenset()
         self._running_jobs: dict[tuple[str, str], Job] = {}
+        self._disk_errors: dict[str, tuple[str, ...]] = {}
         self._closed = False
         read_all = lambda job: machines.read_all(sorted(self._online), job)  # noqa: E731
         self._poller = Poller(jobs, read_all, POLL_INTERVAL_MS, name="machines", deadline_ms=DEADLINE_MS, parent=self)
@@ -48,12 +50,17 @@ class MachineMonitor(QObject):
         return {name: reading for name, reading in latest if reading is not None}
 
     def set_state(self, state: ClusterState) -> None:
-        """Track the nodes, and schedule a poll when one comes online."""
+        """Track the nodes, and schedule a poll when one comes online. Read a node whose disk fails or recovers."""
         self._names = tuple(node.name for node in state.nodes.nodes)
         online = frozenset(node.name for node in state.nodes.nodes if node.online)
         if online - self._online and not self._delayed_poll.isActive():
             self._delayed_poll.start(FIRST_POLL_DELAY_MS)
         self._online = online
+        for name in online:
+            errors = disk_errors(state, name)
+            if errors != self._disk_errors.get(name, ()) and (name, "facts") not in self._running_jobs:
+                self._disk_errors[name] = errors
+                self._read(name, "facts", self._inspector.read_facts)
 
     def reset(self) -> None:
         """Discard the cache after a jump in a recording, and poll again once the user stops dragging."""

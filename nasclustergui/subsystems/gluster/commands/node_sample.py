@@ -40,6 +40,7 @@ printf '%s\n%s\nend\n' "$sample" "$(stat -f -c 'size %s %b %f %c %d %n' "$@" 2>/
 MAX_FREE_SPACE_JITTER = 256 * 1024  # bytes
 MAX_FREE_SPACE_JITTER_FRACTION = 0.001  # of the free space, so that a nearly full brick is exact
 EMPTY_INDEX = "empty-index "
+WORKING_DISK = "working-disk "
 # Only the oldest match is glusterd itself. Its children, such as hook scripts, briefly have the same name.
 GLUSTERD_PROCESS = re.compile(r"^\s*(\d+) glusterd\s", re.MULTILINE)
 VOLUME_PROCESS = re.compile(r"^\s*(\d+) .*? --volfile-id[ =](\S+)(?:.* --brick-name (\S+))?")
@@ -69,6 +70,7 @@ class BrickNodeSample:
     """A sample of one node. `fingerprint` changes whenever a process starts or ends, or a task changes state.
 
     `paths_with_empty_heal_index` has the paths of the bricks that were seen to have no entries pending heal.
+    `paths_with_working_disk` has those of the bricks that could be listed and are not mounted read-only.
     `disconnected_peers` has the UUIDs of the peers to which this node's glusterd has no connection.
     """
 
@@ -77,6 +79,7 @@ class BrickNodeSample:
     paths_with_empty_heal_index: frozenset[str] = frozenset()
     disconnected_peers: frozenset[str] = frozenset()
     brick_processes: BrickProcesses = field(default_factory=BrickProcesses)
+    paths_with_working_disk: frozenset[str] = frozenset()
 
     def without_jitter(self, previous: BrickNodeSample) -> BrickNodeSample:
         """Return this sample with the previous sizes where they are nearly the same."""
@@ -109,9 +112,12 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
     fingerprint = [f"glusterd {oldest[1]}"] if oldest else []
     spaces: dict[str, BrickSpace] = {}
     empty_indices: set[str] = set()
+    working_disks: set[str] = set()
     for line in lines[:-1]:
         if line.startswith(EMPTY_INDEX):
             empty_indices.add(line.removeprefix(EMPTY_INDEX))
+        elif line.startswith(WORKING_DISK):
+            working_disks.add(line.removeprefix(WORKING_DISK))
         elif line.startswith("size "):
             match = SIZE_LINE.fullmatch(line)
             if match is None:
@@ -129,6 +135,7 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
         paths_with_empty_heal_index=frozenset(empty_indices),
         disconnected_peers=frozenset(DISCONNECTED_PEER.findall(result.stdout)),
         brick_processes=BrickProcesses.from_command_lines(result.stdout),
+        paths_with_working_disk=frozenset(working_disks),
     )
 
 

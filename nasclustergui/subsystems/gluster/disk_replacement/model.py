@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from nasclustergui.core.disks import READ_ONLY_OPTIONS
 from nasclustergui.core.stored import stored_as
 
 FULL_PERCENT = 99.0  # percent of space or inodes; GlusterFS refuses writes when 1 % is left
@@ -68,7 +69,7 @@ class BrickStorageState:
 
     @property
     def read_only(self) -> bool:
-        return self.mount is not None and "ro" in self.mount.options
+        return self.mount is not None and not READ_ONLY_OPTIONS.isdisjoint(self.mount.options)
 
     @property
     def has_old_content(self) -> bool:

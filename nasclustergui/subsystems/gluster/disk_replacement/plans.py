@@ -158,7 +158,7 @@ def plan_reset(
     name = brick.name
     if phase is ResetPhase.START:
         return _plan_stop(volume, diagnosis, state, cluster, only_copy=only_good_copy, accepted=accepted_risks)
-    if phase is ResetPhase.COMMIT and brick.online:
+    if phase is ResetPhase.COMMIT and (brick.online or brick.runs_on_failed_disk):
         text = _("Brick {brick} is still running.").format(brick=name)
         hint = _("Take it offline first with “reset-brick … start”.")
         raise InvalidInput(text, hint=hint)

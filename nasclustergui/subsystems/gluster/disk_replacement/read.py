@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -111,6 +111,8 @@ def inspect_destination(pool: Pool, state: GlusterState, brick: str, job: Job) -
 
 def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorageState) -> BrickDiagnosis:
     """Diagnose a brick, reporting its most severe known fault."""
+    if brick.runs_on_failed_disk:
+        brick = replace(brick, online=True)
     brick_set = volume.brick_set_of(brick.name)
     number = volume.brick_sets.index(brick_set) + 1 if brick_set else 1
     fault = _find_fault(state, volume, brick, storage)

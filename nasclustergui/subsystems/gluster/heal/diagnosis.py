@@ -245,8 +245,8 @@ def _progress_finding(context: HealContext) -> HealFinding:
     pending = context.heal_pending or 0
     title = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=format_count(pending))
     if estimate.seconds_left_range is None or not estimate.rate:
-        return HealFinding(HealCause.HEALING, Severity.BUSY, title, _("No estimate yet. Clients keep working."))
-    text = _("{rate} entries per minute, {time} left. Clients keep working.")
+        return HealFinding(HealCause.HEALING, Severity.BUSY, title, _("No estimate yet."))
+    text = _("{rate} entries per minute, {time} left.")
     text = text.format(rate=format_count(estimate.rate * 60), time=estimate_text(*estimate.seconds_left_range))
     return HealFinding(
         cause=HealCause.HEALING,

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
-from nasclustergui.subsystems.gluster.brick_health import online_and_total_replicas
+from nasclustergui.subsystems.gluster.brick_health import disk_fault_label, online_and_total_replicas
+from nasclustergui.subsystems.gluster.full_bricks import full_bricks, sets_without_space
 from nasclustergui.subsystems.gluster.heal.model import has_redundancy
 from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, volume_access
@@ -131,6 +133,8 @@ def brick_badge(brick: Brick, started: bool) -> StatusBadge:
         return StatusBadge("stopped", _("Stopped"))
     if brick.online is None:
         return StatusBadge("unknown", _("Unknown"))
+    if brick.disk_fault:
+        return StatusBadge("critical", disk_fault_label(brick.disk_fault))
     if brick.hung:
         return StatusBadge("critical", _("Not responding"))
     if brick.has_orphaned_process:
@@ -158,6 +162,7 @@ def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
         return StatusBadge("stopped", label)
     return (
         _failure_badge(volume, peers)
+        or _data_badge(volume)
         or _unknown_badge(volume)
         or _activity_badge(volume)
         or _unknown_backlog_badge(volume, volume.brick_sets)
@@ -181,6 +186,23 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if volume.thin_arbiter_online is False:
         return StatusBadge("warn", _("Degraded"), _("Thin arbiter"))
     return None
+
+
+def _data_badge(volume: Volume) -> StatusBadge | None:
+    """Return the badge of a volume that refuses writes or has corrupted files although its bricks are online."""
+    if sets_without_space(volume):
+        return StatusBadge("critical", _("Full"))
+    if nodes := volume.quota.nodes_without_daemon:
+        return StatusBadge("critical", _("No quota daemon"), ", ".join(nodes))
+    paths = [printable(reached.path) for reached in volume.quota.reached_limits]
+    if "/" in paths:
+        return StatusBadge("critical", _("Quota reached"))
+    if n := volume.scrub.corrupted_count:
+        files = ngettext("{n} file", "{n} files", n).format(n=format_count(n))
+        return StatusBadge("critical" if volume.scrub.unreadable_count else "warn", _("Corrupted"), files)
+    if full := full_bricks(volume):
+        return StatusBadge("warn", _("Brick full"), full[0].name)
+    return StatusBadge("warn", _("Quota reached"), summarize_names(paths)) if paths else None
 
 
 def _access_label(volume: Volume) -> str:

@@ -58,7 +58,7 @@ def availability_text(impact: VolumeImpact) -> str:
         )
         return text.format(n=format_count(n))
     if all(brick_set.up_count == brick_set.brick_count for brick_set in impact.sets):
-        return _("Clients are unaffected.")
+        return _("All bricks of the volume are online.")
     redundant = any(brick_set.brick_count > 1 for brick_set in impact.sets)
     return (
         _("Stays readable and writable. Files written in the meantime must be healed afterwards.") if redundant else ""

@@ -148,7 +148,7 @@ def _running_findings(
             _("No file has been completed for {time}").format(time=format_duration(int(idle_seconds))),
             text,
         )
-    text = _("Files remain readable and writable. The bricks and the network are under higher load until it finishes.")
+    text = _("The bricks and the network are under higher load until it finishes.")
     yield RebalanceFinding(Severity.BUSY, _("Files are being migrated"), text)
 
 

@@ -55,7 +55,7 @@ def describe_first_set(found: GlusterState) -> tuple[str, str, set[Availability]
 def test_node_failure_takes_down_all_its_bricks_of_a_set() -> None:
     found = state(with_bricks(backup(), DOWN), peers=[peer(n) for n in (1, 2, 3)])
     text, page, panel = describe_first_set(found)
-    assert text == "Clients are unaffected. One more node failure may interrupt access."
+    assert text == "The set still has quorum. One more node failure may interrupt access."
     assert page == "no redundancy left"
     assert panel == {Availability.FULL, Availability.NONE}  # node1 may fail completely, but neither of the other nodes
     assert find_problems(found)[0].severity is Severity.CRITICAL
@@ -92,13 +92,16 @@ def test_server_quorum_limits_fault_tolerance() -> None:
     found = state(with_bricks(wide, DOWN), peers=peers)
     text, page, panel = describe_first_set(found)
     assert (text, page) == (
-        "Clients are unaffected. The set can tolerate one more node failure.",
+        "The set still has quorum. The set can tolerate one more node failure.",
         "tolerates 1 failure",
     )
     assert panel == {Availability.FULL}
     away = replace(found, peers=(*found.peers[:5], peer(6, PeerState.DISCONNECTED), *found.peers[6:]))
     text, page, panel = describe_first_set(away)
-    assert (text, page) == ("Clients are unaffected. One more node failure may interrupt access.", "no redundancy left")
+    assert (text, page) == (
+        "The set still has quorum. One more node failure may interrupt access.",
+        "no redundancy left",
+    )
     assert panel == {Availability.NONE}
 
 

@@ -238,10 +238,7 @@ def test_hung_glusterd_on_other_node_is_identified(made: ManagerFactory) -> None
 
     pool.nodes.script = answer
     state = read(made(pool))
-    assert (
-        state.status_error
-        == "glusterd on node3 is not responding, which blocks GlusterFS commands. Clients are unaffected."
-    )
+    assert state.status_error == "glusterd on node3 is not responding, which blocks GlusterFS commands."
     assert "node3" in state.node_errors
 
 

@@ -192,7 +192,7 @@ def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanne
     if quorum.has_quorum:
         text = _("Enough members are running, but they cannot reach each other. Check port 2380 between them.")
         return ProblemBanner(DisplayState.CRITICAL, title, text)
-    text = _("etcd rejects writes; files on the volumes remain accessible. Start {members}.").format(members=offline)
+    text = _("etcd rejects writes. Start {members}.").format(members=offline)
     if survivor is not None:
         text += " " + _("Force a new cluster from {member} only if the offline members are permanently lost.").format(
             member=survivor.label

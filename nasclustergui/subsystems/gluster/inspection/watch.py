@@ -1,0 +1,140 @@
+"""Repeat the inspections of the bricks in the background, so that a poll never waits for a hung disk."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Generic, TypeVar
+
+from nasclustergui.core.errors import Cancelled
+from nasclustergui.core.job import Job
+from nasclustergui.subsystems.gluster.bitrot.read import is_enabled as is_bitrot_enabled
+from nasclustergui.subsystems.gluster.inspection.corruption import read_scrub_findings
+from nasclustergui.subsystems.gluster.inspection.disks import bricks_to_examine, read_disk_faults, with_disk_faults
+from nasclustergui.subsystems.gluster.inspection.quotas import read_quota_enforcement
+from nasclustergui.subsystems.gluster.model import DiskFault, QuotaEnforcement, ScrubFindings, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
+
+K = TypeVar("K")
+V = TypeVar("V")
+
+# seconds between two readings
+DISK_INTERVAL = 12.0
+QUOTA_INTERVAL = 20.0
+SCRUB_INTERVAL = 60.0
+MAX_BUSY_FRACTION = 0.25  # Slow readings, such as those of thousands of quota limits, are repeated less often.
+ONE_OFF_TIMEOUT = 8.0  # seconds that a one-off reading waits for the inspections
+
+
+class RepeatedReading(Generic[K, V]):
+    """Holds the latest result of a reading, of which at most one runs at a time. Thread-safe."""
+
+    def __init__(self, name: str, interval: float) -> None:
+        self.result: Mapping[K, V] = {}
+        self._name = name
+        self._interval = interval
+        self._job = Job(name, unlisted=True)
+        self._lock = threading.Lock()
+        self._idle = threading.Event()
+        self._idle.set()
+        self._subjects: frozenset[Hashable] = frozenset()
+        self._due_at = 0.0
+
+    def start_if_due(self, subjects: Collection[Hashable], read: Callable[[Job], Mapping[K, V]]) -> None:
+        """Start a reading if the interval has passed or there is a new subject. Without subjects, none is needed."""
+        with self._lock:
+            if not self._idle.is_set() or self._job.cancelled:
+                return
+            if not subjects:
+                self.result = {}
+                self._subjects = frozenset()
+                return
+            if self._subjects.issuperset(subjects) and time.monotonic() < self._due_at:
+                return
+            self._subjects = frozenset(subjects)
+            self._idle.clear()
+        threading.Thread(target=self._run, args=(read,), daemon=True, name=f"gluster-{self._name}").start()
+
+    def wait(self, deadline: float, job: Job) -> None:
+        """Wait for the running reading, until at most this monotonic time. Raises Cancelled."""
+        while not self._idle.wait(0.1) and time.monotonic() < deadline:
+            job.raise_if_cancelled()
+
+    def mark_due(self) -> None:
+        with self._lock:
+            self._subjects = frozenset()
+
+    def close(self) -> None:
+        self._job.cancel()
+
+    def _run(self, read: Callable[[Job], Mapping[K, V]]) -> None:
+        started_at = time.monotonic()
+        try:
+            self.result = read(self._job)
+        except Cancelled:
+            pass
+        finally:
+            with self._lock:
+                duration = time.monotonic() - started_at
+                self._due_at = started_at + max(self._interval, duration / MAX_BUSY_FRACTION)
+                self._idle.set()
+
+
+class BrickInspectionWatch:
+    """Keeps the failed disks, reached quotas and corrupted files of a pool up to date. Thread-safe."""
+
+    def __init__(self, pool: Pool) -> None:
+        self._pool = pool
+        self._disks = RepeatedReading[tuple[str, int | None], DiskFault]("disks", DISK_INTERVAL)
+        self._quotas = RepeatedReading[str, QuotaEnforcement]("quotas", QUOTA_INTERVAL)
+        self._scrubs = RepeatedReading[str, ScrubFindings]("scrubs", SCRUB_INTERVAL)
+        self._readings = (self._disks, self._quotas, self._scrubs)
+
+    def start_if_due(self, volumes: Sequence[Volume], working_disks: Collection[tuple[str, str]]) -> None:
+        """Start the readings that are due. The bricks at the (node, path) in `working_disks` need no examination."""
+        started = [volume for volume in volumes if volume.status is VolumeStatus.STARTED]
+        suspects = bricks_to_examine(started, working_disks)
+        self._disks.start_if_due(
+            {(brick.name, brick.pid) for brick in suspects}, partial(read_disk_faults, self._pool, started, suspects)
+        )
+        with_quota = [volume for volume in started if is_quota_enabled(volume.options)]
+        self._quotas.start_if_due(_online_bricks(with_quota), partial(read_quota_enforcement, self._pool, with_quota))
+        scrubbed = [volume for volume in started if is_bitrot_enabled(volume)]
+        self._scrubs.start_if_due(_online_bricks(scrubbed), partial(read_scrub_findings, self._pool, scrubbed))
+
+    def apply(self, volume: Volume) -> Volume:
+        """Return the volume with the latest findings."""
+        if volume.status is not VolumeStatus.STARTED:
+            return volume
+        if is_quota_enabled(volume.options) and (quota := self._quotas.result.get(volume.uuid)):
+            volume = replace(volume, quota=quota)
+        if is_bitrot_enabled(volume) and (scrub := self._scrubs.result.get(volume.uuid)):
+            volume = replace(volume, scrub=scrub)
+        return with_disk_faults(volume, self._disks.result)
+
+    @property
+    def findings(self) -> tuple[object, ...]:
+        """A value that changes whenever a reading has found something else."""
+        return tuple(reading.result for reading in self._readings)
+
+    def wait(self, job: Job) -> None:
+        """Wait a limited time for the running readings. Raises Cancelled."""
+        deadline = time.monotonic() + ONE_OFF_TIMEOUT
+        for reading in self._readings:
+            reading.wait(deadline, job)
+
+    def mark_due(self) -> None:
+        for reading in self._readings:
+            reading.mark_due()
+
+    def close(self) -> None:
+        for reading in self._readings:
+            reading.close()
+
+
+def _online_bricks(volumes: Sequence[Volume]) -> set[str]:
+    return {brick.name for volume in volumes for brick in volume.bricks if brick.online}

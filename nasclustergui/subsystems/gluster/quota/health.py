@@ -1,0 +1,62 @@
+"""Problems of volumes on which quotas stop writes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.text import printable
+from nasclustergui.core.units import format_count, format_size
+from nasclustergui.subsystems.gluster.brick_health import volume_problem
+from nasclustergui.subsystems.gluster.model import ReachedQuota, Volume
+
+
+def quota_problems(volume: Volume) -> Iterator[Problem]:
+    show_quotas = Action("gluster.quota", volume.name, _("Show quotas"))
+    for reached in volume.quota.reached_limits:
+        yield _reached_limit_problem(volume, reached, show_quotas)
+    if nodes := volume.quota.nodes_without_daemon:
+        yield volume_problem(
+            volume,
+            key="writes/quotad",
+            severity=Severity.CRITICAL,
+            title=_("Volume {volume}: the quota daemon is not running on {nodes}"),
+            text=_("The bricks there cannot check the limits, so writes to directories with a limit hang."),
+            advice=(_("Click “Start daemon…” on the volume's “Quotas” tab, or start the volume with “force”."),),
+            action=show_quotas,
+            urgency=Urgency.SERVICE_OUTAGE,
+            nodes=summarize_names(nodes),
+        )
+    if volume.quota.read_error:
+        yield volume_problem(
+            volume,
+            key="quota-unknown",
+            severity=Severity.UNKNOWN,
+            title=_("Volume {volume}: quota usage is unknown"),
+            text=volume.quota.read_error,
+            advice=(),
+            action=show_quotas,
+        )
+
+
+def _reached_limit_problem(volume: Volume, reached: ReachedQuota, action: Action) -> Problem:
+    if reached.is_object_limit:
+        text = _("The limit is {limit} files and directories. Creating another one fails with “Disk quota exceeded”.")
+        text = text.format(limit=format_count(reached.limit))
+    else:
+        text = _("The limit is {limit}. Writes fail with “Disk quota exceeded”.")
+        text = text.format(limit=format_size(reached.limit))
+    advice = (_("Raise the limit, or delete files."),)
+    if reached.path != "/":
+        path = printable(reached.path)
+        title = _("Volume {volume}: {path} has reached its quota")
+        return volume_problem(volume, f"quota{path}", Severity.WARN, title, text, advice, action, path=path)
+    title = (
+        _("Volume {volume} has reached its quota: clients cannot create files")
+        if reached.is_object_limit
+        else _("Volume {volume} has reached its quota: clients cannot write")
+    )
+    return volume_problem(
+        volume, "writes/quota", Severity.CRITICAL, title, text, advice, action, urgency=Urgency.SERVICE_OUTAGE
+    )

@@ -1,0 +1,159 @@
+"""Faults that leave every brick process running. A mounted client is the judge of what `status` must say."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import pytest
+
+from nasclustergui.core.command import Result
+from nasclustergui.machines.details import parse, scripts
+from tests.lab.cluster import Lab
+from tests.lab.monitored_app import MonitoredApp
+from tests.lab.procs import wait_until
+from tests.lab.program import PROGRAM
+
+pytestmark = pytest.mark.lab
+LAB = {"nodes": 3, "disks": 2, "etcd": False}
+NODES = (1, 2, 3)
+TIMEOUT = 90
+REPLICA = "replica 3 " + " ".join(f"node{n}:/bricks/d1/NAME" for n in NODES)
+TWO_DISPERSE_SETS = "disperse 3 " + " ".join(f"node{n}:/bricks/d{disk}/NAME" for disk in (1, 2) for n in NODES)
+FILL_TO_RESERVE = "fallocate -l $(($(df --output=avail -B1 /bricks/d1 | tail -1) - 4000000)) /bricks/d1/fill"
+USE_ALL_INODES = "xfs_growfs -m 1 /bricks/d1; mkdir /bricks/d1/fill; cd /bricks/d1/fill; seq 30000 | xargs touch"
+
+
+def gluster(lab: Lab, *lines: str) -> None:
+    for line in lines:
+        command = f"gluster --mode=script volume {line}"
+        lab.sh(1, f"{command} || {{ sleep 2; {command}; }}")  # the lock may be busy
+
+
+@contextmanager
+def mounted_volume(lab: Lab, name: str, layout: str = REPLICA) -> Iterator[None]:
+    create = f"create {name} {layout.replace('NAME', name)}"
+    # Without health checks, no brick stops by itself.
+    options = "performance.write-behind off storage.health-check-interval 0"
+    gluster(lab, create, f"set {name} {options}", f"start {name}")
+    lab.sh(1, f"mount -t glusterfs node1:/{name} /mnt")
+    try:
+        yield
+    finally:
+        lab.sh(1, "umount -l /mnt")
+        gluster(lab, f"stop {name} force", f"delete {name}")
+
+
+def can_write(lab: Lab, directory: str = "") -> bool:
+    script = f'dd if=/dev/zero of="/mnt{directory}/$(date +%s%N)" bs=100k count=5 conv=fsync'
+    return lab.sh(1, script, check=False).returncode == 0
+
+
+def write_until_refused(lab: Lab, directory: str = "") -> None:
+    assert wait_until(lambda: not can_write(lab, directory), TIMEOUT, pause=0.1)
+
+
+def wait_for_problems(lab: Lab, *keys: str) -> list[dict[str, Any]]:
+    """Run `status` until the problems of the volumes and disks are exactly these, and return them."""
+    problems: list[dict[str, Any]] = []
+
+    def has_them() -> bool:
+        output = lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), "status", "--json", check=False).stdout
+        problems[:] = [
+            item for item in json.loads(output)["problems"] if not item["key"].endswith(("/heal", "/memory"))
+        ]
+        return sorted(item["key"] for item in problems) == sorted(keys)
+
+    assert wait_until(has_them, TIMEOUT, pause=1), problems
+    return problems
+
+
+@pytest.mark.parametrize(
+    ("name", "layout"),
+    [("replica", REPLICA), pytest.param("ec", TWO_DISPERSE_SETS, marks=pytest.mark.long)],
+    ids=["replica", "disperse"],
+)
+def test_reached_quotas(cluster: Lab, name: str, layout: str) -> None:
+    with mounted_volume(cluster, name, layout):
+        cluster.sh(1, "mkdir -p '/mnt/home/an na' /mnt/few")
+        settings = ("enable", "soft-timeout 0", "hard-timeout 0")
+        limits = ("limit-usage / 6MB", "limit-usage '/home/an na' 2MB", "limit-objects /few 3")
+        gluster(cluster, *(f"quota {name} {words}" for words in (*settings, *limits)))
+        write_until_refused(cluster, "/home/an na")
+        write_until_refused(cluster, "/few")
+        assert can_write(cluster)
+        write_until_refused(cluster)
+        directories = (f"gluster/{name}/quota/few", f"gluster/{name}/quota/home/an na")
+        worst, *_others = wait_for_problems(cluster, f"gluster/{name}/writes/quota", *directories)
+        assert worst["title"] == f"Volume {name} has reached its quota: clients cannot write"
+
+
+@pytest.mark.long
+def test_stopped_quota_daemon(cluster: Lab) -> None:
+    with mounted_volume(cluster, "limited"):
+        gluster(cluster, "quota limited enable", "quota limited limit-usage / 1GB")
+        wait_for_problems(cluster)
+        cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")
+        (problem,) = wait_for_problems(cluster, "gluster/limited/writes/quotad")
+        assert problem["title"].endswith("not running on node2")
+
+
+@pytest.mark.parametrize(
+    ("name", "fault", "title"),
+    [
+        ("space", FILL_TO_RESERVE, "Volume space is full: clients cannot write"),
+        pytest.param(
+            "inodes",
+            USE_ALL_INODES,
+            "Volume inodes has no inodes left: clients cannot create files",
+            marks=pytest.mark.long,
+        ),
+    ],
+    ids=["space", "inodes"],
+)
+def test_full_volume_is_one_problem(cluster: Lab, name: str, fault: str, title: str) -> None:
+    with mounted_volume(cluster, name):
+        try:
+            for node in NODES:
+                cluster.sh(node, fault, check=False)
+            write_until_refused(cluster)
+            (problem,) = wait_for_problems(cluster, f"gluster/{name}/writes/space")
+            assert (problem["severity"], problem["title"]) == ("critical", title)
+        finally:
+            for node in NODES:
+                cluster.sh(node, "rm -r /bricks/d1/fill; xfs_growfs -m 25 /bricks/d1", check=False)
+
+
+@pytest.mark.long
+def test_failed_disks_show_before_glusterfs_notices(cluster: Lab) -> None:
+    """Runs last, since it leaves a disk dead."""
+    with mounted_volume(cluster, "disk"), MonitoredApp.on(cluster) as app:
+
+        def titles_with_button() -> str:
+            problems = (problem for problem in app.controller.problems if problem.action)
+            return " ".join(problem.title for problem in problems if problem.action.id == "gluster.failed-disk")
+
+        faults = (
+            ("mount -o remount,ro,bind /bricks/d1", "read-only disk on node2", "mount -o remount,rw,bind /bricks/d1"),
+            (
+                "mount --bind /bricks/d1 /mnt && umount -l /bricks/d1",
+                "disk not mounted on node2",
+                "mount --bind /mnt /bricks/d1",
+            ),
+        )
+        for fault, cause, repair in faults:
+            cluster.sh(2, fault)
+            app.wait(lambda cause=cause: cause in titles_with_button(), cause, TIMEOUT)
+            cluster.sh(2, repair)
+            app.wait(lambda: not titles_with_button(), "the recovery", TIMEOUT)
+
+        cluster.sh(2, "xfs_io -x -c shutdown /bricks/d1")
+        app.wait(lambda: "failed disk on node2" in titles_with_button(), "the dead disk", TIMEOUT)
+        (problem,) = wait_for_problems(cluster, "gluster/disk/set/1")
+        assert problem["title"] == "Volume disk: 2 of 3 replicas online (failed disk on node2)"
+        facts = parse.parse_facts("node2", Result(0, cluster.exec(2, *scripts.FACTS.argv).stdout))
+        failed = {item.mount for item in facts.filesystems or () if item.has_io_errors}
+        assert failed
+        assert failed <= {"/bricks/d1", "/mnt"}
