@@ -117,8 +117,10 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
         case ["gluster", "peers"]:
             row = storage.pool_section("peers").tree.current_row()  # type: ignore[attr-defined]
             assert (page, row.cells[0].text) == (storage, subject)
-        case ["gluster", "split-brain" | "healing" | "rebalancing" | "quorum" | "clients"]:
+        case ["gluster", "split-brain" | "healing" | "rebalancing" | "quorum" | "clients" | "quota" | "bitrot"]:
             assert (page, storage.volume_page.volume_name) == (storage, subject)
+        case ["gluster", "options"]:
+            assert (page, storage.volume_page.volume_name) == (storage, subject.partition("/")[0])
         case ["config", "members"] if subject:
             section = space.services["etcd"].section("members")
             assert section.tree.current_row().cells[0].text == subject  # type: ignore[attr-defined]

@@ -110,8 +110,9 @@ def test_stopped_glusterd_is_reported(app: MonitoredApp, cluster: Lab, output: P
     glusterd(app, cluster, "stop", 1)
     app.wait_for_alert("Volume dist: clients cannot access some of the files")
     app.wait_for_alert("Peer node1 is disconnected")
-    assert "Bring node1 back online, or start glusterd there (systemctl enable --now glusterd)" in app.verdict_text()
-    assert "start glusterd there" in app.alert("Peer node1 is disconnected")
+    advice = "Start glusterd on node1 (systemctl enable --now glusterd)"
+    app.wait(lambda: advice in app.verdict_text(), "the advice for a node that is running")
+    assert "Start glusterd on node1" in app.alert("Peer node1 is disconnected")
     app.screenshot_pages(output, "glusterd-stopped")
     glusterd(app, cluster, "stop", 2, 3, 4)
     app.wait_for_alert("GlusterFS status is unavailable")

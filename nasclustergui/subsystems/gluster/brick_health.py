@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
@@ -155,10 +155,21 @@ def _disconnected_peers(state: GlusterState) -> list[Peer]:
     return [peer for peer in state.peers if peer.state is PeerState.DISCONNECTED]
 
 
+def reconnection_advice(nodes: Collection[str], state: GlusterState) -> tuple[str, ...]:
+    """Return how to reconnect these disconnected peers, whose bricks then start by themselves."""
+    advice = []
+    if running := [node for node in nodes if node in state.nodes_without_glusterd]:
+        text = _("Start glusterd on {nodes} (systemctl enable --now glusterd). If that fails, read its log.")
+        advice.append(text.format(nodes=", ".join(running)))
+    if others := [node for node in nodes if node not in running]:
+        text = _("Bring {nodes} back online, or start glusterd there (systemctl enable --now glusterd).")
+        advice.append(text.format(nodes=", ".join(others)))
+    return tuple(advice)
+
+
 def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
     disconnected = _disconnected_peers(state)
     peers = len(state.peers)
-    nodes = ", ".join(peer.name for peer in disconnected)
     needed = peers_needed_for_quorum(peers, volume.options)
     title = _("Volume {volume}: server quorum lost, clients have no access")
     text = _(
@@ -166,7 +177,7 @@ def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
         "GlusterFS has stopped the bricks to keep the replicas from diverging."
     ).format(connected=peers - len(disconnected), peers=peers, needed=needed)
     todo = (
-        _("Bring {nodes} back online, or start glusterd there (systemctl enable --now glusterd).").format(nodes=nodes),
+        *reconnection_advice([peer.name for peer in disconnected], state),
         _("The bricks start automatically as soon as {needed} peers are connected.").format(needed=needed),
     )
     action = Action("gluster.quorum", volume.name, _("Show quorum"))
@@ -208,11 +219,7 @@ def _recovery_advice(
     """Return the advice and the action for offline bricks. Only their own node's glusterd can start them."""
     peers_by_uuid = {peer.uuid: peer for peer in _disconnected_peers(state)}
     disconnected = dict.fromkeys(brick.node_or_host for brick in offline_bricks if brick.host_uuid in peers_by_uuid)
-    bring_online = _(
-        "Bring {nodes} back online, or start glusterd there (systemctl enable --now glusterd). "
-        "The bricks start with glusterd."
-    )
-    todo = [bring_online.format(nodes=", ".join(disconnected))] if disconnected else []
+    todo = list(reconnection_advice(disconnected, state))
     todo += [_disk_fault_advice(brick, brick.disk_fault) for brick in offline_bricks if brick.disk_fault]
     startable = [brick for brick in offline_bricks if brick.host_uuid not in peers_by_uuid and not brick.disk_fault]
     if full := [brick for brick in startable if is_full(volume, brick)]:

@@ -10,6 +10,7 @@ from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.bitrot.health import corruption_problem
 from nasclustergui.subsystems.gluster.brick_health import (
     brick_problems,
+    reconnection_advice,
     rejected_peers_with_unknown_bricks,
     status_read_problems,
     unknown_brick_problems,
@@ -88,7 +89,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
         case PeerState.DISCONNECTED:
             title = _("Peer {node} is disconnected")
             text = _disconnected_text(peer, state)
-            advice = (_("Bring {node} back online, or start glusterd there.").format(node=name),)
+            advice = reconnection_advice([name], state)
         case PeerState.JOINING:
             severity = Severity.BUSY
             title = _("Peer {node} is joining the pool")

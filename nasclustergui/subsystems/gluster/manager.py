@@ -180,6 +180,9 @@ class GlusterManager(Manager[GlusterState]):
                 sorted(peer_names[uuid] for uuid in reading.stopped_heal_daemons if uuid in peer_names)
             ),
             blocked_ports=self._liveness.ports.blocked_ports(merged),
+            nodes_without_glusterd=tuple(
+                node for node in disconnected if node in faults and not faults[node].unreachable
+            ),
         )
 
     def read_once(self, job: Job) -> GlusterState:

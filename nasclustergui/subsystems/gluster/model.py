@@ -534,6 +534,7 @@ class GlusterState:
         lost_peer_connections: Pairs of a node and a peer that it lists as disconnected, although the queried node is
             connected to both.
         stopped_heal_daemons: The nodes whose self-heal daemon is offline for some volume and is not just starting.
+        nodes_without_glusterd: The nodes of disconnected peers that can be reached, but whose glusterd does not answer.
     """
 
     volumes: tuple[Volume, ...] = ()
@@ -554,6 +555,7 @@ class GlusterState:
     lost_peer_connections: tuple[tuple[str, str], ...] = ()
     stopped_heal_daemons: tuple[str, ...] = ()
     blocked_ports: tuple[BlockedPort, ...] = ()
+    nodes_without_glusterd: tuple[str, ...] = ()
 
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)

@@ -321,3 +321,9 @@ def test_bricks_with_files_left_behind_are_not_announced_as_empty() -> None:
 def test_files_are_not_announced_as_healed_when_their_source_cannot_be_read() -> None:
     before = with_bricks(volume(nodes=(1, 2)), {"heal_pending": 40}, {"heal_pending": 0})
     assert not events_between(state(before), state(with_bricks(before, {"heal_pending": None})))
+
+
+def test_running_node_is_not_to_be_brought_online() -> None:
+    peers = (peer(1, PeerState.DISCONNECTED), peer(2), peer(3))
+    pool = state(with_bricks(volume(), {"online": False}), peers=peers, nodes_without_glusterd=("node1",))
+    assert {problem.advice[0].partition(" (")[0] for problem in find_problems(pool)} == {"Start glusterd on node1"}
