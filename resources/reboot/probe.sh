@@ -1,8 +1,8 @@
 # Prints what a node knows about its next shutdown and its next boot, as lines of "@TAG VALUE". Changes nothing.
-# Arguments: the reservation's file, "yes" to check fstab, then the units whose start at boot is in question.
+# Arguments: the reservation's file, "yes" to run the checks of next_boot.sh, then the units to check.
 export LC_ALL=C TZ=UTC SYSTEMD_PAGER=
 reservation=$1
-check_fstab=$2
+check_next_boot=$2
 shift 2
 echo "@boot $(cat /proc/sys/kernel/random/boot_id)"
 echo "@uptime $(cut -d ' ' -f 1 /proc/uptime)"
@@ -37,17 +37,9 @@ for unit; do
     echo "@unit $unit ${state:-none}$wanted_by"
 done
 
-# A local file system that systemd waits for in vain ends the boot in the emergency shell.
-if [ "$check_fstab" = yes ] && [ -f /etc/fstab ]; then
-    while read -r source target _type options _rest; do
-        case ",$options," in *,nofail,* | *,noauto,* | *,_netdev,* | *,x-systemd.automount,*) continue ;; esac
-        case $target in / | none | swap) continue ;; esac
-        case $source in
-            /dev/*) [ -e "$(printf '%b' "$source")" ] && continue ;;
-            UUID=* | LABEL=* | PARTUUID=* | PARTLABEL=*) findfs "$(printf '%b' "$source")" >/dev/null 2>&1 && continue ;;
-            *) continue ;;
-        esac
-        printf '@missing %s %s\n' "$source" "$target"
-    done </etc/fstab
+if [ "$check_next_boot" = yes ]; then
+    print_fstab_faults
+    print_module_faults
+    print_addresses
 fi
 echo "@end"

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
+from nasclustergui.cluster.reboot.addresses import lost_address_effect
 from nasclustergui.cluster.reboot.decision import RebootDecision
 from nasclustergui.cluster.reboot.probe import NodeProbe
 from nasclustergui.core.command import Command
@@ -95,14 +96,34 @@ def boot_readiness_effects(node: str, scan: NodeDaemons, probe: NodeProbe, clust
             yield FailureEffect(
                 Harm.OUTAGE, _not_started_title(unit, node), text, _("Start it from an enabled unit instead.")
             )
-    for source, mount_point in probe.missing_devices:
-        text = _("/etc/fstab mounts {source} at {path}, but that device does not exist.")
+    yield from _fstab_effects(node, probe)
+    if probe.missing_modules:
+        title = _("The kernel that {node} would boot lacks modules that are in use").format(node=node)
+        text = _("Kernel {release} does not have {modules}.")
         yield FailureEffect(
             Harm.OUTAGE,
-            _("{node} would boot into the emergency shell").format(node=node),
-            text.format(source=source, path=mount_point),
-            _("Correct or remove the entry, or add the nofail option."),
+            title,
+            text.format(release=probe.next_kernel, modules=summarize_names(probe.missing_modules)),
+            _("Install or build the modules for that kernel, for example with DKMS, and run depmod."),
         )
+
+
+def _fstab_effects(node: str, probe: NodeProbe) -> Iterator[FailureEffect]:
+    title = _("{node} would boot into the emergency shell").format(node=node)
+    for source, mount_point in probe.missing_devices:
+        text = _("/etc/fstab mounts {source} at {path}, but that device does not exist.")
+        advice = _("Correct or remove the entry, or add the nofail option.")
+        yield FailureEffect(Harm.OUTAGE, title, text.format(source=source, path=mount_point), advice)
+    for driver, source, mount_point in probe.network_devices:
+        text = _("/etc/fstab mounts {source} at {path}, but {driver} devices cannot be used that early in the boot.")
+        text = text.format(source=source, path=mount_point, driver=driver.upper())
+        yield FailureEffect(Harm.OUTAGE, title, text, _("Add the noauto option to the entry."))
+
+
+def login_address_effects(node: str, host: str, probe: NodeProbe) -> Iterator[FailureEffect]:
+    """Yield a reason if the address at which the application reaches the node would not come back."""
+    if probe.addresses.would_lose(host):
+        yield lost_address_effect(_("{node} would be unreachable after the reboot").format(node=node), host)
 
 
 def _not_started_title(name: str, node: str) -> str:

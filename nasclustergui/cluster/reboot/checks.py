@@ -14,7 +14,12 @@ from typing import Any
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.cluster.probes.reboot import probe_effects
-from nasclustergui.cluster.reboot.boot_readiness import boot_readiness_effects, daemon_units, without_dismissed_services
+from nasclustergui.cluster.reboot.boot_readiness import (
+    boot_readiness_effects,
+    daemon_units,
+    login_address_effects,
+    without_dismissed_services,
+)
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, decide_reboot
 from nasclustergui.cluster.reboot.probe import NodeProbe, probe_node
 from nasclustergui.cluster.reboot.reservation import Reservation, delete_reservation, write_reservation
@@ -110,6 +115,8 @@ def run_live_checks(
             continue
         scan, probes[name] = answer
         effects += boot_readiness_effects(name, scan, probes[name], session.profile.name)
+        if node_profile := session.profile.node(name):
+            effects += login_address_effects(name, node_profile.host, probes[name])
         effects += _shutdown_effects(name, probes[name], is_rebooting=name in nodes)
     for reservation in LiveCheckResults(probes=probes).reservations:
         is_own = reservation.user == session.user and set(nodes) <= set(reservation.boot_ids)
@@ -123,7 +130,7 @@ def _probe(
 ) -> tuple[NodeDaemons, NodeProbe]:
     node = session.nodes[name]
     scan = without_dismissed_services(read_daemons(node, job), name, state) if will_reboot else NodeDaemons()
-    return scan, probe_node(node, daemon_units(scan), job, check_fstab=will_reboot)
+    return scan, probe_node(node, daemon_units(scan), job, check_next_boot=will_reboot)
 
 
 def _check_subsystem(

@@ -8,10 +8,11 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from itertools import groupby
 
+from nasclustergui.cluster.reboot.addresses import BootAddresses, parse_addresses
 from nasclustergui.cluster.reboot.reservation import RESERVATION_FILE, Reservation, parse_reservation
 from nasclustergui.core.command import Result
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 
@@ -83,6 +84,9 @@ class NodeProbe:
         reservation: Its copy of the reboot reservation, or None if absent or expired.
         system_state: The output of `systemctl is-system-running`, or "" without systemd.
         missing_devices: The source and mount point of each fstab entry that would block the boot.
+        network_devices: The driver, source and mount point of each entry that does so since it needs the network.
+        next_kernel: The release of the kernel that will boot, or "" if it was not checked.
+        missing_modules: The kernel modules that are in use, and that this kernel lacks.
     """
 
     boot_id: str
@@ -91,12 +95,16 @@ class NodeProbe:
     shutdowns: tuple[ScheduledShutdown, ...] = ()
     units: Mapping[str, UnitState] = field(default_factory=dict)
     missing_devices: tuple[tuple[str, str], ...] = ()
+    network_devices: tuple[tuple[str, str, str], ...] = ()
+    next_kernel: str = ""
+    missing_modules: tuple[str, ...] = ()
+    addresses: BootAddresses = field(default_factory=BootAddresses)
 
 
-def probe_node(node: Node, units: Sequence[str], job: Job, *, check_fstab: bool = False) -> NodeProbe:
+def probe_node(node: Node, units: Sequence[str], job: Job, *, check_next_boot: bool = False) -> NodeProbe:
     """Probe the node, including whether `units` start at boot. Raises NasError."""
-    script = resource_text("reboot", "probe.sh")
-    args = (RESERVATION_FILE, "yes" if check_fstab else "no", *units)
+    script = load_compact_script("reboot", "next_boot.sh", "probe.sh")
+    args = (RESERVATION_FILE, "yes" if check_next_boot else "no", *units)
     command = replace(shell(script, *args), include_in_recording=False, read_only=True)
     return parse_probe(node.name, node.run(command, job))
 
@@ -113,6 +121,10 @@ def parse_probe(node: str, result: Result) -> NodeProbe:
             shutdowns=tuple(_parse_shutdowns(tags, now=float(tags["now"][0]), uptime=uptime)),
             units=dict(map(_parse_unit, tags.get("unit", ()))),
             missing_devices=tuple(map(_parse_missing_device, tags.get("missing", ()))),
+            network_devices=tuple(map(_parse_network_device, tags.get("network_device", ()))),
+            next_kernel=tags.get("kernel", [""])[0],
+            missing_modules=tuple(dict.fromkeys(tags.get("missing_module", ()))),
+            addresses=parse_addresses(tags),
         )
     except (KeyError, ValueError) as error:
         raise unexpected_output_error(node, result) from error
@@ -127,6 +139,11 @@ def _parse_unit(line: str) -> tuple[str, UnitState]:
 def _parse_missing_device(line: str) -> tuple[str, str]:
     source, _space, mount_point = line.partition(" ")
     return source, mount_point
+
+
+def _parse_network_device(line: str) -> tuple[str, str, str]:
+    driver, source, mount_point = line.split(" ", 2)
+    return driver, source, mount_point
 
 
 def _parse_shutdowns(tags: Mapping[str, Sequence[str]], *, now: float, uptime: float) -> Iterator[ScheduledShutdown]:
