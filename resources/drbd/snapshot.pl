@@ -95,6 +95,20 @@ sub mounts {
     return grep { m{^\d+ \d+ 147:| - \S+ /dev/drbd\d} } lines_of('/proc/self/mountinfo');
 }
 
+sub ext4_errors {
+    return map { (m{drbd(\d+)})[0] . ' ' . join '', lines_of($_) } bsd_glob('/sys/fs/ext4/drbd[0-9]*/errors_count');
+}
+
+sub read_only_fstab_paths {
+    return map { $_->[1] } grep { $_->[0] !~ /^#/ and $_->[3] =~ /(^|,)ro(,|$)/ } map { [split] } lines_of('/etc/fstab');
+}
+
+sub lacks_module {
+    my ($release) = map { /(\S+)/ } lines_of('/proc/sys/kernel/osrelease');
+    my @modules = map { lines_of("/lib/modules/$release/modules.$_") } 'dep', 'builtin';
+    return !grep { m{^[^:]*/drbd\.ko} } @modules;
+}
+
 sub holders {
     my @lines;
     for my $path (bsd_glob('/sys/block/drbd*/holders/*')) {
@@ -120,7 +134,8 @@ sub print_snapshot {
     my @versions = $version =~ /^9/ ? (90, 84, 83) : (84, 83);
     my ($main_file) = grep { -f } (map { "/etc/drbd-$_.conf" } @versions), '/etc/drbd.conf';
     %watched_paths = map { $_ => 1 } qw(
-        /etc/drbd.conf /etc/drbd-reactor.d /var/lib/pacemaker/cib/cib.xml /etc/systemd/system/multi-user.target.wants
+        /etc/drbd.conf /etc/drbd-reactor.d /var/lib/pacemaker/cib/cib.xml /etc/fstab
+        /etc/systemd/system/multi-user.target.wants
     );
     print join '',
         tagged('hostname', lines_of('/proc/sys/kernel/hostname')),
@@ -133,6 +148,9 @@ sub print_snapshot {
         tagged('generations', generations($version, @events)),
         tagged('kernel', @kernel_log),
         tagged('mount', mounts()),
+        tagged('ext4_errors', ext4_errors()),
+        tagged('read_only', read_only_fstab_paths()),
+        tagged('no_module', !$version && lacks_module() ? 'yes' : ()),
         tagged('holder', holders()),
         tagged('enabled', map { bsd_glob($_) } '/etc/systemd/system/*.wants/drbd*', '/etc/rc[2-5].d/S*drbd'),
         managed_resources(),

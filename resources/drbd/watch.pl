@@ -18,7 +18,8 @@ sub entries_of {
 # Changes when something happens for which DRBD sends no event.
 sub fingerprint {
     my @volume_roles = (grep { / volume:[1-9]/ } @events) ? map { / ro:(\w+)/ } lines_of('/proc/drbd') : ();
-    return join ' ', @volume_roles, @drbd_mounts, (map { entries_of($_) } @holder_folders), map { (stat)[1, 7, 10] } sort keys %watched_paths;
+    return join ' ', @volume_roles, @drbd_mounts, ext4_errors(), (map { entries_of($_) } @holder_folders),
+        map { (stat)[1, 7, 10] } sort keys %watched_paths;
 }
 
 sub bit_mask {

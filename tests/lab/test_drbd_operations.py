@@ -265,6 +265,95 @@ def test_incomplete_verification_is_not_a_clean_one(lab: Lab) -> None:
     assert command(lab, "wait", "r0")[0] == 0
 
 
+def can_write(lab: Lab) -> bool:
+    return not lab.sh(1, f"head -c 300k /dev/zero >{MOUNT_POINT}/test && sync", check=False).returncode
+
+
+def probe_failures(lab: Lab) -> str:
+    status, shown = run_json(lab, "probe")
+    assert "drbd/r0/0" in str(shown)
+    return str(shown) if status else ""
+
+
+@pytest.mark.long
+def test_probes_notice_a_frozen_full_or_failed_file_system(lab: Lab) -> None:
+    assert not probe_failures(lab)
+    lab.exec(1, "fsfreeze", "--freeze", MOUNT_POINT)
+    assert "no-response" in probe_failures(lab)
+    lab.exec(1, "fsfreeze", "--unfreeze", MOUNT_POINT)
+
+    lab.sh(1, f"cat /dev/zero >{MOUNT_POINT}/filler; sync")
+    assert "no-space" in probe_failures(lab)
+    lab.sh(1, f"rm {MOUNT_POINT}/filler && sync")
+
+    trigger_error = "echo test >/sys/fs/ext4/drbd0/trigger_fs_error"
+    lab.sh(1, f"mount -o remount,errors=continue {MOUNT_POINT} && {trigger_error}")
+    assert can_write(lab)
+    assert not probe_failures(lab)
+    assert command(lab, "show", "r0")[1]["status"] == "file-system-errors"
+    lab.sh(1, f"mount -o remount,errors=remount-ro {MOUNT_POINT} && {trigger_error}")
+    assert not can_write(lab)
+    assert "read-only" in probe_failures(lab)
+
+
+@pytest.mark.long
+def test_round_trip_follows_a_switch_over_that_waits_for_a_probe(lab: Lab) -> None:
+    profile = lab.profile_path.read_text()
+    try:
+        assert run_json(lab, "probe", "setup", "--yes")[0] == 0
+        # Like a probe, this keeps the file system busy while it holds the lock. It ends once the unmount waits.
+        wait = "until grep -q -- '-> FLOCK' /proc/locks; do sleep 1; done"
+        lab.sh(1, f'cd {MOUNT_POINT} && setsid flock -s /sys/block/drbd0 sh -c "{wait}" >/dev/null 2>&1 &')
+        assert command(lab, "switch-over", "r0", "node2", "--yes")[0] == 0
+        status, shown = run_json(lab, "probe")
+        assert status == 0
+        assert "round-trip" in str(shown)
+        assert not lab.exec(2, "ls", "-A", f"{MOUNT_POINT}/.nascluster-probe").stdout
+        assert run_json(lab, "probe", "remove", "--yes")[0] == 0
+        assert ".nascluster-probe" not in lab.exec(2, "ls", "-A", MOUNT_POINT).stdout
+    finally:
+        lab.profile_path.write_text(profile)
+
+
+@pytest.mark.long
+def test_reboot_check_reads_what_the_next_boot_needs(lab: Lab) -> None:
+    def reasons() -> str:
+        decision = run_json(lab, "node", "may-reboot", "node2")[1]
+        return str([reason for reason in decision["reasons"] if reason["answer"] != "go"] or "")
+
+    lab.sh(
+        2, f"systemctl enable drbd && echo '/dev/drbd0 {MOUNT_POINT} ext4 noauto' >>/etc/fstab", timeout=WAIT_SECONDS
+    )
+    assert not reasons()
+    lab.sh(2, "sed -i s/noauto/defaults/ /etc/fstab && mv $(modinfo -n drbd) /root")
+    lab.sh(2, "ip address add 10.77.0.92/24 dev eth0")
+    for n in (1, 2):
+        lab.sh(n, "sed -i s/10.77.0.12:/10.77.0.92:/ /etc/drbd.d/r0.res && drbdadm adjust r0", timeout=WAIT_SECONDS)
+    found = reasons()
+    for expected in ("DRBD devices cannot be used that early", "does not have drbd", "10.77.0.92 is in none"):
+        assert expected in found
+    lab.sh(2, "drbdadm down r0 && ip address delete 10.77.0.92/24 dev eth0")
+    assert "does not have its replication address" in str(command(lab, "show", "r0"))
+
+
+@pytest.mark.long
+def test_added_volume_gets_its_first_sync_and_a_small_file_system_grows(lab: Lab) -> None:
+    volumes = "volume 1 { device minor 1; disk /dev/vdc; meta-disk internal; } volume 0 { device /dev/drbd0;"
+    for n in (1, 2):
+        edit = f"s,device /dev/drbd0;,{volumes},; s,^  meta-disk internal;,& }},"
+        lab.exec(n, "sed", "-i", edit, "/etc/drbd.d/r0.res")
+        lab.sh(n, "drbdadm create-md r0/1 && drbdadm adjust r0", timeout=WAIT_SECONDS)
+    wait_for_status(lab, 1, "cs:Connected .*ds:Inconsistent/Inconsistent", minor=1)
+    assert command(lab, "show", "r0")[1]["status"] == "never-synced"
+    assert command(lab, "first-sync", "r0", "--yes", "--confirm", "r0")[0] == 0
+    wait_for_status(lab, 1, IN_SYNC, minor=1)
+
+    lab.sh(1, "mkfs.ext4 -q /dev/drbd1 32M && mount /dev/drbd1 /mnt", timeout=WAIT_SECONDS)
+    assert command(lab, "resize", "r0", "--yes")[0] == 0
+    assert int(lab.exec(1, "findmnt", "-nbo", "SIZE", "/mnt").stdout) > 50 << 20
+    assert "already fills its smallest disk" in str(command(lab, "resize", "r0", "--dry-run"))
+
+
 @pytest.mark.long
 def test_replace_a_disk_and_resize(lab: Lab, window: OperatorApp, checksum: str) -> None:
     lab.exec(2, "drbdadm", "detach", "r0")

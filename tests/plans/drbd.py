@@ -17,7 +17,7 @@ from nasclustergui.subsystems.drbd.resources.plans import plan_create, plan_dele
 from nasclustergui.subsystems.drbd.resources.read import CandidateNode
 from nasclustergui.subsystems.drbd.roles.plans import plan_demote, plan_promote, plan_switch_over
 from nasclustergui.subsystems.drbd.sync import plans as sync
-from tests.recorded.drbd_states import cluster_with, recorded, state_of
+from tests.recorded.drbd_states import cluster_with, recorded, state_of, with_new_volume
 from tests.support.disk_surveys import disk_output, survey_of
 
 NODES = ("node1", "node2")
@@ -66,6 +66,7 @@ def examples() -> Iterator[Plan]:
     yield sync.plan_verify(idle, "r0", "", "lab")
     yield sync.plan_stop_verify(recorded("verifying"), "r0", "lab")
     yield sync.plan_repair(recorded("reconnect-of-two-secondaries"), "r0", "node2", "lab")
+    yield sync.plan_first_sync(with_new_volume(), "r0", "lab")
     yield sync.plan_pause_sync(recorded("first-sync"), "r0", "", "lab")
     yield sync.plan_resume_sync(recorded("sync-paused"), "r0", "lab")
     yield sync.plan_limit_sync(idle, "r0", "50M", "lab")

@@ -85,6 +85,18 @@ def recorded(name: str, *, offline: str = "", **changes: Tags) -> DrbdState:
     return state_of(**{node: None if node in unreachable else tags | changes.get(node, {}) for node, tags in nodes})
 
 
+def with_new_volume() -> DrbdState:
+    """Return a healthy resource to which a second volume has just been added on both nodes."""
+    nodes = recorded_tags("primary-secondary")
+    for tags in nodes.values():
+        *lines, end = tags["event"]
+        added = (
+            line.replace("volume:0", "volume:1").replace("minor:0", "minor:1") for line in lines if "volume:0" in line
+        )
+        tags["event"] = [*lines, *(line.replace("UpToDate", "Inconsistent") for line in added), end]
+    return state_of(**nodes)
+
+
 def synthetic_version_9(node: str) -> Tags:
     """Return one node's view of a healthy resource with quorum, in which node3 is a diskless client."""
     roles = {"node1": "Primary", "node2": "Secondary", "node3": "Secondary"}
@@ -123,3 +135,10 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
         "another-file-is-broken",
     ):
         yield f"DRBD: {name}", cluster_with(recorded(name))
+    yield "DRBD: new volume", cluster_with(with_new_volume())
+    for name, tags in {
+        "ext4 errors": {"ext4_errors": ["0 3"]},
+        "read-only mount": {"mount": [MOUNTED["mount"][0].replace("rw", "ro")]},
+        "interrupted verification": {"kernel": ["[ 9.0] block drbd0: Online Verify reached sector 4040"]},
+    }.items():
+        yield f"DRBD: {name}", cluster_with(recorded("mounted", node1=tags))

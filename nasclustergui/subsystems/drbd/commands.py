@@ -14,9 +14,10 @@ FILE_SYSTEM_TIMEOUT = 1800.0  # Unmounting writes all cached data, and mounting 
 _MOUNT = """! findmnt --source "$1" --mountpoint "$2" >/dev/null || exit 0
 ! mountpoint -q "$2" || { echo "Another file system is mounted at $2." >&2; exit 1; }
 mkdir -p "$2" && mount -t "$3" -o "$4" "$1" "$2\""""
+# A running probe holds the lock, and would make the file system busy. See resources/probes/probe_drbd.py.
 _UNMOUNT = """findmnt --source "$1" --mountpoint "$2" >/dev/null || exit 0
 [ "$(findmnt -n --mountpoint "$2" | wc -l)" = 1 ] || { echo "Another file system is mounted at $2." >&2; exit 1; }
-umount "$2\""""
+{ flock -w 20 9; umount "$2"; } 9<"/sys/block/${1##*/}\""""
 # The complete output contains the shared secret, so it must not leave the node.
 _READ_OPTION = """drbdsetup show --show-defaults "$1" |
   sed -n "s/^[[:space:]]*$2[[:space:]]*\\([^;]*\\);.*/\\1/p" | tr -d '"' | sort -u"""

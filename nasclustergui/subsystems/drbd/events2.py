@@ -42,6 +42,7 @@ class DeviceDetails:
 
     mounts: Mapping[int, list[Mount]] = field(default_factory=dict)
     holders: Mapping[int, list[str]] = field(default_factory=dict)
+    ext4_errors: Mapping[int, int] = field(default_factory=dict)
     progress: Mapping[int, SyncProgress] = field(default_factory=dict)
     roles: Mapping[int, str] = field(default_factory=dict)
     generations: Mapping[tuple[str, ...], GenerationIds | None] = field(default_factory=dict)
@@ -90,6 +91,7 @@ def _parse_volume(fields: Fields, details: DeviceDetails) -> Volume:
         is_diskless_client=fields.get("client") == "yes",
         has_quorum=fields.get("quorum") != "no",
         is_open=fields.get("open") == "yes",
+        file_system_errors=details.ext4_errors.get(minor, 0),
     )
 
 

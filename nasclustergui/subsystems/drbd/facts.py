@@ -3,8 +3,15 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.drbd.model import DrbdNode, DrbdState, Replica, Resource
+from nasclustergui.core.units import format_day_and_time, format_size
+from nasclustergui.subsystems.drbd.model import (
+    DrbdNode,
+    DrbdState,
+    Replica,
+    Resource,
+    Verification,
+    VerificationOutcome,
+)
 
 
 def resource_facts(resource: Resource) -> dict[str, str]:
@@ -19,7 +26,25 @@ def resource_facts(resource: Resource) -> dict[str, str]:
         _("Dual-primary"): dual_primary,
         _("Managed by"): ", ".join(resource.external_managers),
         _("File"): config.file if config else "",
+        _("Last verification"): "; ".join(_verification_text(resource, item) for item in resource.verifications),
     }
+
+
+def _verification_text(resource: Resource, verification: Verification) -> str:
+    outcomes = {
+        VerificationOutcome.RUNNING: _("started {time}"),
+        VerificationOutcome.INTERRUPTED: _("interrupted {time}"),
+        VerificationOutcome.STOPPED: _("stopped early {time}"),
+        VerificationOutcome.COMPLETE: _("completed {time}"),
+    }
+    parts = [outcomes[verification.outcome].format(time=format_day_and_time(verification.at))]
+    if len(resource.verifications) > 1:
+        parts.insert(0, f"{resource.name}/{verification.volume}")
+    parts += [
+        _("{size} differ at byte {offset}").format(size=format_size(size), offset=offset)
+        for offset, size in verification.differing_ranges
+    ]
+    return ", ".join(parts)
 
 
 def replica_facts(state: DrbdState, resource: Resource, replica: Replica) -> dict[str, str]:

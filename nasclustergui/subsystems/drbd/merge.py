@@ -3,11 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
+from ipaddress import ip_address
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.subsystems.drbd.config.model import HostConfig, ResourceConfig
-from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdState, Peer, Presence, Replica, Resource, Volume
+from nasclustergui.subsystems.drbd.model import (
+    ClusterManager,
+    DrbdNode,
+    DrbdState,
+    Peer,
+    Presence,
+    Replica,
+    Resource,
+    StartObstacle,
+    Volume,
+)
 from nasclustergui.subsystems.drbd.parse import NodeSnapshot
 
 UNKNOWN_PEER = "peer"  # What DRBD 8.4 calls a peer; used if no file says which node that is
@@ -89,7 +101,20 @@ def _build_replica(name: str, snapshot: NodeSnapshot, hosts: HostsByNode) -> Rep
         volumes=tuple(_with_backing_disk(volume, host) for volume in replica.volumes),
         peers=tuple(replace(peer, node=_find_peer_node(peer, replica, others)) for peer in replica.peers),
         starts_at_boot=snapshot.starts_at_boot(name),
+        start_obstacle=_start_obstacle(node, host) if replica.presence is Presence.DOWN else None,
     )
+
+
+def _start_obstacle(node: DrbdNode, host: HostConfig | None) -> StartObstacle | None:
+    if node.lacks_module:
+        return StartObstacle.NO_MODULE
+    if host is None or host.stacked_on:
+        return None
+    with suppress(ValueError):
+        address = ip_address(host.address)
+        if not (address.is_loopback or address.is_link_local or str(address) in node.addresses):
+            return StartObstacle.NO_ADDRESS
+    return None
 
 
 def _with_backing_disk(volume: Volume, host: HostConfig | None) -> Volume:

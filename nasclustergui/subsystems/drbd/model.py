@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
-from itertools import combinations, permutations
+from itertools import combinations
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
@@ -90,6 +90,11 @@ class Presence(StrEnum):
     NOT_IN_PROFILE = "unlisted"  # The host is not one of the profile's DRBD nodes.
 
 
+class StartObstacle(StrEnum):
+    NO_MODULE = "no-module"  # The running kernel has no DRBD module.
+    NO_ADDRESS = "no-address"  # The node does not have its replication address.
+
+
 class ClusterManager(StrEnum):
     """Software that controls a resource. The first two choose the primary; LINSTOR owns the configuration."""
 
@@ -106,6 +111,15 @@ class Mount:
     file_system: str
     options: str = "rw"
     root: str = "/"
+    is_read_only_in_fstab: bool = False
+
+    @property
+    def is_read_only(self) -> bool:
+        return "ro" in self.options.split(",")
+
+    @property
+    def is_bind_mount(self) -> bool:
+        return self.root != "/" and f"subvol={self.root}" not in self.options.split(",")
 
 
 @dataclass(frozen=True)
@@ -127,6 +141,7 @@ class Volume:
         holders: The block devices on top of it, such as logical volumes.
         is_diskless_client: Whether it is diskless on purpose (DRBD 9).
         is_open: Whether DRBD reports it as open. DRBD 8.4 never does.
+        file_system_errors: How many errors a mounted ext4 has recorded since its last check.
     """
 
     number: int
@@ -139,6 +154,13 @@ class Volume:
     is_diskless_client: bool = False
     has_quorum: bool = True
     is_open: bool = False
+    file_system_errors: int = 0
+
+    @property
+    def main_mount(self) -> Mount | None:
+        """A mount of the whole file system, preferably a writable one."""
+        whole = (mount for mount in self.mounts if not mount.is_bind_mount)
+        return min(whole, key=lambda mount: mount.is_read_only, default=None)
 
     @property
     def device(self) -> str:
@@ -253,6 +275,7 @@ class Replica:
         host_config: The section of the configuration that describes this node.
         io_suspended_reason: Why I/O is frozen, such as "fencing" or "quorum", or "".
         has_mixed_roles: Whether only some volumes are primary, as after a role change of DRBD 8.4 that failed halfway.
+        start_obstacle: What keeps it from being brought up, if it is down.
     """
 
     node: str
@@ -266,6 +289,7 @@ class Replica:
     starts_at_boot: bool = False
     kernel_log_history: KernelHistory = KernelHistory()
     has_mixed_roles: bool = False
+    start_obstacle: StartObstacle | None = None
 
     @property
     def is_up(self) -> bool:
@@ -331,12 +355,16 @@ class Replica:
             if volume.disk_state is DiskState.UP_TO_DATE and volume.number in up_to_date
         )
 
-    def has_marks_without_writes(self, other: Replica) -> bool:
-        """Return whether it has marked blocks for a disconnected peer that neither its writes nor a crash explain."""
-        return not self.is_primary and any(
-            volume.out_of_sync_bytes and volume.own_generations and volume.own_generations.is_unchanged
-            for volume in self.peer(other.node).volumes
-        )
+    @property
+    def volumes_marked_without_writes(self) -> set[int]:
+        """The volumes with marked blocks for a disconnected peer that neither its writes nor a crash explain."""
+        if self.is_primary:
+            return set()
+        return {
+            volume.number
+            for volume in self.peer_volumes
+            if volume.out_of_sync_bytes and volume.own_generations and volume.own_generations.is_unchanged
+        }
 
     def peer(self, node: str) -> Peer:
         """Return the connection to a node. One that is not configured is StandAlone."""
@@ -466,6 +494,13 @@ class Resource:
         return tuple(latest[volume] for volume in sorted(latest))
 
     @property
+    def incomplete_verifications(self) -> tuple[Verification, ...]:
+        """The last verifications that have ended before they had compared all blocks."""
+        if self.is_verifying:
+            return ()
+        return tuple(item for item in self.verifications if item.outcome is not VerificationOutcome.COMPLETE)
+
+    @property
     def differing_bytes(self) -> int:
         """What a verification has found to differ between connected nodes."""
         return max((replica.differing_bytes for replica in self.replicas), default=0)
@@ -475,13 +510,14 @@ class Resource:
         """Whether a verification has found differences that are not overwritten yet, even if a node is now missing."""
         if self.differing_bytes:
             return True
-        disks = {volume.disk_state for replica in self.replicas for volume in replica.volumes}
-        is_resyncing = any(volume.replication.is_resyncing for volume in self.peer_volumes)
-        if is_resyncing or DiskState.INCONSISTENT in disks or not self.out_of_sync_bytes:
-            return False
-        return any(verification.has_differences for verification in self.verifications) or any(
-            replica.has_marks_without_writes(other) for replica, other in permutations(self.replicas, 2)
-        )
+        marked = {volume.number for volume in self.peer_volumes if volume.out_of_sync_bytes}
+        overwritten = {volume.number for volume in self.peer_volumes if volume.replication.is_resyncing}
+        for replica in self.replicas:
+            overwritten |= {volume.number for volume in replica.volumes if volume.disk_state is DiskState.INCONSISTENT}
+        found = {verification.volume for verification in self.verifications if verification.has_differences}
+        for replica in self.replicas:
+            found |= replica.volumes_marked_without_writes
+        return bool(found & (marked - overwritten))
 
     @property
     def has_same_generation(self) -> bool:
@@ -507,9 +543,24 @@ class Resource:
     @property
     def has_valid_data(self) -> bool:
         """Whether each volume is UpToDate on some node."""
+        return any(replica.volumes for replica in self.replicas) and not self.volumes_without_valid_data
+
+    @property
+    def never_synced_volumes(self) -> tuple[int, ...]:
+        """The numbers of the volumes that are Inconsistent on every node with disks, as after their creation."""
+        inconsistent = [
+            {volume.number for volume in replica.volumes if volume.disk_state is DiskState.INCONSISTENT}
+            for replica in self.replicas
+            if not replica.is_diskless_client
+        ]
+        return tuple(sorted(set.intersection(*inconsistent))) if inconsistent else ()
+
+    @property
+    def volumes_without_valid_data(self) -> tuple[int, ...]:
+        """The numbers of the volumes that are UpToDate on no node."""
         disks = {(volume.number, volume.disk_state) for replica in self.replicas for volume in replica.volumes}
         disks |= {(volume.number, volume.disk_state) for volume in self.peer_volumes}
-        return bool(disks) and all((number, DiskState.UP_TO_DATE) in disks for number, _disk in disks)
+        return tuple(sorted({number for number, _disk in disks if (number, DiskState.UP_TO_DATE) not in disks}))
 
     def resyncs_to(self, target: Replica) -> tuple[PeerVolume, ...]:
         """Return the resyncs to a node, as it and its sources report them."""
@@ -546,6 +597,7 @@ class DrbdNode:
         module_version: The version of the kernel module, or "" if it is not loaded.
         configs: All resources in its files, including those of other hosts.
         error: Why it could not be read. The other fields are then from the last reading, if any.
+        lacks_module: Whether the module is neither loaded nor installed for the running kernel.
     """
 
     name: str
@@ -556,6 +608,7 @@ class DrbdNode:
     configs: tuple[ResourceConfig, ...] = ()
     config_errors: tuple[ConfigError, ...] = ()
     error: str = ""
+    lacks_module: bool = False
 
     @property
     def is_version_9(self) -> bool:

@@ -30,6 +30,7 @@ from nasclustergui.subsystems.drbd.kernel_log import parse_history
 from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdNode, Mount, Replica
 
 _DRBD_MAJOR = "147"
+_STATE_OPTIONS = ("rw", "ro", "seclabel", "emergency_ro", "shutdown")  # Not to be repeated when mounting elsewhere
 
 Tags = Mapping[str, list[str]]
 
@@ -80,6 +81,7 @@ def _parse_tags(name: str, tags: Tags) -> NodeSnapshot:
         hostname=tags["hostname"][0],
         addresses=tuple(sorted(str(ip) for ip in addresses if not ip.is_loopback and not ip.is_link_local)),
         module_version=tags["version"][0],
+        lacks_module=bool(tags["no_module"]),
         has_utils=bool(tags["utils"]),
         configs=configuration.resources,
         config_errors=configuration.errors,
@@ -119,17 +121,20 @@ def _parse_files(lines: Iterable[str]) -> Configuration:
 
 def _parse_details(tags: Tags) -> DeviceDetails:
     mounts = defaultdict(list)
+    read_only_paths = {posixpath.normpath(unescape_mount_path(path)) for path in tags["read_only"]}
     for minor, mount in map(_parse_mount, tags["mount"]):
-        mounts[minor].append(mount)
+        mounts[minor].append(replace(mount, is_read_only_in_fstab=mount.path in read_only_paths))
     holders = defaultdict(list)
     for line in tags["holder"]:
         number, holder = line.split(" ", 1)
         holders[int(number)].append(holder)
     generations = {tuple(words[:3]): parse_generation_ids(words[-1]) for words in map(str.split, tags["generations"])}
+    error_counts = (line.partition(" ") for line in tags["ext4_errors"])
     proc_text = "\n".join(tags["proc"])
     return DeviceDetails(
         mounts=mounts,
         holders=holders,
+        ext4_errors={int(minor): int(count or 0) for minor, _space, count in error_counts},
         progress=parse_proc_progress(proc_text),
         roles=parse_proc_roles(proc_text),
         generations=generations,
@@ -144,6 +149,6 @@ def _parse_mount(line: str) -> tuple[int, Mount]:
     major, minor = device_number.split(":")
     if major != _DRBD_MAJOR:  # Btrfs reports an anonymous device.
         minor = source.removeprefix("/dev/drbd")
-    own_options = [option for option in file_system_options.split(",") if option not in ("rw", "ro", "seclabel")]
+    own_options = [option for option in file_system_options.split(",") if option not in _STATE_OPTIONS]
     options = ",".join([mount_options, *own_options])
     return int(minor), Mount(unescape_mount_path(path), file_system, options=options, root=unescape_mount_path(root))

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from functools import partial
 
+from nasclustergui.cluster.reboot.addresses import addresses_command, lost_address_effect, parse_addresses
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
@@ -13,6 +14,7 @@ from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.units import format_size
+from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.drbd.health import main_finding
 from nasclustergui.subsystems.drbd.impact import differences_effect
@@ -31,6 +33,7 @@ def check_reboot(
     polled = state
     state = manager.read_fresh(job)
     for node in sorted(nodes):
+        yield from _address_effects(state, node, manager, job)
         for resource in state.resources_on(node):
             if resource.replica(node).is_up:
                 yield from _boot_effects(resource, state.node(node), manager, job)
@@ -42,6 +45,26 @@ def check_reboot(
                 yield FailureEffect(
                     Harm.NONE, title.format(resource=resource.name, node=target), remedy_plan_factory=remedy
                 )
+
+
+def _address_effects(state: DrbdState, node: str, manager: DrbdManager, job: Job) -> Iterator[FailureEffect]:
+    """Yield the replication addresses that the node would not have after the reboot."""
+    needed = {
+        resource.name: host.address
+        for resource in state.resources_on(node)
+        if resource.replica(node).is_up and (host := resource.replica(node).host_config) and not host.stacked_on
+    }
+    if not needed:
+        return
+    addresses = parse_addresses(require_tagged_lines(node, manager.run(node, addresses_command(), job)))
+    for name, address in needed.items():
+        if addresses.would_lose(address):
+            title = _("{name} would not start again on {node}").format(name=f"DRBD {name}", node=node)
+            yield lost_address_effect(title, address)
+        elif addresses.is_unconfigured(address):
+            title = _("It was not checked whether {node} gets the replication address {address} at boot")
+            text = _("None of the node's addresses is in a network configuration that the application knows.")
+            yield FailureEffect(Harm.NONE, title.format(node=node, address=address), text)
 
 
 def _verification_effects(resource: Resource, polled: Resource | None, node: str) -> Iterator[FailureEffect]:

@@ -21,6 +21,8 @@ class ResourceStatus(StrEnum):
     NO_PRIMARY = "no-primary"
     MIXED_ROLES = "mixed-roles"
     UNKNOWN = "unknown"
+    FILE_SYSTEM_ERRORS = "file-system-errors"
+    READ_ONLY = "read-only"
     NEVER_SYNCED = "never-synced"
     DISKLESS = "diskless"
     DOWN = "down"
@@ -33,6 +35,7 @@ class ResourceStatus(StrEnum):
     SYNC_PAUSED = "sync-paused"
     SYNCING = "syncing"
     VERIFYING = "verifying"
+    VERIFY_INTERRUPTED = "verify-interrupted"
     HEALTHY = "healthy"
 
     @property
@@ -47,6 +50,8 @@ class ResourceStatus(StrEnum):
             ResourceStatus.NO_PRIMARY: _("No primary"),
             ResourceStatus.MIXED_ROLES: _("Mixed roles"),
             ResourceStatus.UNKNOWN: _("Unknown"),
+            ResourceStatus.FILE_SYSTEM_ERRORS: _("File system errors"),
+            ResourceStatus.READ_ONLY: _("Read-only"),
             ResourceStatus.NEVER_SYNCED: _("Never synced"),
             ResourceStatus.DISKLESS: _("Disk detached"),
             ResourceStatus.DOWN: pgettext("DRBD resource", "Down"),
@@ -59,6 +64,7 @@ class ResourceStatus(StrEnum):
             ResourceStatus.SYNC_PAUSED: _("Resync paused"),
             ResourceStatus.SYNCING: _("Resyncing"),
             ResourceStatus.VERIFYING: _("Verifying"),
+            ResourceStatus.VERIFY_INTERRUPTED: _("Verification interrupted"),
             ResourceStatus.HEALTHY: _("Healthy"),
         }[self]
 

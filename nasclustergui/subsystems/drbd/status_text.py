@@ -29,6 +29,7 @@ def resource_json(resource: Resource) -> dict[str, Any]:
         "size": resource.size,
         "out_of_sync": resource.out_of_sync_bytes,
         "progress": to_json_data(slowest_progress(resource.peer_volumes)),
+        "verifications": to_json_data(resource.verifications),
         "nodes": [_replica_json(resource, replica) for replica in resource.replicas],
     }
 

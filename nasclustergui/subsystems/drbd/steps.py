@@ -134,7 +134,7 @@ class ReplicaSteps:
         steps = []
         for volume, mount in reversed(ordered_mounts(self.resource.replica(self.node))):
             unmount = self.unmount(volume, mount)
-            steps.append(unmount if is_bind_mount(mount) else with_undo(unmount, self.mount(volume, mount)))
+            steps.append(unmount if mount.is_bind_mount else with_undo(unmount, self.mount(volume, mount)))
         return [*steps, with_undo(self.demote(), self.promote())]
 
     def _device(self, number: int) -> str:
@@ -150,10 +150,6 @@ def ordered_mounts(replica: Replica) -> list[VolumeMount]:
     """Return the node's mounts with their volume numbers, parent directories first."""
     mounts = [VolumeMount(volume.number, mount) for volume in replica.volumes for mount in volume.mounts]
     return sorted(mounts, key=lambda entry: entry.mount.path)
-
-
-def is_bind_mount(mount: Mount) -> bool:
-    return mount.root != "/" and f"subvol={mount.root}" not in mount.options.split(",")
 
 
 def with_undo(step: Step, opposite: Step) -> Step:

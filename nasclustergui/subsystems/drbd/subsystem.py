@@ -20,6 +20,8 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     problems = lazy_hook("health")
     events = lazy_hook("events")
     settings = lazy_hook("events")  # The configured values, for comparing two points in time.
+    endpoints = lazy_hook("endpoints")
+    probe_setup_steps = lazy_hook("endpoints")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

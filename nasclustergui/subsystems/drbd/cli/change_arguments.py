@@ -86,6 +86,7 @@ def _add_sync(commands: CommandGroup) -> None:
     repair = _add(commands, "repair", _("overwrite the blocks that a verification found to differ"))
     source_help = _("the node with the correct data (default: the primary)")
     repair.add_argument("--source", dest="node", metavar="NODE", default="", help=source_help)
+    _add(commands, "first-sync", _("copy a newly added volume from the primary"))
     _add_optional_node(_add(commands, "pause-sync", _("pause a resync")), acting_node)
     _add(commands, "resume-sync", _("resume a paused resync"))
     _add(commands, "limit-sync", _("limit the speed of a resync"), rate=_("the rate per second, such as 50M"))

@@ -58,6 +58,7 @@ disable_dual_primary = partial(_run_for_node, dual_primary.plan_disable_dual_pri
 verify = partial(_run_for_node, sync.plan_verify)
 stop_verify = partial(_run_for_resource, sync.plan_stop_verify)
 repair = partial(_run_for_node, sync.plan_repair)
+first_sync = partial(_run_for_resource, sync.plan_first_sync)
 pause_sync = partial(_run_for_node, sync.plan_pause_sync)
 resume_sync = partial(_run_for_resource, sync.plan_resume_sync)
 attach = partial(_run_for_node, disks.plan_attach)

@@ -8,6 +8,7 @@ from functools import partial
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.table import print_result
+from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -29,6 +30,9 @@ def wait(session: Session, options: Namespace) -> Exit:
         require_synced_replicas(resource)
     except InvalidInput:
         return Exit.FAILED
+    if resource.incomplete_verifications:
+        print_stderr(_("The last verification ended before it had compared all blocks. Verify the resource again."))
+        return Exit.FAILED
     return Exit.FAILED if resource.out_of_sync_bytes else Exit.OK
 
 
@@ -39,7 +43,7 @@ def _read_when_idle(manager: DrbdManager, name: str, job: Job) -> Resource:
         resource = manager.read_fresh(job).resource(name)
         states = [volume.replication for volume in resource.peer_volumes]
         is_syncing = any(state.is_resyncing for state in states) and not pausing_nodes(resource)
-        is_idle = not is_syncing and not any(state.is_verifying for state in states)
+        is_idle = not is_syncing and not resource.is_verifying
         if is_idle and was_idle:
             return resource
         was_idle = is_idle

@@ -18,6 +18,7 @@ class BackingDisk:
     Attributes:
         signatures: What the volume and the active devices on top of it hold, such as "ext4".
         file_system_size: The size of the file system that is mounted from the volume, or 0.
+        file_system_extent: How much of the device a mounted ext3, ext4 or XFS spans, or 0.
     """
 
     node: str
@@ -25,6 +26,7 @@ class BackingDisk:
     size: int
     signatures: tuple[str, ...] = ()
     file_system_size: int = 0
+    file_system_extent: int = 0
 
 
 @dataclass(frozen=True)

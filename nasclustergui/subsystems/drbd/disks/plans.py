@@ -23,6 +23,7 @@ from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Repl
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, external_metadata_warnings, resource_plan
 
 _MIN_GROWTH = 1.001  # A smaller difference can be metadata for peers that do not exist yet.
+_MAX_UNUSABLE_REST = 8 << 20  # A file system leaves out a last block group that is too small for its own tables.
 _FILE_SYSTEM_IS_LARGER = '[ "$(findmnt -fnb -o SIZE --source "$1")" -gt "$2" ]'
 
 
@@ -38,10 +39,12 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
     source = max(replicas, key=lambda replica: replica.is_primary)
     steps: list[Step] = []
     consequences = []
+    grows_device = False
     for volume in source.volumes:
         disks = {disk.node: disk for disk in inspected.disks if disk.volume == volume.number}
         new_size = min(usable_size(resource, each, volume.number, disks[each.node].size) for each in replicas)
         if new_size > volume.size * _MIN_GROWTH:
+            grows_device = True
             grow_steps = list(_grow_file_system(resource, volume, disks[source.node]))
             steps += [_resize_step(resource, source, volume), *grow_steps]
             title = _("{device} grows from {old} to {new}")
@@ -52,6 +55,11 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
                 else _("A file system or other content on the device keeps its size until you grow it too.")
             )
             consequences.append(Consequence(Severity.INFO, title, text))
+        elif _has_room_for_file_system(volume, disks[source.node]):
+            steps += _grow_file_system(resource, volume, disks[source.node])
+            title = _("{device} has already grown to {size}, and its file system follows")
+            title = title.format(device=volume.device, size=format_size(volume.size))
+            consequences.append(Consequence(Severity.INFO, title))
     if not steps:
         sizes = ", ".join(f"{disk.node}: {format_size(disk.size)}" for disk in inspected.disks)
         text = _("{resource} already fills its smallest disk ({sizes}).").format(resource=resource.name, sizes=sizes)
@@ -65,11 +73,17 @@ def plan_resize(inspected: InspectedResource, cluster: str) -> Plan:
         cluster,
         title=_("Resize {resource}").format(resource=resource.name),
         steps=steps,
-        consequences=[warning, *consequences],
+        consequences=[warning, *consequences] if grows_device else consequences,
         undo_text=_("The application cannot shrink a resource."),
         icon="maximize",
     )
-    return guard_disconnection(plan, resource)  # Like a reconnection, growing a device resyncs all marked blocks.
+    # Like a reconnection, growing a device resyncs all marked blocks.
+    return guard_disconnection(plan, resource) if grows_device else plan
+
+
+def _has_room_for_file_system(volume: Volume, disk: BackingDisk) -> bool:
+    extent = disk.file_system_extent
+    return bool(extent) and volume.size > max(extent * _MIN_GROWTH, extent + _MAX_UNUSABLE_REST)
 
 
 def _resize_step(resource: Resource, source: Replica, volume: Volume) -> Step:

@@ -40,6 +40,7 @@ def _inspect_volume(node: Node, volume: Volume, job: Job) -> BackingDisk:
             size=int(tags["size"][0]),
             signatures=tuple(sorted(set(tags.get("signature", ())) - {"drbd"})),
             file_system_size=int(tags["file_system_size"][0] or 0),
+            file_system_extent=int(tags.get("block_count", [0])[0]) * int(tags.get("block_size", [0])[0]),
         )
     except (LookupError, ValueError) as error:
         raise unexpected_output_error(node.name, result) from error

@@ -8,6 +8,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.drbd.health.availability import availability_findings
 from nasclustergui.subsystems.drbd.health.connections import connection_findings
+from nasclustergui.subsystems.drbd.health.file_systems import file_system_findings
 from nasclustergui.subsystems.drbd.health.finding import ResourceFinding
 from nasclustergui.subsystems.drbd.health.replication import replication_findings
 from nasclustergui.subsystems.drbd.model import DrbdNode, DrbdState, Resource
@@ -17,7 +18,12 @@ from nasclustergui.subsystems.drbd.status import ResourceStatus
 def findings(resource: Resource) -> list[ResourceFinding]:
     """Return everything that needs attention, most important first."""
     order = list(ResourceStatus)
-    found = (*availability_findings(resource), *connection_findings(resource), *replication_findings(resource))
+    found = (
+        *availability_findings(resource),
+        *connection_findings(resource),
+        *replication_findings(resource),
+        *file_system_findings(resource),
+    )
     return sorted(found, key=lambda finding: (-finding.severity, order.index(finding.status)))
 
 

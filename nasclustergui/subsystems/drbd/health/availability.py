@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, resource_action
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
+from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, affected_volumes_text, resource_action
 from nasclustergui.subsystems.drbd.model import (
     CLUSTER_FILE_SYSTEMS,
     DiskState,
@@ -14,6 +14,7 @@ from nasclustergui.subsystems.drbd.model import (
     Replica,
     Resource,
     ResourceRole,
+    StartObstacle,
 )
 from nasclustergui.subsystems.drbd.status import ResourceStatus
 
@@ -46,7 +47,22 @@ def _down_finding(resource: Resource, nodes: tuple[str, ...]) -> ResourceFinding
         return finding._replace(
             advice=_("Start the resource with {manager}.").format(manager=resource.external_managers[0])
         )
-    return finding._replace(advice=_("Bring the resource up."), action=resource_action("up", _("Bring up…"), resource))
+    finding = finding._replace(action=resource_action("up", _("Bring up…"), resource))
+    for replica in map(resource.replica, nodes):
+        if replica.start_obstacle:
+            cause, advice = _explain_obstacle(replica)
+            return finding._replace(text=join_sentences(finding.text, cause), advice=advice)
+    return finding._replace(advice=_("Bring the resource up."))
+
+
+def _explain_obstacle(replica: Replica) -> tuple[str, str]:
+    """Return why the resource cannot be brought up on the node, and what to do."""
+    if replica.start_obstacle is StartObstacle.NO_MODULE:
+        cause = _("The running kernel of {node} has no DRBD module.").format(node=replica.node)
+        return cause, _("Install or build the module, then bring the resource up.")
+    address = replica.host_config.address if replica.host_config else ""
+    cause = _("{node} does not have its replication address {address}.").format(node=replica.node, address=address)
+    return cause, _("Add the address to the node's network configuration, then bring the resource up.")
 
 
 def _unread_node_finding(resource: Resource, missing: Replica) -> ResourceFinding:
@@ -142,16 +158,36 @@ def _no_valid_data_finding(resource: Resource) -> ResourceFinding:
             text=_("All disks are Inconsistent, so it cannot be used yet."),
             advice=_("Force the promotion of the node whose data you want to keep."),
         )
+    numbers = resource.volumes_without_valid_data
+    is_partial = DiskState.UP_TO_DATE in disks
+    if is_partial and numbers == resource.never_synced_volumes:
+        return _new_volumes_finding(resource)
     advice = _("Bring back the node or disk with the latest data. A new resource needs metadata and a first sync.")
     if disks == {DiskState.OUTDATED} and resource.up_replicas == resource.replicas:
         advice = _("Force the promotion of the node whose data you want to keep.")
-    is_partial = DiskState.UP_TO_DATE in disks
     return ResourceFinding(
         ResourceStatus.NO_VALID_DATA,
         Severity.CRITICAL,
         _("DRBD resource {resource} has no up-to-date copy").format(resource=resource.name),
-        text=_("This affects only some of its volumes.") if is_partial else _("The resource's data is not accessible."),
+        text=affected_volumes_text(numbers) if is_partial else _("The resource's data is not accessible."),
         advice=advice,
+    )
+
+
+def _new_volumes_finding(resource: Resource) -> ResourceFinding:
+    numbers = resource.never_synced_volumes
+    title = ngettext(
+        "Volume {volumes} of DRBD resource {resource} is waiting for its first sync",
+        "Volumes {volumes} of DRBD resource {resource} are waiting for their first sync",
+        len(numbers),
+    )
+    return ResourceFinding(
+        ResourceStatus.NEVER_SYNCED,
+        Severity.WARN,
+        title.format(volumes=", ".join(map(str, numbers)), resource=resource.name),
+        text=_("The disks are Inconsistent on all nodes. The other volumes are not affected."),
+        advice=_("Start the first sync from the primary."),
+        action=resource_action("first-sync", _("Start first sync…"), resource),
     )
 
 

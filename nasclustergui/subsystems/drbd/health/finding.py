@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.subsystems.drbd.model import Resource
 from nasclustergui.subsystems.drbd.status import ResourceStatus
 
@@ -42,6 +43,11 @@ class ResourceFinding(NamedTuple):
             silenced_with_nodes=causes,
             caused_by_nodes=() if is_critical else causes,
         )
+
+
+def affected_volumes_text(numbers: Sequence[int]) -> str:
+    text = ngettext("This affects only volume {volumes}.", "This affects only the volumes {volumes}.", len(numbers))
+    return text.format(volumes=", ".join(map(str, numbers)))
 
 
 def resource_action(action: str, label: str, resource: Resource, node: str = "") -> Action:

@@ -8,8 +8,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.drbd.differences import differences_title, overwrite_text, repair_advice
-from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, resource_action
-from nasclustergui.subsystems.drbd.model import PeerVolume, Replica, Resource
+from nasclustergui.subsystems.drbd.health.finding import ResourceFinding, affected_volumes_text, resource_action
+from nasclustergui.subsystems.drbd.model import PeerVolume, Replica, Resource, VerificationOutcome
 from nasclustergui.subsystems.drbd.status import ResourceStatus
 
 
@@ -22,6 +22,15 @@ def replication_findings(resource: Resource) -> Iterator[ResourceFinding]:
         yield ResourceFinding(ResourceStatus.VERIFYING, Severity.INFO, title, text)
     if resource.has_differences:
         yield _differences_finding(resource)
+    elif any(item.outcome is VerificationOutcome.INTERRUPTED for item in resource.incomplete_verifications):
+        yield ResourceFinding(
+            ResourceStatus.VERIFY_INTERRUPTED,
+            Severity.INFO,
+            _("The last verification of DRBD resource {resource} was interrupted").format(resource=resource.name),
+            text=_("Not all blocks were compared."),
+            advice=_("Verify the resource again."),
+            action=resource_action("verify", _("Verify…"), resource),
+        )
 
 
 def _differences_finding(resource: Resource) -> ResourceFinding:
@@ -40,12 +49,13 @@ def _differences_finding(resource: Resource) -> ResourceFinding:
 
 def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFinding]:
     names = {"resource": resource.name, "node": replica.node}
-    if any(volume.has_lost_disk for volume in replica.volumes):
+    if lost := [volume.number for volume in replica.volumes if volume.has_lost_disk]:
+        cause = _("The disk failed, was detached or has no metadata. This node depends on a peer for all data.")
         yield ResourceFinding(
             ResourceStatus.DISKLESS,
             Severity.WARN,
             _("DRBD resource {resource} has no disk on {node}").format(**names),
-            text=_("The disk failed, was detached or has no metadata. This node depends on a peer for all data."),
+            text=join_sentences(cause, affected_volumes_text(lost)) if len(lost) < len(replica.volumes) else cause,
             advice=_("Look for I/O errors in the kernel log. Then replace the disk, or attach it again."),
             action=resource_action("replace-disk", _("Replace disk…"), resource, replica.node),
             nodes=(replica.node,),

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.drbd.split_brain.dialogs import ResolveSplitBrainD
 from nasclustergui.subsystems.drbd.sync.dialogs import LimitSyncDialog, RepairDialog
 from nasclustergui.subsystems.drbd.sync.plans import (
     pausing_nodes,
+    plan_first_sync,
     plan_pause_sync,
     plan_resume_sync,
     plan_stop_verify,
@@ -75,6 +76,13 @@ def resource_actions() -> list[RowAction]:
             applies_to=lambda row: row.resource.is_verifying,
         ),
         sync("repair", _("Repair…"), "wrench", RepairDialog, applies_to=lambda row: row.resource.out_of_sync_bytes),
+        sync(
+            "first-sync",
+            _("Start first sync…"),
+            "play",
+            _ignoring_node(plan_first_sync),
+            applies_to=lambda row: row.resource.never_synced_volumes,
+        ),
         sync("pause-sync", _("Pause resync…"), "pause", plan_pause_sync, applies_to=_is_syncing),
         sync("resume-sync", _("Resume resync…"), "play", _ignoring_node(plan_resume_sync), applies_to=_is_paused),
         sync("limit-sync", _("Limit resync…"), "gauge", LimitSyncDialog),

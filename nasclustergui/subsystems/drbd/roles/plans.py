@@ -15,11 +15,11 @@ from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.steps import check_mount_point
 from nasclustergui.subsystems.drbd import guards
 from nasclustergui.subsystems.drbd.differences import guard_choice_of_copy, promotion_text
+from nasclustergui.subsystems.drbd.health.file_systems import errors_finding
 from nasclustergui.subsystems.drbd.model import DiskState, DrbdState, Mount, Presence, Replica, Resource
 from nasclustergui.subsystems.drbd.postconditions import PRECONDITION_NO_OTHER_PRIMARY
 from nasclustergui.subsystems.drbd.steps import (
     ReplicaSteps,
-    is_bind_mount,
     ordered_mounts,
     resource_plan,
     with_undo,
@@ -117,6 +117,11 @@ def _verification_warnings(resource: Resource) -> Iterator[Consequence]:
         yield Consequence(Severity.WARN, title)
 
 
+def _file_system_warnings(resource: Resource, source: Replica) -> Iterator[Consequence]:
+    if finding := errors_finding(resource, source):
+        yield Consequence(Severity.WARN, finding.title, join_sentences(finding.text, finding.advice))
+
+
 def _checked_promotion(resource: Resource, node: str) -> Step:
     return replace(ReplicaSteps(resource, node).promote(), precondition=PRECONDITION_NO_OTHER_PRIMARY)
 
@@ -198,7 +203,7 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
     steps = ReplicaSteps(resource, source.node).unmount_and_demote()
     steps.append(with_undo(_checked_promotion(resource, node), on_target.demote()))
     for number, mount in ordered_mounts(source):
-        if is_bind_mount(mount) or all(volume.number != number for volume in target.volumes):
+        if mount.is_bind_mount or all(volume.number != number for volume in target.volumes):
             text = _("The mount {path} cannot be recreated on {node}.").format(path=mount.path, node=node)
             raise InvalidInput(text, hint=_("Unmount it first."))
         steps.append(with_undo(on_target.mount(number, mount), on_target.unmount(number, mount)))
@@ -208,7 +213,12 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
         cluster,
         title=_("Switch {resource} over to {node}").format(resource=name, node=node),
         steps=with_valid_config_precondition(steps),
-        consequences=[demotion_warning(source), *_verification_warnings(resource), rollback],
+        consequences=[
+            demotion_warning(source),
+            *_verification_warnings(resource),
+            *_file_system_warnings(resource, source),
+            rollback,
+        ],
         undo_text=_("Switch back to {node}.").format(node=source.node),
         icon="arrow-left-right",
         rollback_on_failure=True,

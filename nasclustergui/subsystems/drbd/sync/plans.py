@@ -158,6 +158,49 @@ def _invalidate_step(resource: Resource, source: Replica, target: Replica) -> St
     return with_resync_wait(ReplicaSteps(resource, target.node).build_step(title, command, risk=Risk.DESTRUCTIVE))
 
 
+@rebuildable_from_fresh_state
+def plan_first_sync(state: DrbdState, name: str, cluster: str) -> Plan:
+    """Plan to copy the volumes that have never been synchronised from the primary to its peers."""
+    resource = state.resource(name)
+    guards.require_known_state(resource.replicas)
+    if not resource.never_synced_volumes:
+        raise AlreadyInEffect(_("No volume of {resource} is waiting for its first sync.").format(resource=name))
+    guards.refuse_dual_primary(resource)
+    if not resource.primaries:
+        text = _("{resource} has no primary.").format(resource=name)
+        raise InvalidInput(text, hint=_("Force the promotion of the node whose data you want to keep."))
+    source = _require_copy(resource, resource.primaries[0].node)
+    for other in resource.replicas_except(source.node):
+        guards.require_connected(source, other)
+    on_source = ReplicaSteps(resource, source.node)
+    steps = [
+        on_source.build_step(
+            _("Start the first sync of {resource}").format(resource=f"{name}/{number}"),
+            commands.drbdadm(
+                resource, "primary", "--force", volume=None if state.node(source.node).is_version_9 else number
+            ),
+            on_source.postconditions.receives_data(number),
+            risk=Risk.DESTRUCTIVE,
+        )
+        for number in resource.never_synced_volumes
+    ]
+    warning = Consequence(
+        Severity.CRITICAL,
+        _("The peers' disks of {volumes} are overwritten with those of {node}").format(
+            volumes=", ".join(f"{name}/{number}" for number in resource.never_synced_volumes), node=source.node
+        ),
+    )
+    return resource_plan(
+        resource,
+        cluster,
+        title=_("Start the first sync of {resource}").format(resource=name),
+        steps=steps,
+        consequences=[warning],
+        undo_text=_("The overwritten blocks cannot be restored."),
+        icon="play",
+    )
+
+
 def pausing_nodes(resource: Resource) -> list[str]:
     return [
         replica.node

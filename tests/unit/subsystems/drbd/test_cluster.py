@@ -45,7 +45,7 @@ def harm(state, *nodes, disks=()) -> Harm:
 
 def reboot_answer(state, node: str, dry_run: str = "accepted") -> str:
     nodes = frozenset({node})
-    manager = Mock(read_fresh=lambda _job: state, run=Mock(return_value=Result(0, dry_run)))
+    manager = Mock(read_fresh=lambda _job: state, run=Mock(return_value=Result(0, f"{dry_run}\n@end")))
     live = DRBD.check_reboot(state, manager, Mock(), nodes, Job("check"))
     return max(map(answer_for_effect, (*DRBD.impact(state, FailureScenario(nodes)), *live))).name
 
@@ -177,3 +177,22 @@ def test_gluster_is_turned_off_only_while_no_node_runs_it():
         "gluster/node1"
     ]
     assert offer(turned_off, **scans) == PROFILE
+
+
+def test_replication_address_must_be_configured():
+    state = recorded("mounted")
+    addresses = "accepted\n@address static 10.77.0.12\n@address dynamic 192.0.2.7"
+    assert reboot_answer(state, "node2", addresses) == "NO"
+    assert reboot_answer(state, "node2", f"{addresses}\n@configured 10.77.0.12") == "GO"
+
+
+@pytest.mark.parametrize(
+    ("tags", "cause"),
+    [
+        ({"version": [""], "event": [], "no_module": ["yes"]}, "has no DRBD module"),
+        ({"address": ["192.0.2.7"]}, "does not have its replication address 10.77.0.11"),
+    ],
+)
+def test_resource_that_cannot_start_says_why(tags, cause):
+    (problem,) = DRBD.problems(state_of(node1=tags, node2=recorded_tags("disconnected-manually")["node2"]), ())
+    assert cause in problem.text

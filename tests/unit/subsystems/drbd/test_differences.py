@@ -4,6 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
@@ -99,7 +100,7 @@ def test_service_moves_only_on_explicit_confirmation() -> None:
     assert_announced(plan_promote(recorded("reconnect-of-two-secondaries"), "r0", "node1", "lab"), "as stored on node1")
     assert not DRBD.switchover_steps(DIFFERING, "node2").steps
     for state in (DIFFERING, recorded("verifying")):
-        manager = Mock(**{"read_fresh.return_value": state, "run.return_value.stdout": "accepted"})
+        manager = Mock(read_fresh=Mock(return_value=state), run=Mock(return_value=Result(0, "accepted\n@end")))
         effects = DRBD.check_reboot(state, manager, Mock(), frozenset({"node2"}), Job("check"))
         assert not any(effect.remedy_plan_factory for effect in effects)
 

@@ -220,3 +220,9 @@ def test_commands_for_synthetic_version_9() -> None:
     assert commands_of(plan_verify(state, "three", "", "lab"))[-1] == "node1: drbdadm verify three/0"
     limit = plan_limit_sync(state, "three", "1M", "lab")
     assert commands_of(limit) == [f"{node}: drbdadm peer-device-options --c-max-rate=1024k three" for node in NODES]
+
+
+def test_advice_just_after_the_primary_has_died_is_to_wait() -> None:
+    with pytest.raises(InvalidInput, match="node1 is still primary") as refusal:
+        plan_promote(recorded("mounted", offline="node1"), "r0", "node2", "lab", force=True)
+    assert "Try again" in refusal.value.hint

@@ -10,6 +10,7 @@ import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError, PlanOutdated
+from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.drbd import driver
@@ -19,8 +20,8 @@ from nasclustergui.subsystems.drbd.health import findings, main_finding
 from nasclustergui.subsystems.drbd.impact import impact
 from nasclustergui.subsystems.drbd.preconditions import AdjustPreview, preview_adjust
 from nasclustergui.subsystems.drbd.roles.plans import plan_switch_over
-from nasclustergui.subsystems.drbd.sync.plans import plan_resume_sync
-from tests.recorded.drbd_states import CONFIGURATION, FOLDER, SECRET, files, state_of
+from nasclustergui.subsystems.drbd.sync.plans import plan_first_sync, plan_resume_sync
+from tests.recorded.drbd_states import CONFIGURATION, FOLDER, SECRET, files, state_of, with_new_volume
 
 VOLUMES = """
   volume 0 { device minor 0; disk /dev/vdb; meta-disk /dev/vg/m0; }
@@ -131,3 +132,15 @@ def test_blank_disk_is_attached_only_with_new_metadata(manager_with):
         check(plan.steps[0], content="/dev/zero", current_uuid=4)
         with pytest.raises(PlanOutdated, match="/dev/vdb on node2 looks blank"):
             check(plan.steps[0], content="/dev/zero", current_uuid=0xABCDEF)
+
+
+def test_new_volume_is_named_and_offered_its_first_sync():
+    (finding,) = findings(with_new_volume().resource("r0"))
+    assert finding.title == "Volume 1 of DRBD resource r0 is waiting for its first sync"
+    assert finding.severity is Severity.WARN
+    (step,) = plan_first_sync(with_new_volume(), "r0", "lab").steps
+    assert str(step.command) == "drbdadm primary --force r0/1"
+
+
+def test_detached_volume_is_named():
+    assert "only volume 0" in main_finding(recorded_volumes("one-detached").resource("r0")).text

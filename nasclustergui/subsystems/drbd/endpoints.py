@@ -1,0 +1,133 @@
+"""The mounted file systems as endpoints, and the directories for their round trips."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import NamedTuple
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
+from nasclustergui.core.profile import Profile
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystem import Cluster, LifecycleSteps
+from nasclustergui.subsystems.drbd.manager import DrbdManager
+from nasclustergui.subsystems.drbd.model import DrbdState, Mount, Resource, Volume
+from nasclustergui.subsystems.drbd.status import ResourceStatus
+from nasclustergui.subsystems.drbd.steps import ReplicaSteps
+
+RESERVED_DIRECTORY = ".nascluster-probe"
+ROUND_TRIP_INTERVAL = 60.0  # Each one is replicated, and keeps the file system busy for a moment.
+_NODE_CAUSES = (ResourceStatus.SUSPENDED, ResourceStatus.NO_QUORUM, ResourceStatus.FILE_SYSTEM_ERRORS)
+_CREATE_DIRECTORY = 'mountpoint -q "$1" && mkdir -m 700 "$2"'
+_REMOVE_DIRECTORY = '[ ! -L "$1" ] && rm -f "$1"/probe-* && rmdir "$1"'
+
+
+class MountedVolume(NamedTuple):
+    resource: Resource
+    node: str
+    volume: Volume
+    mount: Mount
+
+    @property
+    def reserved_directory(self) -> str:
+        return posixpath.join(self.mount.path, RESERVED_DIRECTORY)
+
+
+def _mounted_volumes(resource: Resource) -> Iterator[MountedVolume]:
+    for replica in resource.up_replicas:
+        for volume in replica.volumes:
+            if mount := volume.main_mount:
+                yield MountedVolume(resource, replica.node, volume, mount)
+
+
+def endpoints(state: DrbdState, profile: Profile) -> Iterator[Endpoint]:
+    for resource in state.resources:
+        mounted = list(_mounted_volumes(resource))
+        for number in sorted({each.volume.number for each in mounted}):
+            places = [each for each in mounted if each.volume.number == number]
+            yield Endpoint(
+                key=f"drbd/{resource.name}/{number}",
+                kind=_("DRBD file system"),
+                name=f"{places[0].mount.path} ({resource.name})",
+                probes=tuple(probe for place in places for probe in _probes(place)),
+                nodes=resource.nodes,
+                explained_by=(f"drbd/{resource.name}/{ResourceStatus.NO_VALID_DATA}",),
+                open_action_id=f"drbd.open:{resource.name}",
+            )
+
+
+def _probes(place: MountedVolume) -> Iterator[Probe]:
+    path = place.mount.path
+    location = {"device": posixpath.basename(place.volume.device), "path": path}
+    access = Probe(
+        "drbd.access",
+        _("The file system {path} of DRBD resource {resource}").format(path=path, resource=place.resource.name),
+        {**location, "write": not place.mount.is_read_only},
+        level=ProbeLevel.ACCESS,
+        site=ProbeSite.NODE,
+        node=place.node,
+        explained_by=tuple(f"drbd/{place.resource.name}/{status}/{place.node}" for status in _NODE_CAUSES),
+        advice=_(
+            "Check the free space and the kernel log there. Thaw a frozen file system with “fsfreeze --unfreeze”; "
+            "unmount and check one that has failed."
+        ),
+    )
+    yield access
+    if not place.mount.is_read_only:
+        yield replace(
+            access,
+            kind="drbd.round_trip",
+            arguments={**location, "directory": place.reserved_directory},
+            level=ProbeLevel.ROUND_TRIP,
+            interval=ROUND_TRIP_INTERVAL,
+        )
+
+
+def probe_setup_steps(
+    state: DrbdState, manager: DrbdManager, cluster: Cluster, job: Job, *, enable: bool
+) -> LifecycleSteps:
+    """Create or remove the reserved directories. They are replicated, so one node does it for each volume."""
+    places = {
+        (resource.name, place.volume.number): place
+        for resource in state.resources
+        for place in _mounted_volumes(resource)
+        if not place.mount.is_read_only
+    }
+    pending = [place for place in places.values() if _has_directory(manager, place, job) != enable]
+    if not enable:
+        return LifecycleSteps(tuple(map(_removal_step, pending)))
+    if not pending:
+        return LifecycleSteps()
+    title = _("The DRBD file systems {paths} get the directory {name}")
+    title = title.format(paths=summarize_names(place.mount.path for place in pending), name=RESERVED_DIRECTORY)
+    return LifecycleSteps(tuple(map(_creation_step, pending)), (Consequence(Severity.INFO, title),))
+
+
+def _has_directory(manager: DrbdManager, place: MountedVolume, job: Job) -> bool:
+    command = Command(("test", "-d", place.reserved_directory), read_only=True)
+    return not manager.nodes[place.node].run(command, job).status
+
+
+def _creation_step(place: MountedVolume) -> Step:
+    path = place.reserved_directory
+    return ReplicaSteps(place.resource, place.node).build_step(
+        _("Create {path}").format(path=path),
+        shell(_CREATE_DIRECTORY, place.mount.path, path),
+        command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path))),
+    )
+
+
+def _removal_step(place: MountedVolume) -> Step:
+    path = place.reserved_directory
+    return ReplicaSteps(place.resource, place.node).build_step(
+        _("Remove {path}").format(path=path),
+        shell(_REMOVE_DIRECTORY, path),
+        command_succeeds(_("{path} no longer exists").format(path=path), Command(("test", "!", "-e", path))),
+    )

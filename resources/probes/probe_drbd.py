@@ -1,0 +1,63 @@
+"""Probes of a file system on a DRBD device. They run on its primary."""
+
+from __future__ import annotations
+
+import errno
+import os
+
+import probe_files
+from probe_runner import CANNOT_RUN, NO_SPACE, READ_ONLY, Deadline, ProbeFailure
+
+ABSENT_NAME = ".nascluster-probe-absent"
+
+
+def lock_against_unmount(device: str, path: str) -> None:
+    """Make the application's unmount wait until this process ends, and check that the file system is still mounted."""
+    import fcntl
+
+    try:
+        fcntl.flock(os.open(f"/sys/block/{device}", os.O_RDONLY), fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError:
+        raise ProbeFailure(CANNOT_RUN, "the file system is being unmounted") from None
+    if os.stat(path).st_dev == os.stat(os.path.dirname(path)).st_dev:
+        raise ProbeFailure(CANNOT_RUN, "the file system is no longer mounted")
+
+
+def has_ext4_errors(device: str) -> bool:
+    try:
+        with open(f"/sys/fs/ext4/{device}/errors_count", "rb") as file:
+            return int(file.read()) > 0
+    except FileNotFoundError:
+        return False
+
+
+def access(deadline: Deadline, device: str, path: str, write: bool) -> None:
+    """Check that the file system can be read and, with `write`, would accept a write. Changes nothing."""
+    lock_against_unmount(device, path)
+    probe_files.access(deadline, path, write=write)
+    if not write:
+        return
+    usage = os.statvfs(path)
+    if usage.f_bavail * usage.f_frsize < probe_files.ROUND_TRIP_BYTES:  # A full XFS still reports a few free blocks.
+        raise ProbeFailure(NO_SPACE)
+    try:
+        os.rmdir(os.path.join(path, ABSENT_NAME))  # Like any write, it waits while the file system is frozen.
+    except FileNotFoundError:
+        if has_ext4_errors(device):
+            check_journal(path)
+
+
+def check_journal(path: str) -> None:
+    """Start an empty transaction. After an error, ext4 may refuse all of them although it is still mounted `rw`."""
+    try:
+        os.removexattr(path, f"trusted{ABSENT_NAME}")
+    except OSError as error:
+        if error.errno == errno.EROFS:
+            raise ProbeFailure(READ_ONLY, "ext4 has stopped writing after an error") from None
+        if error.errno not in (errno.ENODATA, errno.EOPNOTSUPP, errno.EPERM):
+            raise
+
+
+def round_trip(deadline: Deadline, device: str, path: str, directory: str) -> None:
+    lock_against_unmount(device, path)
+    probe_files.round_trip(deadline, directory)
