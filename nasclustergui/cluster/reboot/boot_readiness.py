@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from nasclustergui.cluster.reboot.addresses import lost_address_effect
 from nasclustergui.cluster.reboot.decision import RebootDecision
 from nasclustergui.cluster.reboot.probe import NodeProbe
 from nasclustergui.core.command import Command
@@ -17,6 +16,7 @@ from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.machines.boot_addresses import lost_address_effect
 from nasclustergui.machines.daemons.coverage import CoverageGapKind
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.session.state import ClusterState

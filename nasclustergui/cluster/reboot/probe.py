@@ -8,11 +8,11 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from itertools import groupby
 
-from nasclustergui.cluster.reboot.addresses import BootAddresses, parse_addresses
 from nasclustergui.cluster.reboot.reservation import RESERVATION_FILE, Reservation, parse_reservation
 from nasclustergui.core.command import Result
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.boot_addresses import BootAddresses, parse_addresses
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 

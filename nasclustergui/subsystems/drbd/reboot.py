@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from functools import partial
 
-from nasclustergui.cluster.reboot.addresses import addresses_command, lost_address_effect, parse_addresses
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
@@ -14,6 +13,7 @@ from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.units import format_size
+from nasclustergui.machines.boot_addresses import addresses_command, lost_address_effect, parse_addresses
 from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.drbd.health import main_finding
