@@ -165,14 +165,14 @@ class App:
         self.wait_ready()
 
     def wait_ready(self) -> None:
-        """Wait until all nodes are online and volumes, etcd, disks and daemons have been read."""
+        """Wait until all nodes are online and volumes, etcd, disks and daemons have been read and probed."""
 
         def ready() -> bool:
             state = self.controller.state
             online = all(node.online for node in state.nodes.nodes)
             has_storage = state.state_of(GLUSTER) is not None and bool(self.controller.disks)
             read = (has_storage or not self.session.has_subsystem(GLUSTER)) and not unscanned_nodes(state)
-            return online and read and not state.read_errors
+            return online and read and state.probes.is_complete and not state.read_errors
 
         self.wait(ready, "the cluster to be read")
         if self.session.has_subsystem(ETCD):
