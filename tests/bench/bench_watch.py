@@ -24,7 +24,6 @@ from tests.bench.watched_lab import (
 from tests.lab.cluster import Lab
 from tests.lab.requirements import unavailable_reason
 
-BASELINE = "f3df4f8d"
 SMALL = ClusterSize(nodes=4, volumes=4)
 LARGE = ClusterSize(nodes=12, volumes=40)
 TIMEOUT = 1500  # seconds
@@ -39,6 +38,16 @@ class Schedule(NamedTuple):
     measure_seconds: int = 60  # Includes the readings that are repeated only once a minute.
 
 
+class Baseline(NamedTuple):
+    """An earlier commit, and the multiples of its figures that are the goals."""
+
+    commit: str
+    cpu_goal: float
+    status_goal: float
+    status_goal_size: ClusterSize
+
+
+BASELINE = Baseline("f3df4f8d", cpu_goal=0.25, status_goal=0.6, status_goal_size=SMALL)
 SIZES = (LARGE, SMALL)
 SCHEDULE = Schedule()
 TINY_SCHEDULE = Schedule(status_runs=1, settle_seconds=0, warm_up_seconds=2, measure_seconds=1)
@@ -50,22 +59,26 @@ def run() -> Iterator[Figure]:
     return measure_clusters(SIZES, SCHEDULE)
 
 
-def measure_clusters(sizes: Sequence[ClusterSize], schedule: Schedule) -> Iterator[Figure]:
+def measure_clusters(
+    sizes: Sequence[ClusterSize], schedule: Schedule, baseline: Baseline = BASELINE
+) -> Iterator[Figure]:
     """Measure one lab after the other. Raises RuntimeError if the lab is unavailable."""
     if reason := unavailable_reason():
         raise RuntimeError(reason)
-    with checkout_of(BASELINE) as baseline:
+    with checkout_of(baseline.commit) as checkout:
         for size in sizes:
             with lab_with_volumes(size) as lab:
                 time.sleep(schedule.settle_seconds)
-                yield from status_figures(lab, size, baseline, schedule)
-                yield from cpu_figures(lab, size, baseline, schedule)
+                yield from status_figures(lab, size, baseline, checkout, schedule)
+                yield from cpu_figures(lab, size, baseline, checkout, schedule)
 
 
-def status_figures(lab: Lab, size: ClusterSize, baseline: Path | None, schedule: Schedule) -> Iterator[Figure]:
+def status_figures(
+    lab: Lab, size: ClusterSize, baseline: Baseline, checkout: Path | None, schedule: Schedule
+) -> Iterator[Figure]:
     commands = [partial(status_seconds, lab, ROOT), partial(typed_commands_seconds, lab)]
-    if baseline is not None:
-        commands.append(partial(status_seconds, lab, baseline))
+    if checkout is not None:
+        commands.append(partial(status_seconds, lab, checkout))
     for command in commands:  # The first run compiles the modules.
         command()
     runs = [[command() for command in commands] for _run in range(schedule.status_runs)]
@@ -73,15 +86,23 @@ def status_figures(lab: Lab, size: ClusterSize, baseline: Path | None, schedule:
     figure = multiple(f"{size}: status / typed commands", ours, typed, 0.5, f"{ours:.2f} s / {typed:.2f} s")
     yield figure if size == LARGE else figure.without_goal()
     if earlier:
-        figure = multiple(f"{size}: status / {BASELINE}", ours, earlier[0], 0.6, f"{ours:.2f} s / {earlier[0]:.2f} s")
-        yield figure if size == SMALL else figure.without_goal()
+        figure = multiple(
+            f"{size}: status / {baseline.commit}",
+            ours,
+            earlier[0],
+            baseline.status_goal,
+            f"{ours:.2f} s / {earlier[0]:.2f} s",
+        )
+        yield figure if size == baseline.status_goal_size else figure.without_goal()
 
 
-def cpu_figures(lab: Lab, size: ClusterSize, baseline: Path | None, schedule: Schedule) -> Iterator[Figure]:
+def cpu_figures(
+    lab: Lab, size: ClusterSize, baseline: Baseline, checkout: Path | None, schedule: Schedule
+) -> Iterator[Figure]:
     """Measure with both windows, with only the current one, and with none. Each step shows one window's node load."""
     with application_process(lab, ROOT) as window:
         with ExitStack() as stack:
-            earlier_window = stack.enter_context(application_process(lab, baseline)) if baseline else None
+            earlier_window = stack.enter_context(application_process(lab, checkout)) if checkout else None
             time.sleep(schedule.warm_up_seconds)
             both = measure_cpu(lab, schedule.measure_seconds, (window, earlier_window)) if earlier_window else None
         time.sleep(schedule.settle_seconds)
@@ -90,19 +111,19 @@ def cpu_figures(lab: Lab, size: ClusterSize, baseline: Path | None, schedule: Sc
     idle = measure_cpu(lab, schedule.measure_seconds).node
     added = alone.node - idle
     if both is None:
-        note = f"no comparison, because this clone lacks commit {BASELINE}"
+        note = f"no comparison, because this clone lacks commit {baseline.commit}"
         yield Figure(f"{size}: CPU of the window", f"{alone.windows[0]:.2%} of a core", detail=note)
         yield Figure(f"{size}: CPU added to a node", f"{added:.2%} of a core", detail=note)
         return
     ours, earlier = both.windows
     window_detail = f"{ours:.2%} / {earlier:.2%} of a core"
-    figure = multiple(f"{size}: CPU of the window / {BASELINE}", ours, earlier, 0.25, window_detail)
+    figure = multiple(f"{size}: CPU of the window / {baseline.commit}", ours, earlier, baseline.cpu_goal, window_detail)
     yield figure if size == LARGE else figure.without_goal()
     earlier_added = both.node - alone.node
     node_detail = f"{added:.2%} / {earlier_added:.2%} of a core, above the idle node's {idle:.2%}"
-    title = f"{size}: CPU added to a node / {BASELINE}"
+    title = f"{size}: CPU added to a node / {baseline.commit}"
     if min(added, earlier_added) <= 0:
         yield Figure(title, "lost in the noise", detail=node_detail)
         return
-    figure = multiple(title, added, earlier_added, 0.25, node_detail)
+    figure = multiple(title, added, earlier_added, baseline.cpu_goal, node_detail)
     yield figure if size == LARGE else figure.without_goal()

@@ -88,16 +88,19 @@ def checkout_of(commit: str) -> Iterator[Path | None]:
 
 @contextmanager
 def application_process(
-    lab: Lab, source: Path, *arguments: str, module: str = "nasclustergui"
+    lab: Lab, source: Path, *arguments: str, module: str = "nasclustergui", home: str = "", group: int | None = None
 ) -> Iterator[subprocess.Popen[str]]:
-    """Run the application from this source tree on the lab's workstation, with a home directory of its own."""
-    with TemporaryDirectory(prefix="nasclustergui-bench-") as home:
+    """Run the application from this source tree on the lab's workstation, by default with a temporary home."""
+    with TemporaryDirectory(prefix="nasclustergui-bench-") as temporary_home:
+        home = home or temporary_home
         environment = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
         environment |= {f"XDG_{kind}_HOME": home for kind in ("CONFIG", "DATA", "STATE", "CACHE")}
         environment |= {"PYTHONPATH": str(source), "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring"}
         argv = (sys.executable, "-m", module, "--cluster", str(lab.profile_path), *arguments)
         command = hub_command(lab.paths, argv)
-        with subprocess.Popen(command, cwd=source, env=environment, stdout=subprocess.PIPE, text=True) as process:
+        with subprocess.Popen(
+            command, cwd=source, env=environment, stdout=subprocess.PIPE, text=True, group=group
+        ) as process:
             try:
                 yield process
             finally:

@@ -18,6 +18,7 @@ from tests.tools.stale_labs import process_lab_name, take_down_stale
 ROOT = Path(__file__).resolve().parents[2]
 NAME = "demo"  # the name shown in the application; the lab's own name contains a PID
 SERVICES = {"nodes": 4, "disks": 3, "balancers": 2, "docker": 4, "swarm": True}
+WITH_SHARE = {"shares": True, "disks": 4}  # The share's volume takes the first disks.
 TERMINATE_TIMEOUT = 10.0  # seconds
 
 

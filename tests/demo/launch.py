@@ -10,7 +10,7 @@ import signal
 import subprocess
 import sys
 
-from tests.demo.cluster import demo_cluster, without_agent
+from tests.demo.cluster import WITH_SHARE, demo_cluster, without_agent
 from tests.lab.paths import LabError
 from tests.lab.requirements import unavailable_reason
 from tests.tools import screen
@@ -43,7 +43,7 @@ def _open_lab() -> int:
     """Start a four-node cluster, open the application on it, and remove the cluster afterwards."""
     print("Starting a cluster of 4 nodes …", flush=True)
     try:
-        with demo_cluster("run", DISK_MB) as cluster:
+        with demo_cluster("run", DISK_MB, **WITH_SHARE) as cluster:
             name = cluster.lab.name
             print(f"The cluster runs until you close the window. To fail a node: ./run lab poweroff --name {name} 3")
             sys.stdout.flush()

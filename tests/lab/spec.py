@@ -125,8 +125,8 @@ class Spec:
         _check_range("consul-servers", self.consul_servers, 1, MAX_NODES)
         if (self.k3s or self.consul) and self.system is not NodeOS.HOST:
             raise LabError("--k3s and --consul require nodes that boot the host's system")
-        if (self.shares or self.shares_installed) and (self.balancers or not self.disks or not self.peer):
-            raise LabError("--shares requires a GlusterFS pool with disks, and the ports that --balancers occupies")
+        if (self.shares or self.shares_installed) and (not self.disks or not self.peer):
+            raise LabError("--shares requires a GlusterFS pool with disks")
         if self.swarm and not self.docker:
             raise LabError("--swarm requires --docker")
         if self.etcd_auth and not self.etcd:

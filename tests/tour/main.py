@@ -14,7 +14,7 @@ import sys
 import time
 from pathlib import Path
 
-from tests.demo.cluster import ROOT, demo_cluster, without_agent
+from tests.demo.cluster import ROOT, WITH_SHARE, demo_cluster, without_agent
 from tests.lab.cluster import Lab
 from tests.lab.netns import enter_hub
 from tests.lab.paths import LabError
@@ -34,6 +34,8 @@ DOCUMENTED_STATIONS = (  # the stations shown in the documentation
     "brick-down",
     "storage-degraded",
     "healing",
+    "probe-failed",
+    "probes",
     "overview-dark",
     "storage",
     "delete",
@@ -76,8 +78,11 @@ def _run_on_lab() -> int:
     shutil.rmtree(FOLDER, ignore_errors=True)
     started_at = time.monotonic()
     print("A tour through NAS Cluster GUI. Starting a cluster of 4 nodes …", flush=True)
-    with demo_cluster("tour", DISK_MB) as cluster, virtual_screen(environment=without_agent()) as environment:
-        services = "GlusterFS and Docker on 4 nodes, etcd on 3, HAProxy on 2"
+    with (
+        demo_cluster("tour", DISK_MB, **WITH_SHARE) as cluster,
+        virtual_screen(environment=without_agent()) as environment,
+    ):
+        services = "GlusterFS, Samba and Docker on 4 nodes, etcd on 3, HAProxy on 2"
         print(f"{time.monotonic() - started_at:4.0f} s  The cluster is up: {services}.", flush=True)
         arguments = ["-m", "tests.tour.main", "--guided", cluster.lab.name, "--profile", str(cluster.profile)]
         code = cluster.run([sys.executable, *arguments], {**environment, "LANGUAGE": "en"})

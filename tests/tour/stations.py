@@ -1,9 +1,10 @@
-"""The stations of the tour in order: from an empty cluster through failures and recovery."""
+"""The stations of the tour in order: from a cluster with one share through failures and recovery."""
 
 from __future__ import annotations
 
 import math
 
+from nasclustergui.core.events import Severity
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
@@ -11,6 +12,7 @@ from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, Volume, VolumeType
 from tests.lab.files import POINT, Mount
+from tests.lab.services.shares import SHARE
 from tests.tour.guide import TourGuide
 
 REFERENCE = (1440, 900)
@@ -32,14 +34,13 @@ def disks(number: int, *nodes: int) -> list[str]:
 
 
 def connect(guide: TourGuide) -> None:
-    """Show the application connecting to an empty cluster."""
+    """Show the application connecting to the cluster."""
     guide.station("connecting", "Connecting to four nodes over SSH and to three etcd members.")
     guide.app.wait_ready()
     control = guide.app.controller
     guide.app.wait(lambda: all(_has_metrics(node) for node in control.state.nodes.nodes), "metrics of all nodes")
-    guide.station("overview", "Overview: all four nodes are online, and there are no volumes yet.")
-    guide.app.page("gluster")
-    guide.station("storage-empty", "GlusterFS explains volumes and offers to create one.")
+    guide.app.wait(lambda: control.verdict.severity <= Severity.INFO, "the first probes")
+    guide.station("overview", "Overview: all four nodes are online, and every endpoint responds.")
 
 
 def _has_metrics(node: NodeState) -> bool:
@@ -51,9 +52,9 @@ def create_volumes(guide: TourGuide) -> None:
     app = guide.app
     dialog = app.open_create()
     app.fill_volume_form(dialog, VOLUME, VolumeType.REPLICATE, replicas=3)
-    app.assign(dialog, disks(1, 1, 2))
+    app.assign(dialog, disks(4, 1, 2))
     guide.station("create-volume", "Create volume: two of three replicas have a disk.", dialog)
-    app.assign(dialog, disks(1, 3))
+    app.assign(dialog, disks(4, 3))
     guide.station("create-volume-complete", "All three replicas are assigned to different nodes.", dialog)
     plan = app.review(dialog)
     guide.station("plan", "The plan shows the commands, their consequences and how to undo them.", plan)
@@ -164,6 +165,22 @@ def show_themes(guide: TourGuide) -> None:
     guide.set_appearance("light", REFERENCE)
 
 
+def show_share(guide: TourGuide) -> None:
+    """Block the SMB port of one node for clients. Every daemon stays healthy, so only a probe can notice."""
+    app = guide.app
+    rule = ("INPUT", "-p", "tcp", "--dport", "445", "!", "-i", "lo", "-j", "REJECT")
+    app.page("share")
+    guide.station("shares", f"Shares: {SHARE} is served by clustered Samba at floating addresses.")
+    guide.lab.exec(2, "iptables", "-A", *rule)
+    app.page("overview")
+    app.wait(lambda: "on node2 cannot be reached" in app.controller.verdict.title, "the probe to fail", 90)
+    guide.station("probe-failed", "A firewall rule on node2 blocks SMB: a probe finds what clients experience.")
+    app.workspace.run_action(app.controller.verdict.most_urgent_problem.action.command)
+    guide.station("probes", "Probes: each endpoint with its probes, their results and response times.")
+    guide.lab.exec(2, "iptables", "-D", *rule)
+    app.wait(lambda: not app.controller.state.probes.failed_results, "the probe to pass again", 90)
+
+
 def show_configuration(guide: TourGuide) -> None:
     """Open a key of the shared configuration in the editor."""
     app = guide.app
@@ -241,6 +258,7 @@ def run_tour(guide: TourGuide) -> None:
         fail_bricks(guide, mount)
         heal_volume(guide)
         assert mount.count() == 900, f"files are missing in {POINT}"
+    show_share(guide)
     show_configuration(guide)
     show_load_balancer(guide)
     show_containers(guide)

@@ -4,6 +4,7 @@
 """
 
 import socket
+import sys
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -52,6 +53,6 @@ class Server(ThreadingHTTPServer):
         """Ignore errors, since health checks disconnect early."""
 
 
-for port in (445, 2049):
+for port in () if "--web-only" in sys.argv else (445, 2049):
     threading.Thread(target=greet, args=(port,), daemon=True).start()
 Server(("", 8080), Page).serve_forever()
