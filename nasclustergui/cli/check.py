@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from argparse import Namespace
 from enum import IntEnum
 from functools import partial
@@ -30,6 +31,7 @@ from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 
 DEFAULT_TIMEOUT = 30.0  # seconds; Nagios and Icinga abort a check after 60 s, and detecting an offline node takes 8 s
+REPORT_SECONDS = 0.5  # kept free at the end of the timeout
 
 
 class PluginStatus(IntEnum):
@@ -65,9 +67,10 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
     timer = threading.Timer(limit, job.cancel)
     timer.daemon = True
     timer.start()
+    read_state = partial(_read_state, options, time.monotonic() + limit - REPORT_SECONDS)
     try:
         # `gather_outcomes` returns at once when the job is cancelled, even if the reading hangs.
-        answer = run_job(job, partial(gather_outcomes, {"state": partial(_read_state, options)}))["state"]
+        answer = run_job(job, partial(gather_outcomes, {"state": read_state}))["state"]
     except Cancelled:
         text = _("The cluster could not be read within {time}.").format(time=format_duration(limit))
         hint = _("Run “nasclustergui status” for details, or allow more time with --timeout.")
@@ -79,9 +82,11 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
     return answer
 
 
-def _read_state(options: Namespace, job: Job) -> ClusterState:
+def _read_state(options: Namespace, probe_until: float, job: Job) -> ClusterState:
+    """Read and probe. Hung probes are given up at a monotonic time, so that what has been read is still reported."""
     with open_session(options) as session:
-        return session.add_probe_results(session.read_all_with_details(job), job)
+        state = session.read_all_with_details(job)
+        return session.add_probe_results(state, job, time_limit=max(0.0, probe_until - time.monotonic()))
 
 
 def _report(state: ClusterState, options: Namespace) -> PluginStatus:

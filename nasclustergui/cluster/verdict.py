@@ -212,11 +212,12 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Healt
     # a silenced fault says more about the cluster than a piece of information does
     worst = max(problems, key=lambda problem: (problem.severity, bool(problem.silence_reason)))
     worst_alert = next(alert for alert in alerts if worst in alert.problems)
+    evidence = "" if has_fault or worst.due_to_maintenance else probes_summary(state.probes)
     return HealthVerdict(
         severity=worst.severity,
         label=_cluster_label(worst),
         title=worst.title,
-        text=worst.text,
+        text=join_sentences(worst.text, evidence) if evidence else worst.text,
         most_urgent_problem=worst,
         other_problems=tuple(alert.worst_problem for alert in alerts if alert is not worst_alert),
         related_problems=tuple(problem for problem in worst_alert.problems if problem is not worst),

@@ -39,7 +39,7 @@ from nasclustergui.remote.sampler import OnSample, Sampler
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.discovery import DiscoveryReader, DiscoveryState
 from nasclustergui.session.plan_scope import subsystems_changed_by
-from nasclustergui.session.probes.prober import Prober
+from nasclustergui.session.probes.prober import MAX_ROUND_SECONDS, Prober
 from nasclustergui.session.profile_driver import ProfileDriver, ProfileEdit
 from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDriver
 from nasclustergui.session.state import ClusterState
@@ -316,9 +316,9 @@ class Session:
         self.prober.note_endpoints(self.read_all(job))
         return self.known_endpoints()
 
-    def add_probe_results(self, state: ClusterState, job: Job) -> ClusterState:
+    def add_probe_results(self, state: ClusterState, job: Job, time_limit: float = MAX_ROUND_SECONDS) -> ClusterState:
         """Probe the endpoints of a state that was read once, and return it with the results."""
-        probes = self.prober.probe_once(state, job)
+        probes = self.prober.probe_once(state, job, time_limit=time_limit)
         managers = self.managers()
         states = {
             name: managers[name].add_probe_findings(reading) if name in managers else reading

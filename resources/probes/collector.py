@@ -17,7 +17,7 @@ MEMORY_FILE = Path("/var/lib/nascluster-probes/memory.json")
 METRICS_FILE = Path("/var/lib/prometheus/node-exporter/nascluster-probes.prom")
 TIMEOUT = 14.0  # As long as both attempts of the application.
 INCONCLUSIVE = ("not-set-up", "cannot-run")
-CLOSED_NETWORK = ("unreachable", "denied")
+NEVER_OPENED = ("unreachable", "denied", "missing")  # How a service looks that is closed to this node on purpose.
 
 
 def read_memory() -> dict[str, Any]:
@@ -36,7 +36,7 @@ def is_due(probe: dict[str, Any], last_report: dict[str, Any] | None, now: float
 def is_conclusive(probe: dict[str, Any], report: dict[str, Any], reached: set[str]) -> bool:
     """Return whether the report says something about the endpoint, and not only about this node's network."""
     failure = report.get("failure")
-    if failure in CLOSED_NETWORK and probe["service"]:
+    if failure in NEVER_OPENED and probe["service"]:
         return probe["service"] in reached
     return failure not in INCONCLUSIVE
 

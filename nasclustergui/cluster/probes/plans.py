@@ -26,7 +26,7 @@ def plan_enable_round_trips(facts: RoundTripSteps) -> Plan:
     writes = Consequence(
         Severity.INFO,
         _("Probes will write test data"),
-        _("They write about 200 kB under reserved names, read it back and delete it. Users' data is not touched."),
+        _("They write up to 200 kB under reserved names, read it back and delete it. Users' data is not touched."),
     )
     return Plan(
         title=_("Set up round trips"),

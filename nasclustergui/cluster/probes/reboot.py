@@ -14,6 +14,8 @@ from nasclustergui.core.probes import EndpointStatus, ProbeResult, ProbesState
 
 def probe_effects(probes: ProbesState, nodes: Collection[str]) -> Iterator[SubsystemEffect]:
     """Yield a reason for each failed probe. It forbids the reboot if the endpoint would have to rely on that target."""
+    if probes.available and not probes.is_complete:
+        yield SubsystemEffect("nodes", FailureEffect(Harm.UNKNOWN, _("Probing the endpoints"), temporary=True))
     failures: dict[str, tuple[ProbeResult, list[EndpointStatus]]] = {}
     for status in probes.endpoints:
         for result in status.failed_results:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import partial
 
 from nasclustergui.core.bugs import as_nas_error, log_bug
@@ -12,6 +13,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import time_limited_job
 from nasclustergui.core.probes import (
     PROBES_UNAVAILABLE,
     WORKSTATION,
@@ -40,6 +42,7 @@ ROUND_INTERVAL = 12.0
 FAILING_INTERVAL = 3.0  # So that a failure ends about when the rule's problem that explains it does.
 RETRY_DELAY = 1.0  # From the start of the first attempt.
 POLLING_RETRY_DELAY = 4.0  # Longer than a poll, which may explain the miss and withdraw the probe.
+MAX_ROUND_SECONDS = 60.0  # Longer than all timeouts of a round together.
 RECORDING_INTERVAL = 60.0  # For results that differ only in their times.
 _TIMER_TOLERANCE = 0.5
 
@@ -69,8 +72,13 @@ class Prober:
             PROBES_ID, _("Probes"), Prober.poll, source=cluster, fallback_state=PROBES_UNAVAILABLE
         )
 
-    def probe_once(self, state: ClusterState, job: Job, *, with_standby: bool = False) -> ProbesState:
-        """Run all probes and wait for them. Those of offline nodes are left out, which saves their timeouts."""
+    def probe_once(
+        self, state: ClusterState, job: Job, *, with_standby: bool = False, time_limit: float = MAX_ROUND_SECONDS
+    ) -> ProbesState:
+        """Run all probes and wait for them. Those of offline nodes are left out, which saves their timeouts.
+
+        After `time_limit` seconds, the results so far are returned.
+        """
         if self._cluster.playback is not None:
             return self._replay()
         endpoints = find_endpoints(state, with_standby=with_standby)
@@ -78,8 +86,11 @@ class Prober:
         offline = {node.name for node in state.nodes.nodes if not node.online}
         probes = [probe for probe, _id in subsystems_by_probe(endpoints).values() if probe.node not in offline]
         if probes:
-            self._create_round(state, endpoints, findings).run(probes, RETRY_DELAY, job)
-        return findings.snapshot(endpoints, is_complete=True)
+            probe_round = self._create_round(state, endpoints, findings)
+            with time_limited_job(job, time_limit) as limited, suppress(Cancelled):
+                probe_round.run(probes, RETRY_DELAY, limited)
+            job.raise_if_cancelled()
+        return findings.snapshot(endpoints, is_complete=findings.has_results_for(probes))
 
     def poll(self, state: ClusterState, job: Job) -> ProbesState:
         """Start the probes that are due, and return the latest results without waiting.

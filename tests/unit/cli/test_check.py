@@ -56,7 +56,7 @@ def all_bricks_down() -> GlusterState:
 
 
 def run_check(monkeypatch: pytest.MonkeyPatch, state: ClusterState | Exception, *words: str) -> int:
-    def look(_options: object, _job: object) -> ClusterState:
+    def look(_options: object, _probe_until: float, _job: object) -> ClusterState:
         if isinstance(state, Exception):
             raise state
         return state

@@ -191,6 +191,13 @@ def test_causes_found_before_an_error_are_kept(network: Network, monkeypatch: py
     assert network.probe().causes == (cause,)
 
 
+def test_a_time_limit_gives_an_incomplete_result(network: Network) -> None:
+    released = threading.Event()
+    network.fault = lambda _vantage, _probe: None if released.wait(20) else FailureKind.NO_RESPONSE
+    assert not network.probe(time_limit=0.01).is_complete
+    released.set()
+
+
 def test_polling_does_not_wait_for_a_hung_probe_or_repeat_it(network: Network) -> None:
     released = threading.Event()
     network.probes = (directory_probe(1),)

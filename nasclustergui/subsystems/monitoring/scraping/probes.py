@@ -54,7 +54,7 @@ def _entry(endpoint: Endpoint, probe: Probe, nodes: Sequence[str]) -> dict[str, 
         "id": probe.short_key,
         "request": probe_request(probe),
         "interval": probe.interval,
-        "service": (probe.service or probe.short_key) if is_network else "",
+        "service": (probe.service or probe.short_key) if is_network or probe.may_be_unused else "",
         "labels": {"check": check, "probe": probe.short_key, "level": probe.level.value},
         "nodes": list(nodes[:NETWORK_VANTAGE_POINTS]) if is_network else sorted(probe.runs_on)[:1] or [probe.node],
     }

@@ -14,8 +14,9 @@ from nasclustergui.cluster.reboot.probe import NodeProbe, ScheduledShutdown, Uni
 from nasclustergui.cluster.reboot.reservation import Reservation, parse_reservation
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import CommandTimeout, StoreError, UnexpectedOutput
+from nasclustergui.core.errors import Cancelled, CommandTimeout, StoreError, UnexpectedOutput
 from nasclustergui.core.job import Job
+from nasclustergui.core.probes import PROBES_UNAVAILABLE
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.subsystems.etcd.model import Member
 from nasclustergui.subsystems.etcd.reboot import check_connections
@@ -145,7 +146,8 @@ def answer(monkeypatch, node2: NodeProbe | Exception) -> RebootAnswer:
     monkeypatch.setattr(checks, "_probe", fake_probe)
     state = cluster()
     monkeypatch.setitem(state.__dict__, "fresh_subsystem_states", ())
-    session = SimpleNamespace(playback=None, profile=state.profile, user="admin@desk")
+    prober = SimpleNamespace(probe_once=lambda *_arguments, **_options: PROBES_UNAVAILABLE)
+    session = SimpleNamespace(playback=None, profile=state.profile, user="admin@desk", prober=prober)
     reasons = checks.run_live_checks(session, state, ["node1"], Job("test")).reasons
     return decide_reboot(state, ["node1"], LockStatus(), {("node1",): reasons}).answer
 
@@ -182,3 +184,7 @@ def test_other_nodes_probes_affect_the_answer(monkeypatch, node2, expected):
 def test_remaining_etcd_members_must_reach_each_other(peers, majority, titles):
     staying = [Member(member_id, f"node{member_id}") for member_id in peers]
     assert [effect.title for effect in check_connections(staying, peers, majority)] == titles
+
+
+def test_a_check_that_was_cancelled_gives_no_go(monkeypatch):
+    assert answer(monkeypatch, Cancelled()) is RebootAnswer.NO
