@@ -11,6 +11,7 @@ from probe_runner import BAD_RESPONSE, CANNOT_RUN, DENIED, UNREACHABLE, Deadline
 
 MAX_RPC_REPLY = 1 << 20
 LAST_FRAGMENT = 1 << 31
+AUTH_NONE = bytes(8)
 RPC_ACCEPT_ERRORS = {1: "program unavailable", 2: "program version mismatch", 3: "procedure unavailable"}
 
 
@@ -86,11 +87,17 @@ def http(deadline: Deadline, host: str, port: int, path: str = "/", tls: bool = 
 
 
 def rpc_call(
-    connection: socket.socket, deadline: Deadline, program: int, version: int, procedure: int, body: bytes = b""
+    connection: socket.socket,
+    deadline: Deadline,
+    program: int,
+    version: int,
+    procedure: int,
+    body: bytes = b"",
+    credential: bytes = AUTH_NONE,
 ) -> bytes:
-    """Call a procedure without authentication (RFC 5531) and return its result. Raises ProbeFailure or OSError."""
+    """Call a procedure (RFC 5531) and return its result. Raises ProbeFailure or OSError."""
     call_id = os.urandom(4)
-    call = call_id + struct.pack(">9I", 0, 2, program, version, procedure, 0, 0, 0, 0) + body
+    call = call_id + struct.pack(">5I", 0, 2, program, version, procedure) + credential + AUTH_NONE + body
     connection.sendall(struct.pack(">I", LAST_FRAGMENT | len(call)) + call)
     reply = b""
     marker = 0
