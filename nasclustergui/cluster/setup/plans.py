@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from nasclustergui.cluster.probes.plans import round_trips_profile_step
 from nasclustergui.cluster.setup.checks.ownership import ownership_steps
 from nasclustergui.cluster.setup.model import (
     COMPLETED_FILE,
@@ -68,6 +69,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
         *etcd.steps,
         *pool_steps(facts),
         *(_with_shown_input(step) for service in services for step in service.steps),
+        *_round_trip_steps(facts),
         *completion,
     )
     consequences = (
@@ -115,6 +117,13 @@ def _profile_steps(facts: SetupFacts) -> Iterator[Step]:
         )
         step = Step(_("Save the profile"), node="", command=command, driver=PROFILE_DRIVER, driver_args=SHOW_STDIN)
         yield step.with_postconditions(Postcondition(_("The profile lists all nodes"), "merged", timeout=2.0))
+
+
+def _round_trip_steps(facts: SetupFacts) -> Iterator[Step]:
+    """Turn round trips on for a new cluster. What they need comes with each volume, share and export."""
+    is_new = not any(machine.system.completed_entries for machine in facts.machines)
+    if is_new and not (facts.existing_profile and facts.existing_profile.round_trips):
+        yield round_trips_profile_step(enable=True)
 
 
 def _machine_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[Step]:

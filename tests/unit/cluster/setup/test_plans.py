@@ -46,6 +46,11 @@ def test_every_peer_waits_for_the_others_before_the_volume_is_created() -> None:
     assert waits == [("Wait until all peers are connected", f"nas{n}", "3") for n in (1, 2, 3, 4)]
 
 
+def test_only_a_new_cluster_gets_round_trips() -> None:
+    assert "Enable round trips in the profile" in titles(fresh_facts(), "")
+    assert "Enable round trips in the profile" not in titles(completed_facts(but="nas4"), "")
+
+
 def test_completed_machines_are_left_alone() -> None:
     with pytest.raises(AlreadyInEffect):
         plan_setup(completed_facts())
