@@ -1,6 +1,6 @@
 """Print what a node knows about Samba and CTDB, as JSON.
 
-Usage: snapshot.py status|config|sessions SECONDS
+Usage: snapshot.py status|config|config-and-bricks|sessions SECONDS
 
 Samba's tools block while CTDB recovers, so each has a time limit. A volume may hang too, so only child
 processes touch one.
@@ -18,6 +18,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 TIMEOUT = float(sys.argv[2])
 DIRECTORY_TIMEOUT = 5
+LISTENERS = "ss -Hltn sport = :445"
+GLUSTERD = "/var/lib/glusterd"
 os.environ["PATH"] += ":/usr/sbin:/usr/local/samba/bin:/usr/local/samba/sbin"
 os.environ["LC_ALL"] = "C.UTF-8"
 
@@ -49,11 +51,11 @@ def read_lines(path):
 
 
 def running_daemons():
-    """Return which of smbd and ctdbd run on the node itself, rather than in a container."""
+    """Return which of smbd, ctdbd and winbindd run on the node itself, rather than in a container."""
     found = set()
     for process in filter(str.isdigit, os.listdir("/proc")):
         name = "".join(read_lines(f"/proc/{process}/comm"))
-        if name in ("smbd", "ctdbd"):
+        if name in ("smbd", "ctdbd", "winbindd"):
             try:
                 if os.path.samefile(f"/proc/{process}/root", "/"):
                     found.add(name)
@@ -77,8 +79,10 @@ def status():
             checks="ctdb event status legacy monitor",
             lock="ctdb getreclock",
             takeover="ctdb getvar NoIPTakeover",
-            listeners="ss -Hltn sport = :445",
+            listeners=LISTENERS,
         )
+    elif "smbd" in daemons:
+        data["listeners"] = run(LISTENERS)["stdout"]
     return data
 
 
@@ -89,11 +93,66 @@ def without_passwords(path):
 
 def volumes():
     """Read glusterd's files, because its command line would take the pool's lock."""
-    wanted = ("status=", "features.uss=", "performance.nl-cache=", "performance.md-cache-timeout=")
+    wanted = ("status=", "features.", "server.", "performance.nl-cache=", "performance.md-cache-timeout=")
     return {
         path.split("/")[-2]: [line for line in read_lines(path) if line.startswith(wanted)]
-        for path in sorted(glob.glob("/var/lib/glusterd/vols/*/info"))
+        for path in sorted(glob.glob(f"{GLUSTERD}/vols/*/info"))
     }
+
+
+def read_settings(path):
+    return dict(line.split("=", 1) for line in read_lines(path) if "=" in line)
+
+
+def volumes_with_previous_versions():
+    """Return the volumes that have an activated, scheduled snapshot."""
+    snapshots = map(read_settings, glob.glob(f"{GLUSTERD}/snaps/auto-*/*/info"))
+    return sorted({snapshot.get("parent_volname", "") for snapshot in snapshots if snapshot.get("status") == "1"})
+
+
+def rules_out_snapshots(brick_path):
+    """Return whether the brick is known to be neither on ZFS nor on a thin logical volume."""
+    mount = run(f"findmnt -n -o SOURCE,FSTYPE -T {brick_path}")["stdout"].split()
+    if not mount or mount[-1] == "zfs":
+        return False
+    if not shutil.which("lvs"):
+        return True
+    pool = run(f"lvs --noheadings -o pool_lv {mount[-2].partition('[')[0]}")
+    return pool["status"] >= 0 and not pool["stdout"].strip()
+
+
+def volumes_without_snapshot_support():
+    """Check this node's bricks. `lvs` reads all disks, so a poll does not ask for this."""
+    own_id = read_settings(f"{GLUSTERD}/glusterd.info").get("UUID")
+    bricks = {path: read_settings(path) for path in glob.glob(f"{GLUSTERD}/vols/*/bricks/*")}
+    local = {path: brick["path"] for path, brick in bricks.items() if brick.get("uuid") == own_id and "path" in brick}
+    with ThreadPoolExecutor(8) as pool:
+        verdicts = {path: pool.submit(rules_out_snapshots, brick_path) for path, brick_path in local.items()}
+    return sorted({path.split("/")[-3] for path, verdict in verdicts.items() if verdict.result()})
+
+
+def configuration_lines(path, ancestors=()):
+    """Yield the file, number and text of each line of a Samba configuration file and of those that it includes."""
+    for number, line in enumerate(read_lines(path), start=1):
+        yield path, number, line
+        included = re.match(r"\s*include\s*=\s*(/.*\S)", line, re.IGNORECASE)
+        if included and included[1] not in (path, *ancestors):
+            yield from configuration_lines(included[1], (path, *ancestors))
+
+
+def rejected_line(errors):
+    """Return what testparm rejects, with the file and line if they can be found. It names only the value."""
+    complaint = re.search(r".*(?:invalid value '(.*)' for parameter '(.*)'|\((.*)\): value is not ).*", errors)
+    if not complaint or "Error loading services" not in errors:
+        return None
+    value = complaint[1] or complaint[3] or ""
+    name = (complaint[2] or "").replace(" ", "").lower()
+    for path, number, line in configuration_lines("/etc/samba/smb.conf"):
+        line_name, equals, line_value = line.partition("=")
+        line_name = "".join(line_name.split()).lower()
+        if equals and line_value.strip() == value and name in ("", line_name) and not line_name.startswith(("#", ";")):
+            return {"message": complaint[0], "file": path, "line": number}
+    return {"message": complaint[0]}
 
 
 def vfs_modules(build_options):
@@ -106,12 +165,12 @@ def vfs_modules(build_options):
 
 
 def probe_mount(mount_point, paths):
-    """Return each directory's file system type or error, or None if the mount does not respond.
+    """Return "TYPE FREE_BLOCKS BLOCKS" or an error for each directory, or None if the mount does not respond.
 
     A process that waits for a hung mount cannot always be killed. It keeps the lock, so that no others pile up.
     """
     lock = f"/run/nascluster-probe-{zlib.crc32(os.fsencode(mount_point))}"
-    argv = ["flock", "--no-fork", lock, "stat", "--file-system", "--format=%T", "--", *paths]
+    argv = ["flock", "--no-fork", lock, "stat", "--file-system", "--format=%T %a %b", "--", *paths]
     process = subprocess.Popen(
         argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
     )
@@ -137,6 +196,10 @@ def directories(configuration):
 
 def config():
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
+    data["versioned_volumes"] = volumes_with_previous_versions()
+    data["name_services"] = [
+        line for line in read_lines("/etc/nsswitch.conf") if line.startswith(("passwd:", "group:"))
+    ]
     if shutil.which("smbd"):
         data["samba"] = run_all(
             version="smbd --version",
@@ -144,7 +207,10 @@ def config():
             registry="net conf list",
             accounts="pdbedit -L -v",
             build="smbd -b",
+            addresses="hostname -I",
         )
+        data["addresses"] = data["samba"].pop("addresses")["stdout"].split()
+        data["rejected"] = rejected_line(data["samba"]["effective"]["stderr"])
         data["modules"] = vfs_modules(data["samba"].pop("build")["stdout"])
         data["directories"] = directories(data["samba"]["effective"]["stdout"])
         accounts = data["samba"]["accounts"]
@@ -154,8 +220,13 @@ def config():
     return data
 
 
+def config_and_bricks():
+    return {**config(), "without_snapshot_support": volumes_without_snapshot_support()}
+
+
 def sessions():
     return run("smbstatus --json --byterange")
 
 
-json.dump({"status": status, "config": config, "sessions": sessions}[sys.argv[1]](), sys.stdout)
+PARTS = {"status": status, "config": config, "config-and-bricks": config_and_bricks, "sessions": sessions}
+json.dump(PARTS[sys.argv[1]](), sys.stdout)

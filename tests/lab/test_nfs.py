@@ -71,6 +71,19 @@ def test_nfs_and_smb_see_the_same_files_on_every_node(cluster: Lab, run: Command
     assert all(text in stop_plan for text in ("SMB shares: team", "NFS exports: /team", "cluster lock"))
 
 
+def test_round_trips_use_an_export_that_clients_do_not_see(cluster: Lab, run: CommandLine) -> None:
+    run("probe setup --yes")
+    try:
+        team = next(entry for entry in run.data("probe")["endpoints"] if entry["key"] == "share/nfs/team")
+        assert team["level"] == "round-trip"
+        root = cluster.hub("nfs-ls", f"nfs://{ADDRESS}/?version=4", timeout=120).stdout
+        assert "team" in root
+        assert "probe" not in root + run("share nfs list")
+    finally:
+        run("probe remove --yes")
+    assert "probe" not in cluster.exec(2, "cat", CONFIG_FILE).stdout
+
+
 def test_lock_excludes_another_client_of_the_same_address(run: CommandLine) -> None:
     with closing(NfsClient(ADDRESS, "/team")) as first, closing(NfsClient(ADDRESS, "/team")) as second:
         after_grace(lambda: first.write("/ledger", b"0"))

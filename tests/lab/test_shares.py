@@ -33,6 +33,9 @@ PASSWORD = "grün 'x\" $HOME \\n"
 SHARING_VIOLATION = "0xc0000043"
 DENIED = "NT_STATUS_ACCESS_DENIED"
 PUT = "put /etc/debian_version"
+SMB_CONF = "/etc/samba/smb.conf"
+RELOAD = "smbcontrol smbd reload-config"
+REMOVE_LAST_LINE = f"sed -i '$d' {SMB_CONF}; {RELOAD}"
 
 
 @pytest.fixture
@@ -44,13 +47,34 @@ def smb(lab: Lab, share: str, commands: str = "ls", *, login: str = ALICE, node:
     """Return the output of smbclient."""
     service = f"//{lab.address(node)}/{share}"
     result = lab.hub(
-        "smbclient", "-s", "/dev/null", "-t", "90", service, "-U", login, "-c", commands, check=False, timeout=120
+        "smbclient",
+        "-s",
+        "/dev/null",
+        "-p445",
+        "-t",
+        "90",
+        service,
+        "-U",
+        login,
+        "-c",
+        commands,
+        check=False,
+        timeout=120,
     )
     return result.stdout + result.stderr
 
 
 def works(output: str) -> bool:
     return "NT_STATUS" not in output and ("blocks available" in output or "putting file" in output)
+
+
+@contextmanager
+def fault(lab: Lab, node: int, inject: str, *, undo: str) -> Iterator[None]:
+    lab.sh(node, inject)
+    try:
+        yield
+    finally:
+        lab.sh(node, undo)
 
 
 @contextmanager
@@ -114,6 +138,67 @@ def test_second_exclusive_open_is_refused_until_the_first_is_closed(cluster: Lab
             (session,) = (session for session in run.data("share sessions") if session["files"])
             run(f"share close-session {session['id']} --yes")
             assert run.data("share files") == []
+
+
+def problem_titles(lab: Lab) -> list[str]:
+    _status, output, _errors = cli(lab, lab.profile_path, "status", "--json")
+    return [problem["title"] for problem in json.loads(output)["problems"]]
+
+
+def test_directory_that_no_user_can_write_to_is_reported(cluster: Lab) -> None:
+    with fault(cluster, 1, f"chown root: {MOUNT_POINT}/team", undo=f"chown {SMB_USER}: {MOUNT_POINT}/team"):
+        assert wait_until(lambda: DENIED in smb(cluster, "team", f"{PUT} refused"), 60)
+        assert any("SMB share team" in title and "denies access" in title for title in problem_titles(cluster))
+
+
+def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(cluster: Lab, run: CommandLine) -> None:
+    run("probe setup --yes")
+    try:
+        team = next(entry for entry in run.data("probe")["endpoints"] if entry["key"] == "share/smb/team")
+        assert team["level"] == "round-trip"
+        assert "probe" not in run("share list") + run("share user list")
+        assert "probe" not in cluster.hub("smbclient", "-gL", cluster.address(3), "-U", ALICE, timeout=120).stdout
+        assert DENIED in smb(cluster, "nascluster-probe-files")
+        cluster.exec(1, "smbpasswd", "-s", "nascluster-probe", text="known-now\n" * 2)
+        assert DENIED in smb(cluster, "team", login="nascluster-probe%known-now")
+        assert "blocks available" in smb(cluster, "nascluster-probe-files", login="nascluster-probe%known-now")
+    finally:
+        run("probe remove --yes")
+    traces = cluster.sh(
+        2, f"cat /etc/passwd /etc/group; pdbedit -L; net conf list; sharesec --view-all; ls -A {MOUNT_POINT}"
+    )
+    assert not re.search("nascluster-probe|DENIED", traces.stdout)
+    assert works(smb(cluster, "team"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("inject", "undo", "title"),
+    [
+        (
+            "iptables -A INPUT -s 10.77.0.1 -p tcp --dport 445 -j REJECT",
+            "iptables -F INPUT",
+            "on node2 cannot be reached",
+        ),
+        (f"echo 'hosts deny = 10.77.0.1' >>{SMB_CONF}; {RELOAD}", REMOVE_LAST_LINE, "on node2 rejects clients"),
+        (f"echo 'server signing = requird' >>{SMB_CONF}", REMOVE_LAST_LINE, "node2 cannot load its configuration"),
+        (
+            f"mount -i -o bind,ro {MOUNT_POINT}/team {MOUNT_POINT}/team",
+            f"umount -il {MOUNT_POINT}/team",
+            "on node2 is read-only",
+        ),
+    ],
+)
+def test_fault_of_one_node_is_named_and_forbids_the_reboot_of_another(
+    cluster: Lab, inject: str, undo: str, title: str
+) -> None:
+    with fault(cluster, 2, inject, undo=undo):
+        assert not works(smb(cluster, "team", f"{PUT} refused"))
+        assert any(title in found for found in problem_titles(cluster))
+        status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node1")
+        assert status != Exit.OK
+        assert "node2" in answer
+    wait_for_ctdb(cluster.spec)
 
 
 @pytest.mark.long
@@ -180,10 +265,12 @@ def test_groups_readers_and_the_life_of_a_user(cluster: Lab, run: CommandLine, t
 def test_scheduled_snapshot_is_a_previous_version(cluster: Lab, run: CommandLine) -> None:
     run("share create history files --previous-versions --yes")
     assert works(smb(cluster, "history", f"{PUT} report"))
+    assert "no previous versions: history" in run("share list")
     snapshot = "auto-files-daily_20260131-0200"
     cluster.exec(1, "gluster", "--mode=script", "snapshot", "create", snapshot, "files", "no-timestamp", timeout=240)
     cluster.exec(1, "gluster", "--mode=script", "snapshot", "activate", snapshot, timeout=120)
     assert works(smb(cluster, "history", "put /etc/shells report"))
+    assert "no previous versions" not in run("share list")
     version = "@GMT-2026.01.31-02.00.00"
     assert wait_until(lambda: version in smb(cluster, "history", "allinfo report"), 60, pause=2)
     assert Path("/etc/debian_version").read_text() in smb(cluster, "history", f"get {version}/report -")

@@ -1,21 +1,28 @@
 """Example plans for SMB shares, users, sessions and addresses."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
+from nasclustergui.cluster.probes.model import RoundTripSteps
+from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
 from nasclustergui.subsystems.share.model import CtdbFlag
+from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from nasclustergui.subsystems.share.users import plans as users
 from nasclustergui.subsystems.share.users.steps import AccountState
-from tests.support.shares import OFFICE, USER_MISSING, with_flag
+from tests.support.shares import MOUNT, OFFICE, PROFILE, USER_MISSING, WITH_ROUND_TRIPS, with_flag
 
 
 def examples() -> Iterator[Plan]:
     yield plan_create_share(OFFICE, ShareSpec("films", "media", previous_versions=True), "lab")
+    yield plan_create_share(replace(OFFICE, uses_round_trips=True), ShareSpec("scans", "files"), "lab")
+    yield plan_enable_round_trips(RoundTripSteps(PROFILE, enable_steps(OFFICE, prepared_roots=(), locked_shares=())))
+    yield plan_disable_round_trips(RoundTripSteps(PROFILE, disable_steps(WITH_ROUND_TRIPS, [MOUNT.path], ["team"])))
     yield plan_edit_share(OFFICE, "sales", {"read_only": True}, "lab")
     yield plan_delete_share(OFFICE, "sales", "lab")
     yield plan_close_session(OFFICE, "4711", "lab")

@@ -16,6 +16,7 @@ from nasclustergui.subsystems.share.model import (
     OpenFile,
     PoolVolume,
     PublicAddress,
+    RejectedSetting,
     SambaAccount,
     ShareDirectory,
     ShareNode,
@@ -53,6 +54,7 @@ NODE = ShareNode(
     ),
     samba_accounts=(SambaAccount("alice"), SambaAccount("bob")),
     volumes=(PoolVolume("files"), PoolVolume("media"), PoolVolume("old", is_started=False)),
+    has_directory_service=False,
 )
 CTDB = Ctdb(
     members=tuple(CtdbMember(number, f"10.20.0.1{number + 1}", node) for number, node in enumerate(NODES)),
@@ -80,7 +82,7 @@ def share(name: str, **settings: Any) -> SmbShare:
 
 
 OFFICE = ShareState(
-    nodes=tuple(replace(NODE, name=name) for name in NODES),
+    nodes=tuple(replace(NODE, name=name, addresses=(f"10.20.0.1{name[-1]}",)) for name in NODES),
     ctdb=CTDB,
     shares=(
         share("manuals", read_only=True, guest=True, networks=("10.20.0.0/24",)),
@@ -112,6 +114,24 @@ UNHEALTHY = with_nodes(with_flag(CtdbFlag.UNHEALTHY, "node3"), "node3", failed_c
 NODE_DOWN = with_nodes(with_flag(CtdbFlag.DISCONNECTED, "node3"), "node3", error="No route.", ctdb_leader="")
 STANDALONE = with_nodes(replace(OFFICE, ctdb=None), *NODES, is_clustered=False, ctdb_running=False, ctdb_leader="")
 USER_MISSING = with_nodes(OFFICE, "node3", users=(ALICE,))
+TYPING_ERROR = with_nodes(
+    OFFICE,
+    "node2",
+    config_error="Error loading services.",
+    rejected_setting=RejectedSetting("Ignoring invalid value 'requird'", "/etc/samba/smb.conf", 7),
+)
+DOMAIN_MEMBERS = with_nodes(
+    OFFICE, *NODES, global_parameters={**NODE.global_parameters, "security": "ADS", "realm": "LAB"}
+)
+WITH_ROUND_TRIPS = with_nodes(
+    replace(OFFICE, uses_round_trips=True),
+    *NODES,
+    users=(*NODE.users, LocalUser("nascluster-probe", uid=60999, gid=60999)),
+    groups=(*NODE.groups, LocalGroup("nascluster-probe", 60999)),
+    has_probe_account=True,
+    probe_shares=("nascluster-probe-files",),
+)
+LIMITED = replace(share("team"), parameters={**share("team").parameters, "max connections": "1"})
 # Each state by the title of a problem that it has.
 TROUBLES = {
     "node3 does not serve shares: Unhealthy": UNHEALTHY,
@@ -149,6 +169,17 @@ TROUBLES = {
         OFFICE, *NODES, volumes=(PoolVolume("files", caches_lookups=True),)
     ),
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
+    "Samba on node2 cannot load its configuration": TYPING_ERROR,
+    "winbind is stopped on node2": with_nodes(DOMAIN_MEMBERS, "node2", is_winbind_stopped=True),
+    "CTDB nodes cannot reach each other: node2 ↔ node3": with_nodes(
+        with_nodes(OFFICE, "node2", disconnected_peers=("node3",)), "node3", disconnected_peers=("node2",)
+    ),
+    "Nobody can connect to these SMB shares: sales, team": with_nodes(OFFICE, *NODES, samba_accounts=()),
+    "Nobody can connect to these SMB shares: team": replace(OFFICE, shares=(share("team", users=("@gone",)),)),
+    "Share team refuses further connections": replace(OFFICE, shares=(LIMITED,)),
+    "These SMB shares have no previous versions: team": with_nodes(
+        OFFICE, *NODES, volumes=(PoolVolume("files", lacks_previous_versions=True),)
+    ),
     "Users or groups are missing on node3: bob": USER_MISSING,
     "Users or groups differ between the nodes: bob": with_nodes(OFFICE, "node3", users=(ALICE, replace(BOB, uid=1000))),
 }

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.model import (
     CtdbFlag,
     PublicAddress,
@@ -13,6 +14,7 @@ from nasclustergui.subsystems.share.model import (
     SmbShare,
     parse_smb_bool,
 )
+from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit, refused_users
 from nasclustergui.ui.theme.states import DisplayState
 
 Status = tuple[DisplayState, str]
@@ -24,6 +26,8 @@ def node_status(state: ShareState, name: str) -> Status:
     member = state.ctdb_member(name)
     if node and not node.error and node.is_clustered and not node.ctdb_running:
         return DisplayState.CRITICAL, _("CTDB stopped")
+    if node and node.rejected_setting and not node.error and (node.smbd_running or node.is_clustered):
+        return DisplayState.CRITICAL, _("Invalid configuration")
     if member and member.flags:
         return _flag_status(member.flags[0])
     if node is None or node.error or node.ctdb_error or (node.is_clustered and member is None):
@@ -60,8 +64,49 @@ def takeover_candidates(state: ShareState, address: PublicAddress) -> frozenset[
     """Return the nodes that CTDB could give the address to, and that would serve clients on it."""
     names = (address.node,) if state.ctdb and state.ctdb.is_takeover_disabled else address.configured_nodes
     return frozenset(
-        node.name for node in healthy_nodes(state) if node.name in names and node.listens_on(address.address)
+        node.name for node in healthy_nodes(state) if node.name in names and not takeover_fault(state, address, node)
     )
+
+
+def takeover_fault(state: ShareState, address: PublicAddress, node: ShareNode) -> str:
+    """Return why the address's SMB clients would fail on this node although they work now, or ""."""
+    if node.rejected_setting:
+        return _("Samba cannot load its configuration.")
+    if not node.listens_on(address.address):
+        return _("Samba does not listen on {address}.").format(address=address.address)
+    holder = state.node(address.node)
+    if holder is None or holder is node:
+        return ""
+    if holder.smbd_running and not node.smbd_running:
+        return _("Samba is stopped.")
+    if node.is_domain_member and node.is_winbind_stopped and not holder.is_winbind_stopped:
+        return _("winbind is stopped.")
+    faults = _share_faults(state)
+    failing_now = {share for name, share, _reason in faults if name == holder.name}
+    if reason := next((reason for name, share, reason in faults if name == node.name and share not in failing_now), ""):
+        return reason
+    for share in state.shares if node.smb_memberships != holder.smb_memberships else ():
+        if share.is_cluster_wide and (users := refused_users(share, node, reference=holder)):
+            return _("Share {name} refuses {users} there.").format(name=share.name, users=summarize_names(users))
+    return ""
+
+
+@cached_while_unchanged
+def _share_faults(state: ShareState) -> Iterator[tuple[str, str, str]]:
+    """Yield the node, the share and the reason wherever a clustered node cannot serve a clustered share."""
+    shares = [share for share in state.shares if share.is_cluster_wide and not is_share_disabled(share)]
+    for node in state.clustered_nodes:
+        for share in shares:
+            if reason := _share_fault(node, share):
+                yield node.name, share.name, reason
+
+
+def _share_fault(node: ShareNode, share: SmbShare) -> str:
+    if node.name not in share.nodes:
+        return _("There is no share named {name}.").format(name=share.name)
+    if lacks_mount(node, share):
+        return _("Volume {volume} is not mounted.").format(volume=share.volume)
+    return share_failure_reason(node, share)
 
 
 def lacks_mount(node: ShareNode, share: SmbShare) -> bool:
@@ -109,13 +154,24 @@ def serving_nodes(state: ShareState, share: SmbShare) -> list[str]:
     return [node.name for node in nodes if not lacks_mount(node, share) and not share_failure_reason(node, share)]
 
 
+def is_share_full(state: ShareState, share: SmbShare) -> bool:
+    """Return whether a writable share has no space left, also because of a quota."""
+    directories = (node.directory(share.path) for node in state.nodes if node.name in share.nodes and not node.error)
+    is_writable = not parse_smb_bool(share.parameter_value("read only", "yes"))
+    return is_writable and any(directory and directory.is_full for directory in directories)
+
+
 def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[str] = ()) -> Status:
     """Return the share's status, or what it would be without the `failed_nodes`."""
     serving = [name for name in serving_nodes(state, share) if name not in failed_nodes]
     if is_share_disabled(share):
         return DisplayState.STOPPED, _("Disabled")
-    if not serving:
+    if not serving or nobody_admitted_reason(state, share):
         return DisplayState.CRITICAL, _("Unavailable")
+    if is_share_full(state, share):
+        return DisplayState.CRITICAL, _("Full")
+    if reached_connection_limit(state, share):
+        return DisplayState.CRITICAL, _("At its limit")
     if len(serving) < len(share.nodes):
         return DisplayState.WARNING, _("Degraded")
     return DisplayState.OK, _("Available")

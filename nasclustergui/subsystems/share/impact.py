@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
-from nasclustergui.subsystems.share.availability import serving_nodes, takeover_candidates
+from nasclustergui.subsystems.share.availability import serving_nodes, takeover_candidates, takeover_fault
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
@@ -16,6 +16,7 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffe
     yield from _unknown_effects(state, scenario)
     yield from _share_effects(state, scenario)
     yield from _address_effects(state, scenario)
+    yield from _takeover_effects(state, scenario)
     yield from _session_effects(state, scenario)
     yield from nfs_impact(state.nfs, scenario)
     yield from nfs_takeover_effects(state, scenario)
@@ -50,7 +51,7 @@ def _share_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Fai
     names: dict[tuple[frozenset[str], bool], list[str]] = {}
     for share in state.shares:
         serving = frozenset(serving_nodes(state, share))
-        if serving & scenario.failed_nodes:
+        if serving & scenario.failed_nodes and not share.is_local_homes:
             names.setdefault((serving - scenario.offline_nodes, share.is_cluster_wide), []).append(share.name)
     for (survivors, is_cluster_wide), shares in names.items():
         values = {"shares": summarize_names(shares), "nodes": summarize_names(sorted(survivors))}
@@ -74,6 +75,26 @@ def _address_effects(state: ShareState, scenario: FailureScenario) -> Iterator[F
         elif address.node in scenario.failed_nodes:
             title = _("{address} would move to another node").format(address=address.address)
             yield FailureEffect(Harm.DEGRADED, title, surviving_nodes=survivors)
+
+
+def _takeover_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    """Report the nodes that CTDB takes for healthy, but on which clients would fail. CTDB chooses among all.
+
+    A node counts even if it fails too, since it may be the later one.
+    """
+    faults: dict[str, str] = {}
+    for address in state.public_addresses:
+        if address.node not in scenario.failed_nodes:
+            continue
+        for node in state.nodes:
+            member = state.ctdb_member(node.name)
+            is_eligible = member and member.is_ok and node.name in address.configured_nodes
+            if is_eligible and node.name != address.node and not node.error:
+                faults[node.name] = faults.get(node.name) or takeover_fault(state, address, node)
+    for name, fault in faults.items():
+        if fault:
+            title = _("SMB clients could move to {node}, which cannot serve them").format(node=name)
+            yield FailureEffect(Harm.OUTAGE, title, fault, _("Repair Samba there, or drain that node first."))
 
 
 def _session_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:

@@ -36,21 +36,23 @@ class ShareManager(Manager[ShareState]):
     def read_fresh(self, job: Job) -> ShareState:
         """Like `read`, but use nothing that is cached, and wait longer for slow nodes."""
         self.invalidate_cache()
-        return self._read(job, READ_TIMEOUT) if self.cluster.playback is None else self.read(job)
+        return self._read(job, READ_TIMEOUT, with_bricks=True) if self.cluster.playback is None else self.read(job)
 
     def read_once(self, job: Job) -> ShareState:
         self.invalidate_cache()
         return self.read(job)
 
-    def _read(self, job: Job, timeout: float) -> ShareState:
+    def _read(self, job: Job, timeout: float, *, with_bricks: bool = False) -> ShareState:
         profile = self.cluster.profile
         nodes = [self.nodes[name] for name in profile.share.nodes if name in self.nodes]
         readers: dict[str, Callable[[Job], Any]] = {
-            "samba": lambda inner: self._samba.read(profile, inner, timeout),
+            "samba": lambda inner: self._samba.read(profile, inner, timeout, with_bricks=with_bricks),
             "nfs": lambda inner: read_nfs(nodes, self._nfs, inner, timeout),
         }
         results = gather_or_raise(readers, job)
-        state: ShareState = replace(results["samba"], nfs=results["nfs"], read_at=wall_time())
+        state: ShareState = replace(
+            results["samba"], nfs=results["nfs"], read_at=wall_time(), uses_round_trips=profile.round_trips
+        )
         self._nfs = state.nfs
         return state
 

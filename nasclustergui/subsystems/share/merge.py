@@ -6,7 +6,15 @@ import posixpath
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from nasclustergui.subsystems.share.model import Ctdb, PublicAddress, ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import (
+    Ctdb,
+    CtdbFlag,
+    PublicAddress,
+    ShareNode,
+    ShareState,
+    SmbShare,
+    parse_smb_bool,
+)
 from nasclustergui.subsystems.share.parse.config import NodeConfig
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 
@@ -36,6 +44,8 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
     status = report.status
     config = report.config
     leader = status.ctdb.leader if status.ctdb and status.is_active_member else ""
+    members = status.ctdb.members if status.ctdb else ()
+    disconnected = (member.address for member in members if CtdbFlag.DISCONNECTED in member.flags)
     return ShareNode(
         name=report.name,
         error=report.error,
@@ -58,6 +68,13 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         bound_addresses=status.bound_addresses,
         unloaded_registry_shares=config.unloaded_registry_shares,
         floating_profile_host=floating_host,
+        addresses=config.addresses,
+        disconnected_peers=tuple(names.get(address, address) for address in disconnected),
+        rejected_setting=config.rejected_setting,
+        is_winbind_stopped="winbindd" not in status.daemons,
+        has_directory_service=config.has_directory_service,
+        has_probe_account=config.has_probe_account,
+        probe_shares=config.probe_shares,
     )
 
 

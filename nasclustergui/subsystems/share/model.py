@@ -43,16 +43,36 @@ class ShareDirectory:
     error: str = ""
     is_hung: bool = False
     is_on_local_disk: bool = False
+    is_full: bool = False
+
+
+@dataclass(frozen=True)
+class RejectedSetting:
+    """Why Samba cannot load its configuration. `file` is "" if the line was not found."""
+
+    message: str
+    file: str = ""
+    line: int = 0
 
 
 @dataclass(frozen=True)
 class PoolVolume:
-    """A volume of the node's GlusterFS pool. `serves_snapshots` is its option `features.uss`."""
+    """A volume of the node's GlusterFS pool.
+
+    Attributes:
+        serves_snapshots: Its option `features.uss`.
+        write_restrictions: The enabled options that keep root from writing, such as "features.read-only".
+        lacks_previous_versions: Whether it is known to have no activated, scheduled snapshot.
+        lacks_snapshot_support: Whether a brick on this node rules out snapshots. A poll does not find that out.
+    """
 
     name: str
     is_started: bool = True
     serves_snapshots: bool = False
     caches_lookups: bool = False
+    write_restrictions: tuple[str, ...] = ()
+    lacks_previous_versions: bool = False
+    lacks_snapshot_support: bool = False
 
 
 class CtdbFlag(StrEnum):
@@ -170,6 +190,10 @@ class ShareNode:
         bound_addresses: The only addresses on which Samba listens. Empty if it is not restricted.
         unloaded_registry_shares: The shares in the registry, if Samba does not load it.
         floating_profile_host: Its host in the profile, if that is a floating address.
+        addresses: Its IP addresses, including floating ones.
+        disconnected_peers: The CTDB members that it has no connection to.
+        has_directory_service: Whether it may have users and groups besides `users` and `groups`, such as from LDAP.
+        probe_shares: The hidden shares for round trips.
     """
 
     name: str
@@ -194,6 +218,13 @@ class ShareNode:
     bound_addresses: tuple[str, ...] = ()
     unloaded_registry_shares: tuple[str, ...] = ()
     floating_profile_host: str = ""
+    addresses: tuple[str, ...] = ()
+    disconnected_peers: tuple[str, ...] = ()
+    rejected_setting: RejectedSetting | None = None
+    is_winbind_stopped: bool = False
+    has_directory_service: bool = True
+    has_probe_account: bool = False
+    probe_shares: tuple[str, ...] = ()
 
     @property
     def domain(self) -> str:
@@ -208,6 +239,10 @@ class ShareNode:
         return ""
 
     @property
+    def is_domain_member(self) -> bool:
+        return bool(self.domain) and "controller" not in self.global_parameters.get("server role", "").lower()
+
+    @property
     def fault_text(self) -> str:
         """CTDB's failing check, or else why something cannot be read."""
         checks = "; ".join(f"{check.script}: {check.output}" for check in self.failed_checks)
@@ -220,6 +255,15 @@ class ShareNode:
     @cached_property
     def _directories_by_path(self) -> dict[str, ShareDirectory]:
         return {directory.path: directory for directory in self.directories}
+
+    @cached_property
+    def smb_memberships(self) -> frozenset[tuple[str, str]]:
+        """Each SMB user that has a Unix account here, paired with "" and with each of its groups."""
+        users = {account.name: user for account in self.samba_accounts if (user := self.user(account.name))}
+        group_names = {group.gid: group.name for group in self.groups}
+        primary = ((name, group) for name, user in users.items() for group in ("", group_names.get(user.gid, "")))
+        others = ((member, group.name) for group in self.groups for member in group.members if member in users)
+        return frozenset((*primary, *others))
 
     def directory(self, path: str) -> ShareDirectory | None:
         return self._directories_by_path.get(path)
@@ -289,6 +333,11 @@ class SmbShare:
         """Whether its files are on shared storage, unlike those of a node's own share."""
         return bool(self.volume) or (self.in_registry and len(self.nodes) > 1 and not self.is_on_local_disk)
 
+    @property
+    def is_local_homes(self) -> bool:
+        """Whether it is the `[homes]` section of Debian's default configuration, which setups leave in place."""
+        return self.name.lower() == "homes" and not self.path and not self.is_cluster_wide
+
     def overlaps(self, directory: str) -> bool:
         """Return whether its directory contains, or is inside, this directory of the same volume."""
         return posixpath.commonpath([self.directory, directory]) in (self.directory, directory)
@@ -347,7 +396,12 @@ class SmbSession:
 
 @dataclass(frozen=True)
 class ShareState:
-    """Everything known about the shares at one moment. `ctdb` is None if it responds on no node."""
+    """Everything known about the shares at one moment.
+
+    Attributes:
+        ctdb: None if it responds on no node.
+        uses_round_trips: The profile's `round_trips`. Plans then also create what round trips need.
+    """
 
     nodes: tuple[ShareNode, ...] = ()
     ctdb: Ctdb | None = None
@@ -355,6 +409,7 @@ class ShareState:
     sessions: tuple[SmbSession, ...] = ()
     read_at: float = 0.0
     nfs: NfsState = field(default_factory=NfsState)
+    uses_round_trips: bool = False
 
     @property
     def public_addresses(self) -> tuple[PublicAddress, ...]:
@@ -382,6 +437,12 @@ class ShareState:
         }
         return mounted | {volume.name: volume for node in nodes for volume in node.volumes}
 
+    @property
+    def cluster_lock_volume(self) -> str:
+        """The volume that holds CTDB's cluster lock, or ""."""
+        words = self.ctdb.cluster_lock.split() if self.ctdb else []  # A path, or a helper with arguments
+        return next((mount.volume for node in self.nodes for word in words if (mount := node.mount_of(word))), "")
+
     def node(self, name: str) -> ShareNode | None:
         return next((node for node in self.nodes if node.name == name), None)
 
@@ -405,3 +466,7 @@ class ShareState:
 
     def addresses_on(self, node: str) -> list[str]:
         return [address.address for address in self.public_addresses if address.node == node]
+
+    def receives_clients(self, node: str) -> bool:
+        """Return whether clients connect to the node now: it holds a floating address, or does not use any."""
+        return bool(self.addresses_on(node)) or not (self.public_addresses and self.ctdb_member(node))

@@ -27,7 +27,7 @@ from nasclustergui.subsystems.share.parse.sessions import parse_sessions
 from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
 
 T = TypeVar("T")
-Part = Literal["status", "config", "sessions"]
+Part = Literal["status", "config", "config-and-bricks", "sessions"]
 
 CONFIG_INTERVAL = 30.0  # Seconds between two readings of the configuration
 # Seconds for each tool on a node. A poll runs three in a row, and the window gives up after 20 s.
@@ -83,13 +83,13 @@ class SambaReader:
     def mark_due(self) -> None:
         self._expired_at = time.monotonic()
 
-    def read(self, profile: Profile, job: Job, timeout: float) -> ShareState:
+    def read(self, profile: Profile, job: Job, timeout: float, *, with_bricks: bool = False) -> ShareState:
         """Return the state. If no node can be read, raise the error of the first one."""
         started = time.monotonic()
         config_read_at = self._config_read_at
         is_due = config_read_at <= self._expired_at or started - config_read_at > CONFIG_INTERVAL
         known = {name: self._reports.get(name, NodeReport(name)) for name in profile.share.nodes if name in self._nodes}
-        read_node = partial(self._read_node, with_config=is_due, timeout=timeout)
+        read_node = partial(self._read_node, with_config=is_due, with_bricks=with_bricks, timeout=timeout)
         results = gather_outcomes({name: partial(read_node, report) for name, report in known.items()}, job)
         errors = [result for result in results.values() if isinstance(result, NasError)]
         if errors and len(errors) == len(results):
@@ -104,7 +104,9 @@ class SambaReader:
         state = build_state(list(reports.values()), profile.node_names_by_host)
         return self._with_sessions(state, job, timeout)
 
-    def _read_node(self, previous: NodeReport, job: Job, *, with_config: bool, timeout: float) -> NodeReport:
+    def _read_node(
+        self, previous: NodeReport, job: Job, *, with_config: bool, with_bricks: bool, timeout: float
+    ) -> NodeReport:
         node = self._nodes[previous.name]
         status = query_node(node, "status", parse_status, job, timeout)
         config = previous.config
@@ -112,7 +114,8 @@ class SambaReader:
         has_changed = status.daemons != previous.status.daemons or status.mounts != previous.status.mounts
         was_hung = not config.error and any(directory.is_hung for directory in config.directories)
         if with_config or can_retry or previous.error or has_changed or was_hung:
-            config = query_node(node, "config", partial(parse_config, previous=config), job, timeout)
+            part: Part = "config-and-bricks" if with_bricks else "config"
+            config = query_node(node, part, partial(parse_config, previous=config), job, timeout)
         return NodeReport(previous.name, status, config, status.private_address or previous.private_address)
 
     def _with_sessions(self, state: ShareState, job: Job, timeout: float) -> ShareState:

@@ -11,20 +11,36 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_unit
 from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
+from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
 
 
 def check_reboot(
     state: ShareState, manager: ShareManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
     yield from nfs_boot_effects(state.nfs, nodes)
+    yield from _admission_effects(state, nodes)
     for node in state.nodes:
         if node.name in nodes and (node.ctdb_running or node.smbd_running):
             result = manager.nodes[node.name].run(_check_command(state, node), job)
             yield from _boot_effects(node.name, require_tagged_lines(node.name, result))
+
+
+def _admission_effects(state: ShareState, nodes: frozenset[str]) -> Iterator[FailureEffect]:
+    """Report the shares whose clients could not connect again on another node."""
+    for share in state.shares:
+        if not share.is_cluster_wide or is_share_disabled(share) or nodes.isdisjoint(share.nodes):
+            continue
+        reason = nobody_admitted_reason(state, share)
+        if limit := reached_connection_limit(state, share):
+            reason = _("It has reached “max connections = {limit}”.").format(limit=limit)
+        if reason:
+            title = _("Share {name} refuses further connections").format(name=share.name)
+            yield FailureEffect(Harm.OUTAGE, title, reason, _("Fix this first, then repeat the check."))
 
 
 def _check_command(state: ShareState, node: ShareNode) -> Command:

@@ -23,6 +23,8 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     problems = lazy_hook("health")
     events = lazy_hook("events")
     settings = lazy_hook("events")  # The configured values, for comparing two points in time.
+    endpoints = lazy_hook("endpoints")
+    probe_setup_steps = lazy_hook("round_trips")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

@@ -24,9 +24,7 @@ def plan_consequence(state: ShareState, plan: Plan) -> Consequence | None:
 
 
 def _describe_users(state: ShareState, volume: str) -> Iterator[str]:
-    lock_words = state.ctdb.cluster_lock.split() if state.ctdb else []
-    lock_mounts = (node.mount_of(word) for node in state.nodes for word in lock_words)
-    if any(mount and mount.volume == volume for mount in lock_mounts):
+    if volume == state.cluster_lock_volume:
         yield _("The volume holds CTDB's cluster lock, so the shares and exports of all volumes stop.")
     if shares := [share for share in state.shares if share.volume == volume]:
         yield _("SMB shares: {names}.").format(names=summarize_names((share.name for share in shares), _MAX_NAMES))

@@ -24,5 +24,5 @@ if command -v ganesha.nfsd >/dev/null; then
         timeout "$seconds" rpcinfo -T tcp 127.0.0.1 mountd 3 >/dev/null 2>&1 || echo @no_mount_service
     fi
 fi
-ss -Htn state established 'sport = :2049' | awk '{ print "@client", $4 }'
+ss -Htan 'sport = :2049' | awk '$1 == "ESTAB" { print "@client", $5 } $1 == "LISTEN" { print "@listener", $4 }'
 echo @end

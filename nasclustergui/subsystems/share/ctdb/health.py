@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import combinations
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.share.availability import healthy_nodes, node_names, node_status
-from nasclustergui.subsystems.share.model import Ctdb, ShareNode, ShareState
+from nasclustergui.subsystems.share.model import Ctdb, RejectedSetting, ShareNode, ShareState
 from nasclustergui.ui.theme.states import DisplayState
 
 OUTAGE_PROBLEM_KEY = "share/ctdb/outage"
+LINK_PROBLEM_KEY = "share/ctdb/link"
+CTDB_PORT = 4379
 
 
 def show_nodes_action(node: str = "") -> Action:
@@ -24,8 +27,10 @@ def ctdb_problems(state: ShareState) -> Iterator[Problem]:
     if state.ctdb:
         yield from _cluster_problems(state, state.ctdb)
         yield from _takeover_problems(state, state.ctdb)
+        yield from _link_problems(state)
     for name in node_names(state):
         yield from _node_problems(state, state.node(name) or ShareNode(name))
+    yield from _winbind_problems(state)
 
 
 def _diagnosis_advice() -> str:
@@ -41,14 +46,73 @@ def _outage_problem(state: ShareState) -> Problem:
             "Clients wait until the recovery has finished. "
             "If it does not finish, check the volume that holds CTDB's cluster lock."
         )
+    advice = _diagnosis_advice()
+    volume = state.volumes.get(state.cluster_lock_volume)
+    if volume and volume.write_restrictions:
+        names = {"volume": volume.name, "option": volume.write_restrictions[0]}
+        cause = _("CTDB cannot take its cluster lock, because {option} is on for volume {volume}.").format(**names)
+        text = join_sentences(cause, text)
+        advice = _("Turn off {option} for volume {volume}.").format(**names)
     return Problem(
         OUTAGE_PROBLEM_KEY,
         Severity.CRITICAL,
         title,
         text,
-        advice=(_diagnosis_advice(),),
+        advice=(advice,),
         action=show_nodes_action(),
         urgency=Urgency.SERVICE_OUTAGE,
+    )
+
+
+def _link_problems(state: ShareState) -> Iterator[Problem]:
+    """Yield the pairs of running nodes that have lost each other. `ctdb status` on a third node shows both as OK."""
+    running = [node for node in state.nodes if node.ctdb_running and not node.error]
+    pairs = [
+        (first.name, second.name)
+        for first, second in combinations(running, 2)
+        if first.name in second.disconnected_peers and second.name in first.disconnected_peers
+    ]
+    if pairs:
+        is_serving = any(all(map(state.addresses_on, pair)) for pair in pairs)  # A node that starts holds no address.
+        yield Problem(
+            key=LINK_PROBLEM_KEY,
+            severity=Severity.CRITICAL if is_serving else Severity.WARN,
+            title=_("CTDB nodes cannot reach each other: {pairs}").format(
+                pairs=summarize_names(f"{first} ↔ {second}" for first, second in pairs)
+            ),
+            text=_("Their clients hang whenever they need a record that the other node holds."),
+            advice=(_("Check the firewall rules and the network for port {port}.").format(port=CTDB_PORT),),
+            action=show_nodes_action(pairs[0][0]),
+            urgency=Urgency.SERVICE_OUTAGE if is_serving else Urgency.NORMAL,
+        )
+
+
+def _winbind_problems(state: ShareState) -> Iterator[Problem]:
+    for node in state.nodes:
+        if node.is_domain_member and node.smbd_running and node.is_winbind_stopped:
+            yield Problem(
+                key=f"share/nodes/{node.name}/winbind",
+                severity=Severity.CRITICAL if state.receives_clients(node.name) else Severity.WARN,
+                title=_("winbind is stopped on {node}").format(node=node.name),
+                text=_("Users of the domain {domain} cannot log in there.").format(domain=node.domain),
+                advice=(_("Start winbind. With CTDB, run “ctdb event script enable legacy 49.winbind”."),),
+                action=show_nodes_action(node.name),
+                subject=node.name,
+                silenced_with_nodes=(node.name,),
+            )
+
+
+def _config_problem(node: ShareNode, rejected: RejectedSetting) -> Problem:
+    advice = _("Correct line {line} of {file}, then run “testparm”.").format(line=rejected.line, file=rejected.file)
+    return Problem(
+        key=f"share/nodes/{node.name}/config",
+        severity=Severity.CRITICAL,
+        title=_("Samba on {node} cannot load its configuration").format(node=node.name),
+        text=join_sentences(rejected.message, _("New connections to the node can fail, and Samba would not start.")),
+        advice=(advice if rejected.file else _("Correct the setting, then run “testparm”."),),
+        action=show_nodes_action(node.name),
+        subject=node.name,
+        silenced_with_nodes=(node.name,),
     )
 
 
@@ -125,6 +189,9 @@ def _takeover_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
 
 def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
     display_state, status = node_status(state, node.name)
+    if node.rejected_setting and not node.error and display_state is DisplayState.CRITICAL:
+        yield _config_problem(node, node.rejected_setting)
+        return
     action = show_nodes_action(node.name)
     if display_state is DisplayState.MAINTENANCE:
         action = Action("share.nodes.enable", subject=node.name, label=_("Enable…"))
@@ -146,5 +213,5 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         subject=node.name,
         hidden_by_outage_of=node.name,
         silenced_with_nodes=(node.name,),
-        caused_by_problems=(OUTAGE_PROBLEM_KEY,),
+        caused_by_problems=(OUTAGE_PROBLEM_KEY, LINK_PROBLEM_KEY),
     )

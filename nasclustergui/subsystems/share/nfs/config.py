@@ -15,6 +15,7 @@ CONFIG_FILE = "/etc/ganesha/nascluster.conf"
 EVENT_SCRIPT = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
 NFS_PORT = 2049
 MOUNT_PORT = 20048
+RPCBIND_PORT = 111
 GRACE_SECONDS = 30
 _SETTINGS_PREFIX = "# settings: "
 _SQUASH_OPTIONS = {Squash.ROOT: "root_squash", Squash.ALL: "all_squash", Squash.NONE: "no_root_squash"}
@@ -48,8 +49,11 @@ NFSv4 {{
     Only_Numeric_Owners = true;
 }}
 """
-    exports = "".join(map(_render_export, config.exports))
-    return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(to_json_data(config))}\n"
+    exports = "".join(map(_render_export, config.all_exports))
+    settings = to_json_data(config)
+    if not config.probe_exports:  # The file of an earlier release must not look as if it had been edited.
+        del settings["probe_exports"]
+    return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(settings)}\n"
 
 
 def parse_config(node: str, text: str) -> NfsConfig:

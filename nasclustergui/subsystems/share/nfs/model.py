@@ -52,11 +52,21 @@ class NfsExport:
 
 @dataclass(frozen=True)
 class NfsConfig:
-    """What all nodes should serve. `revision` counts the changes, and provides the IDs of new exports."""
+    """What all nodes should serve.
+
+    Attributes:
+        revision: Counts the changes, and provides the IDs of new exports.
+        probe_exports: The hidden exports for round trips.
+    """
 
     exports: tuple[NfsExport, ...] = ()
     highest_version: str = NFS_VERSIONS[-1]
     revision: int = 0
+    probe_exports: tuple[NfsExport, ...] = ()
+
+    @property
+    def all_exports(self) -> tuple[NfsExport, ...]:
+        return (*self.exports, *self.probe_exports)
 
     def find_export(self, name: str) -> NfsExport | None:
         return next((export for export in self.exports if name in (export.name, export.path)), None)
@@ -122,6 +132,7 @@ class NfsServer:
     has_failed_unmanaged_server: bool = False
     unmanaged_exports: tuple[UnmanagedExport, ...] = ()
     clients: tuple[str, ...] = ()
+    listens_on_all_addresses: bool = False
 
     @property
     def fails_nfs3_mounts(self) -> bool:

@@ -24,10 +24,12 @@ from nasclustergui.subsystems.share.nfs.consequences import (
     readdir_failure_note,
 )
 from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
+from nasclustergui.subsystems.share.smb.round_trips import probe_account_id, probe_directory_step, unix_account_steps
 from nasclustergui.subsystems.share.volume_options import (
     no_quick_read_step,
     volume_options_consequence,
@@ -65,7 +67,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
-    steps = (*_volume_steps(state, export, plan.nodes), *plan.steps)
+    steps = (*_volume_steps(state, export, plan.nodes), *_round_trip_steps(state, export.volume), *plan.steps)
     return replace(plan, steps=steps, locked_resources=(*LOCKED_RESOURCES, f"gluster/{export.volume}/settings"))
 
 
@@ -134,6 +136,10 @@ def _plan_exports(
     before = require_config(state)
     require_versions_allowed(exports, before.highest_version)
     config = replace(before, exports=exports, revision=before.revision + 1)
+    probed_volumes = {export.volume for export in before.probe_exports}
+    if state.uses_round_trips:
+        probed_volumes |= {export.volume for export in exports if not before.find_export(export.name)}
+    config = with_probe_exports(state, config, probed_volumes & {export.volume for export in exports})
     servers = clustered_servers(state)
     if requires_restart(before, config):
         restart = Consequence(Severity.WARN, _("NFS-Ganesha restarts on all nodes"), failover_text())
@@ -167,3 +173,12 @@ def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) 
         yield Step(
             _("Create {path} if it is missing").format(path=path), nodes[0], create, driver="nodes"
         ).with_postconditions(exists)
+
+
+def _round_trip_steps(state: ShareState, volume: str) -> Iterator[Step]:
+    """Create the directory of the hidden export that comes with a volume's first export."""
+    if state.uses_round_trips and all(export.volume != volume for export in require_config(state).probe_exports):
+        nodes = [node for node in state.clustered_nodes if not node.error]
+        account_id = probe_account_id(state.nodes)
+        yield from unix_account_steps(nodes, account_id)
+        yield probe_directory_step(clustered_servers(state)[0].node, mount_point(volume), account_id)

@@ -55,7 +55,8 @@ def parse_server(node: str, result: Result) -> NfsServer:
     except (ValueError, LookupError, TypeError) as error:
         raise unexpected_output_error(node, result) from error
     config = parse_config(node, text) if text else None
-    own_ids = {export.id for export in config.exports} if config else set()
+    own_ids = {export.id for export in config.all_exports} if config else set()
+    probe_ids = {export.id for export in config.probe_exports} if config else set()
     foreign = [UnmanagedExport(path) for export_id, path in served.items() if export_id not in own_ids]
     clients = {peer.rpartition(":")[0].strip("[]").removeprefix("::ffff:") for peer in tags.get("client", ())}
     return NfsServer(
@@ -69,13 +70,14 @@ def parse_server(node: str, result: Result) -> NfsServer:
         restarts=restarts,
         loaded_export_ids=tuple(sorted(served)),
         unavailable_export_ids=unavailable_ids,
-        replaced_dir_export_ids=replaced_ids,
+        replaced_dir_export_ids=tuple(export_id for export_id in replaced_ids if export_id not in probe_ids),
         has_mount_service="no_mount_service" not in tags,
         caching_volumes=tuple(tags.get("caching_volume", ())),
         has_failed_unmanaged_server="foreign_config" in tags and tags.get("ActiveState") == ["failed"],
         has_unmanaged_server="kernel_server" in tags or "foreign_config" in tags or bool(foreign and not config),
         unmanaged_exports=(*foreign, *_parse_kernel_exports(tags.get("kernel_export", ()))),
         clients=tuple(sorted(clients - {"127.0.0.1"})),
+        listens_on_all_addresses=not {"*:2049", "0.0.0.0:2049"}.isdisjoint(tags.get("listener", ())),
     )
 
 

@@ -20,7 +20,14 @@ from nasclustergui.machines.packages import apt_script_command, install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, MOUNT_PORT, NFS_PORT, render_config
+from nasclustergui.subsystems.share.nfs.config import (
+    CONFIG_FILE,
+    EVENT_SCRIPT,
+    MOUNT_PORT,
+    NFS_PORT,
+    RPCBIND_PORT,
+    render_config,
+)
 from nasclustergui.subsystems.share.nfs.consequences import failover_note, overwrite_warnings, readdir_failure_note
 from nasclustergui.subsystems.share.nfs.facts import (
     CRASHING_RELEASE_PATTERN,
@@ -34,8 +41,7 @@ from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step
 from nasclustergui.subsystems.share.nfs.version import parse_version
 
-_RPCBIND_PORT = 111
-_PORTS = (PortRule(NFS_PORT), PortRule(_RPCBIND_PORT), PortRule(MOUNT_PORT))
+_PORTS = (PortRule(NFS_PORT), PortRule(RPCBIND_PORT), PortRule(MOUNT_PORT))
 _IS_STABLE = f"""release=$(ganesha.nfsd -v | grep Release) || exit
 ! echo "$release" | grep 'V{CRASHING_RELEASE_PATTERN}' >&2"""
 _ENABLE = """set -e

@@ -76,6 +76,8 @@ def _exports_are_served(server: NfsServer, config: NfsConfig, optional: Collecti
     earlier = server.config.exports if server.config and server.responds else ()
     failing = [export for export in earlier if export.id not in server.loaded_export_ids]
     required = [export.id for export in config.exports if export not in (*failing, *optional)]
-    removed = sorted(set(server.loaded_export_ids) - {export.id for export in config.exports})
+    earlier_probe_exports = server.config.probe_exports if server.config else config.probe_exports
+    required += (export.id for export in config.probe_exports if export not in earlier_probe_exports)
+    removed = sorted(set(server.loaded_export_ids) - {export.id for export in config.all_exports})
     command = shell(_SERVES, " ".join(map(str, required)), " ".join(map(str, removed)))
     return command_succeeds(_("NFS-Ganesha responds and serves the exports"), command, timeout=START_TIMEOUT)

@@ -10,6 +10,7 @@ from ipaddress import ip_network
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport
+from nasclustergui.subsystems.share.reserved import is_probe_share
 from nasclustergui.subsystems.share.smb.validation import validate_directory
 
 MAX_ID = 2**31 - 1  # Of users and groups
@@ -25,6 +26,8 @@ def validate_export(export: NfsExport) -> NfsExport:
     if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", name):
         text = _("An export's name has up to 64 letters (a to z), digits, dots, hyphens and underscores.")
         raise InvalidInput(text, field="name")
+    if is_probe_share(name):
+        raise InvalidInput(_("“{name}” cannot be the name of a share.").format(name=name), field="name")
     directory = export.directory.strip("/")
     validate_directory(directory)
     read_write = _parse_clients(export.read_write, field="read_write")

@@ -12,22 +12,32 @@ from nasclustergui.subsystems.share.model import (
     LocalGroup,
     LocalUser,
     PoolVolume,
+    RejectedSetting,
     SambaAccount,
     ShareDirectory,
     SmbShare,
     parse_smb_bool,
 )
 from nasclustergui.subsystems.share.parse.failure import failure_text
+from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, is_probe_share
 
 Sections = dict[str, dict[str, str]]
 
 _ACCOUNT = re.compile(r"Unix username: *(.*)\nAccount Flags: *\[(.*)\]")
 _CLUSTERING = re.compile(r"\s*clustering\s*=\s*(\w+)", re.IGNORECASE)
+_NO_FREE_BLOCKS = re.compile(r" 0 [1-9]\d*$")
 _LOCAL_FILE_SYSTEMS = ("ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlayfs")  # As `stat` names them
+_LOCAL_NAME_SERVICES = {"files", "compat", "systemd"}
+_WRITE_RESTRICTIONS = ("features.read-only", "features.worm", "server.all-squash", "server.root-squash")
 _INHERITED = (
     "read only",
     "guest ok",
     "valid users",
+    "invalid users",
+    "admin users",
+    "force user",
+    "force group",
+    "max connections",
     "read list",
     "write list",
     "hosts allow",
@@ -54,6 +64,11 @@ class NodeConfig:
     vfs_modules: tuple[str, ...] = ()
     unloaded_registry_shares: tuple[str, ...] = ()
     error: str = ""
+    addresses: tuple[str, ...] = ()
+    rejected_setting: RejectedSetting | None = None
+    has_directory_service: bool = True
+    has_probe_account: bool = False
+    probe_shares: tuple[str, ...] = ()
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
@@ -61,12 +76,22 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
     groups = tuple(
         LocalGroup(name, int(gid), tuple(filter(None, members.split(",")))) for name, gid, members in data["groups"]
     )
-    volumes = tuple(_parse_volume(name, lines) for name, lines in data["volumes"].items())
+    volumes = tuple(_parse_volume(name, lines, data) for name, lines in data["volumes"].items())
     if "samba" not in data:
         return NodeConfig(users, groups, volumes)
     results = {name: Result(**result) for name, result in data["samba"].items()}
     version = re.search(r"\d+(\.\d+)+", results["version"].stdout)
-    config = replace(previous, users=users, groups=groups, volumes=volumes, version=version[0] if version else "?")
+    name_services = {word for line in data.get("name_services", ()) for word in line.partition("#")[0].split()[1:]}
+    config = replace(
+        previous,
+        users=users,
+        groups=groups,
+        volumes=volumes,
+        version=version[0] if version else "?",
+        addresses=tuple(data.get("addresses", ())),
+        rejected_setting=RejectedSetting(**data["rejected"]) if data.get("rejected") else None,
+        has_directory_service=not name_services or not name_services <= _LOCAL_NAME_SERVICES,
+    )
     if error := failure_text(results["effective"], results["registry"], results["accounts"]):
         in_file = any(parse_smb_bool(match[1]) for match in map(_CLUSTERING.match, data["clustering"]) if match)
         return replace(config, error=error, is_clustered=in_file or previous.is_clustered)
@@ -74,17 +99,24 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
     settings = effective.pop("global", {})
     registry = parse_sections(results["registry"].stdout)
     loads_registry = parse_smb_bool(settings.get("registry shares", ""))
-    accounts = _ACCOUNT.findall(results["accounts"].stdout)
+    entries = _ACCOUNT.findall(results["accounts"].stdout)
+    accounts = [SambaAccount(name, is_disabled="D" in flags) for name, flags in entries if "U" in flags]
+    probe_shares = tuple(filter(is_probe_share, registry))
+    effective = {name: parameters for name, parameters in effective.items() if name not in probe_shares}
     return replace(
         config,
         error="",
         is_clustered=parse_smb_bool(settings.get("clustering", "")),
         global_parameters=settings,
         shares=tuple(_served_shares(effective, registry if loads_registry else {}, settings)),
-        unloaded_registry_shares=() if loads_registry else tuple(sorted(registry.keys() - {"global", *effective})),
+        unloaded_registry_shares=()
+        if loads_registry
+        else tuple(sorted(registry.keys() - {"global", *effective, *probe_shares})),
         directories=tuple(_parse_directories(data.get("directories", {}))),
         vfs_modules=tuple(data.get("modules", ())),
-        samba_accounts=tuple(SambaAccount(name, is_disabled="D" in flags) for name, flags in accounts if "U" in flags),
+        samba_accounts=tuple(account for account in accounts if account.name != PROBE_ACCOUNT),
+        has_probe_account=SambaAccount(PROBE_ACCOUNT) in accounts,
+        probe_shares=probe_shares,
     )
 
 
@@ -93,12 +125,13 @@ def _parse_directories(outcomes: Mapping[str, str | None]) -> Iterator[ShareDire
         if outcome is None:
             yield ShareDirectory(path, is_hung=True)
         elif not outcome.startswith("stat: "):
-            yield ShareDirectory(path, is_on_local_disk=outcome in _LOCAL_FILE_SYSTEMS)
+            is_local = outcome.partition(" ")[0] in _LOCAL_FILE_SYSTEMS
+            yield ShareDirectory(path, is_on_local_disk=is_local, is_full=bool(_NO_FREE_BLOCKS.search(outcome)))
         elif not outcome.endswith("Permission denied"):  # With root squashing, the users may still have access.
             yield ShareDirectory(path, error=outcome.rpartition(": ")[2])
 
 
-def _parse_volume(name: str, lines: list[str]) -> PoolVolume:
+def _parse_volume(name: str, lines: list[str], data: Mapping[str, Any]) -> PoolVolume:
     values = dict(line.split("=", 1) for line in lines)
     enabled = {option for option, value in values.items() if value == "enable" or parse_smb_bool(value)}
     return PoolVolume(
@@ -107,6 +140,9 @@ def _parse_volume(name: str, lines: list[str]) -> PoolVolume:
         serves_snapshots="features.uss" in enabled,
         caches_lookups="performance.nl-cache" in enabled
         or values.get("performance.md-cache-timeout", "1") not in ("0", "1"),
+        write_restrictions=tuple(option for option in _WRITE_RESTRICTIONS if option in enabled),
+        lacks_previous_versions=name not in data.get("versioned_volumes", [name]),
+        lacks_snapshot_support=name in data.get("without_snapshot_support", ()),
     )
 
 

@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from nasclustergui.subsystems.share.model import OpenFile, SmbSession
+from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 
 Entry = Mapping[str, Any]
 Process = tuple[int, int]  # CTDB's node number and the process ID
@@ -23,6 +24,8 @@ def parse_sessions(text: str, node_names: Mapping[int, str], queried_node: str) 
     files = _files_by_process(data)
     sessions = []
     for session_id, entry in data["sessions"].items():
+        if entry["username"] == PROBE_ACCOUNT or _is_logging_in(entry):
+            continue
         number, process = _process(entry)
         own = connections[session_id]
         times = filter(None, (_timestamp(connection.get("connected_at")) for connection in own))
@@ -40,6 +43,10 @@ def parse_sessions(text: str, node_names: Mapping[int, str], queried_node: str) 
         )
         sessions.append(session)
     return tuple(sorted(sessions, key=lambda session: (session.node, session.user, session.id)))
+
+
+def _is_logging_in(session: Entry) -> bool:
+    return session.get("uid") in (-1, 2**32 - 1) and session["username"] != "(anonymous)"
 
 
 def _files_by_process(data: Entry) -> dict[Process, list[OpenFile]]:

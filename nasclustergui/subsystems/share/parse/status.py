@@ -44,7 +44,7 @@ def parse_status(data: Mapping[str, Any]) -> NodeStatus:
     )
     status = NodeStatus(tuple(data["daemons"]), tuple({mount.path: mount for mount in mounts}.values()))
     if "ctdb" not in data:
-        return status
+        return replace(status, bound_addresses=_parse_bound_addresses(data.get("listeners", "")))
     results = {name: Result(**result) for name, result in data["ctdb"].items()}
     if error := failure_text(results["status"], results["addresses"], results["lock"]):
         return replace(status, ctdb_error=error)

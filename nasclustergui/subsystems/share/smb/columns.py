@@ -9,7 +9,7 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.smb.parameters import parse_list, share_spec
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 
@@ -56,7 +56,9 @@ def _users_text(share: SmbShare) -> str:
     spec = share_spec(share)
     everyone = _("all users and guests") if spec.guest else _("all users")
     readers = (_("{name} (read-only)").format(name=name) for name in spec.readers)
-    return ", ".join([*(name for name in spec.users or [everyone] if name not in spec.readers), *readers])
+    text = ", ".join([*(name for name in spec.users or [everyone] if name not in spec.readers), *readers])
+    excluded = ", ".join(parse_list(share.parameter_value("invalid users")))
+    return _("{users}, except {names}").format(users=text, names=excluded) if excluded else text
 
 
 def _session_count(state: ShareState, share: SmbShare) -> int | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
@@ -16,7 +16,10 @@ from nasclustergui.subsystems.share.availability import (
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY, show_nodes_action
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
-from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
+from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER, share_spec
+
+_NO_SUCH_DIRECTORY = "No such file or directory"  # As `stat` reports it
 
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
@@ -25,7 +28,9 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
         on_volume = [share for share in shares if share.volume == volume]
         yield from _availability_problems(state, volume, on_volume)
         yield from _consistency_problems(state, volume, on_volume)
+        yield from _previous_versions_problems(state, volume, on_volume)
     yield from _fault_problems(state)
+    yield from _admission_problems(state)
     yield from _registry_problems(state)
     clustered = {node.name for node in state.clustered_nodes if node.global_parameters}
     for share in shares:
@@ -61,12 +66,73 @@ def _fault_problems(state: ShareState) -> Iterator[Problem]:
                     node=node.name, shares=summarize_names(share.name for share in broken)
                 ),
                 text=share_failure_reason(node, broken[0]),
-                advice=(_("Check Samba, the volume and its mounts."),),
+                advice=(_fault_advice(state, broken[0], [node]),),
                 action=_show_action(broken[0]),
                 subject=node.name,
                 silenced_with_nodes=(node.name,),
                 caused_by_problems=(OUTAGE_PROBLEM_KEY,),
             )
+
+
+def _fault_advice(state: ShareState, share: SmbShare, nodes: Iterable[ShareNode]) -> str:
+    if is_volume_stopped(state, share):
+        return _("Start volume {volume}.").format(volume=share.volume)
+    for node in nodes:
+        directory = node.directory(share.path) if share_failure_reason(node, share) else None
+        if directory and directory.error == _NO_SUCH_DIRECTORY:
+            return _("Restore the directory {path}, or delete the share.").format(path=share.path)
+        if directory and (directory.is_hung or directory.error) and (mount := node.mount_of(share.path)):
+            text = _("Check the bricks of volume {volume}. If they respond, mount {path} again on {node}.")
+            return text.format(volume=mount.volume, path=mount.path, node=node.name)
+    return _("Check Samba, the volume and its mounts.")
+
+
+def _admission_problems(state: ShareState) -> Iterator[Problem]:
+    """Yield the shares that work, but that refuse every new connection."""
+    closed: dict[str, list[SmbShare]] = {}
+    for share in state.shares:
+        if is_share_disabled(share):
+            continue
+        if reason := nobody_admitted_reason(state, share):
+            closed.setdefault(reason, []).append(share)
+        if limit := reached_connection_limit(state, share):
+            yield Problem(
+                key=f"share/smb/{share.name}/connections",
+                severity=Severity.CRITICAL,
+                title=_("Share {name} refuses further connections").format(name=share.name),
+                text=_("It has reached “max connections = {limit}”.").format(limit=limit),
+                advice=(_("Close sessions that are not needed, or raise the limit."),),
+                action=Action("share.sessions", subject="", label=_("Show sessions")),
+                subject=share.name,
+            )
+    for reason, shares in closed.items():
+        yield Problem(
+            key=f"share/smb/{shares[0].name}/users",
+            severity=Severity.CRITICAL,
+            title=_("Nobody can connect to these SMB shares: {shares}").format(
+                shares=summarize_names(share.name for share in shares)
+            ),
+            text=reason,
+            advice=(_("Add or enable the users and groups, or change who may connect."),),
+            action=Action("share.users", subject="", label=_("Show users")),
+            subject=shares[0].name,
+        )
+
+
+def _previous_versions_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
+    versioned = [share for share in shares if share.parameter_value("shadow:delimiter") == SNAPSHOT_DELIMITER]
+    if versioned and volume in state.volumes and state.volumes[volume].lacks_previous_versions:
+        yield Problem(
+            key=f"share/volumes/{volume}/no-snapshots",
+            severity=Severity.WARN,
+            title=_("These SMB shares have no previous versions: {shares}").format(
+                shares=summarize_names(share.name for share in versioned)
+            ),
+            text=_("Volume {volume} has no scheduled snapshot that is activated.").format(volume=volume),
+            advice=(_("Schedule snapshots and turn on activate-on-create, or turn off previous versions."),),
+            action=_show_action(versioned[0]),
+            subject=volume,
+        )
 
 
 def _registry_problems(state: ShareState) -> Iterator[Problem]:
@@ -119,7 +185,7 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 shares=summarize_names(share.name for share in unavailable)
             ),
             text=_unavailable_reason(state, unavailable[0]),
-            advice=(_("Check Samba, the volume and its mounts."),),
+            advice=(_fault_advice(state, unavailable[0], state.nodes),),
             action=_show_action(unavailable[0]),
             subject=volume,
             caused_by_problems=(OUTAGE_PROBLEM_KEY,),

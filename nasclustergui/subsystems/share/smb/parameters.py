@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from nasclustergui.subsystems.share.model import SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
+from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
@@ -61,7 +62,9 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
         "vfs objects": " ".join([*modules, "glusterfs_fuse"]),
     }
     if not spec.directory:
-        parameters["veto files"] = f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/"
+        parameters["veto files"] = (
+            f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/{PROBE_PARENT_DIRECTORY}/"
+        )
     return edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
 
 

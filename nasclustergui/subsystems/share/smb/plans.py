@@ -14,6 +14,8 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
+from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
+from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
 from nasclustergui.subsystems.share.smb.consequences import (
     common_group_consequence,
     directory_consequences,
@@ -21,6 +23,7 @@ from nasclustergui.subsystems.share.smb.consequences import (
 )
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
+from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
 from nasclustergui.subsystems.share.smb.steps import (
     directory_step,
     disconnect_steps,
@@ -51,6 +54,8 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
     created = SmbShare(spec.name, parameters, volume=spec.volume)
     _require_modules(state, created.vfs_modules)
     consequences = [*setting_consequences(blank, spec, node), *directory_consequences(state, spec)]
+    if state.uses_round_trips and not node.has_probe_account and not login_obstacle(node):
+        consequences.append(account_consequence())
     if mounting:
         consequences.append(volume_options_consequence(spec.volume))
     steps = (
@@ -58,6 +63,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
         directory_step(node.name, mount, parameters["path"], common_group=spec.common_group),
         *(_snapshot_steps(state, created, node) if spec.previous_versions else ()),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
+        *new_share_steps(state, spec.name, spec.volume, mount),
     )
     return Plan(
         title=_("Create share {name}").format(name=spec.name),
@@ -168,8 +174,14 @@ def require_registry_share(state: ShareState, name: str) -> SmbShare:
 def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]) -> None:
     for share in state.shares:
         if share.name.lower().replace(" ", "") == name.lower().replace(" ", ""):  # Samba would merge the two.
-            error = AlreadyInEffect if share.name == name and share.parameters == parameters else NameTaken
+            is_same = share.name == name and _without_probe_veto(share.parameters) == _without_probe_veto(parameters)
+            error = AlreadyInEffect if is_same else NameTaken
             raise error(_("The share {name} already exists.").format(name=share.name), field="name")
+
+
+def _without_probe_veto(parameters: Mapping[str, str]) -> dict[str, str]:
+    """A share of a whole volume that an earlier release created does not hide the probes' directory."""
+    return {**parameters, "veto files": parameters.get("veto files", "").removesuffix(f"{PROBE_PARENT_DIRECTORY}/")}
 
 
 def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, tuple[Step, ...]]:
@@ -199,8 +211,15 @@ def _require_modules(state: ShareState, modules: Sequence[str]) -> None:
             raise InvalidInput(text, hint=hint.format(node=node.name))
 
 
+def _require_snapshot_support(state: ShareState, name: str) -> None:
+    if any(volume.name == name and volume.lacks_snapshot_support for node in state.nodes for volume in node.volumes):
+        text = _("Snapshots of {volume} are not possible: its bricks are not on thin LVM or ZFS.").format(volume=name)
+        raise InvalidInput(text, hint=_("Previous versions need snapshots. Turn them off, or choose another volume."))
+
+
 def _snapshot_steps(state: ShareState, share: SmbShare, node: ShareNode) -> list[Step]:
     """Return the steps that are still needed before the share can show previous versions."""
+    _require_snapshot_support(state, share.volume)
     name = snapshot_mount_name(share.volume)
     serve_snapshots = serve_snapshots_step(share.volume, node.name)
     if not share.uses_libgfapi and not all(

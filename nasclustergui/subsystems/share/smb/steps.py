@@ -51,10 +51,10 @@ def registry_step(node: str, name: str, *, old: Parameters, new: Parameters, ris
     step = Step(
         title.format(name=name),
         node,
-        _store_command(name, new),
+        store_share_command(name, new),
         DRIVER,
         risk=risk,
-        undo_command=_store_command(name, old),
+        undo_command=store_share_command(name, old),
         undo_text=_("Can be undone"),
         file_change=FileChange(f"[{name}]", old=_section_text(old), new=_section_text(new)),
     )
@@ -69,7 +69,7 @@ def _section_text(parameters: Parameters) -> bytes:
     return "\n".join(_lines(parameters)).encode("utf-8", "surrogateescape")
 
 
-def _store_command(name: str, parameters: Parameters) -> Command:
+def store_share_command(name: str, parameters: Parameters) -> Command:
     if parameters is None:
         return Command(("net", "conf", "delshare", "--", name), timeout=90.0)
     return shell(_IMPORT, name, *_lines(parameters), timeout=90.0)

@@ -9,20 +9,22 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.model import ShareNode
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
+from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY, is_probe_share
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER
 
 MAX_NAME_BYTES = 80
 MAX_TEXT_BYTES = 255
 _RESERVED_NAMES = ("global", "globals", "homes", "printers", "print$", "ipc$", "admin$", ".", "..")
-_RESERVED_DIRECTORIES = ("", ".", "..", ".snaps", ".glusterfs", LOCK_DIRECTORY)
+_RESERVED_DIRECTORIES = ("", ".", "..", ".snaps", ".glusterfs", LOCK_DIRECTORY, PROBE_PARENT_DIRECTORY)
 
 
 def validate_name(name: str) -> None:
     if not name:
         raise InvalidInput(_("Enter a name."), field="name")
     _validate_text(name, field="name", forbidden='"\\/[]:|<>+=;,*?', max_bytes=MAX_NAME_BYTES)
-    if name.lower().replace(" ", "") in _RESERVED_NAMES or name.startswith("-"):  # Samba ignores spaces here.
+    compact_name = name.lower().replace(" ", "")  # Samba ignores spaces here.
+    if compact_name in _RESERVED_NAMES or is_probe_share(compact_name) or name.startswith("-"):
         raise InvalidInput(_("“{name}” cannot be the name of a share.").format(name=name), field="name")
 
 

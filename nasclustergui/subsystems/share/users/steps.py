@@ -12,6 +12,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
+from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 from nasclustergui.subsystems.share.users.model import account_nodes, groups_in_use, smb_users
 
 # printf is built into the shell, so the password is never the argument of a process.
@@ -137,7 +138,8 @@ def find_unix_user(nodes: Iterable[ShareNode], name: str) -> tuple[LocalUser, Lo
 def copy_accounts_steps(state: ShareState, node: ShareNode) -> tuple[Step, ...]:
     """Return the steps that give a node the SMB users and groups that it lacks, with their IDs and memberships."""
     nodes = account_nodes(state)
-    entries = [entry for user in smb_users(state) if (entry := find_unix_user(nodes, user.name))]
+    names = (*(user.name for user in smb_users(state)), PROBE_ACCOUNT)
+    entries = [entry for name in names if (entry := find_unix_user(nodes, name))]
     groups = [group for _user, group in entries]
     for group in groups_in_use(state):
         # If the node has both the group and the user, the membership may have been revoked on purpose.

@@ -10,6 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 from nasclustergui.subsystems.share.users.model import NON_SYSTEM_ID_RANGE
 
 FIRST_ID = 2000  # Leaves room for each node's own accounts
@@ -19,7 +20,7 @@ MAX_PASSWORD_BYTES = 127
 def validate_account_name(name: str) -> None:
     if not name:
         raise InvalidInput(_("Enter a name."), field="name")
-    if not re.fullmatch(r"[a-z_][a-z0-9_.-]{0,31}", name):
+    if not re.fullmatch(r"[a-z_][a-z0-9_.-]{0,31}", name) or name == PROBE_ACCOUNT:
         hint = _("Use up to 32 characters from a–z, 0–9, “.”, “_” and “-”, starting with a letter.")
         text = _("“{name}” cannot be the name of a user or group.").format(name=printable(name))
         raise InvalidInput(text, field="name", hint=hint)

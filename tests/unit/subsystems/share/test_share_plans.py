@@ -113,7 +113,7 @@ def test_new_share_keeps_global_modules_but_not_global_guest_access() -> None:
     }
     parameters = stored(create(with_nodes(OFFICE, *NODES, global_parameters=defaults), directory="/", recycle_bin=True))
     assert parameters["vfs objects"] == "recycle fruit streams_xattr glusterfs_fuse"
-    assert (parameters["guest ok"], parameters["veto files"]) == ("no", "/*.exe/.ctdb/")
+    assert (parameters["guest ok"], parameters["veto files"]) == ("no", "/*.exe/.ctdb/.nascluster-probe/")
 
 
 @pytest.mark.parametrize(

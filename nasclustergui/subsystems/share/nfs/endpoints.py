@@ -1,0 +1,142 @@
+"""An endpoint for each NFS export."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.mounts import mount_point
+from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT, RPCBIND_PORT
+from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.probes import (
+    ServiceAddress,
+    directory_interval,
+    service_addresses,
+    volume_causes,
+    volume_dependencies,
+)
+from nasclustergui.subsystems.share.reserved import probe_share_name
+
+_RPCBIND_PROGRAM = 100000
+_NFS_PROGRAM = 100003
+_MOUNT_PROGRAM = 100005
+
+
+def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
+    for export in state.nfs.exports:
+        nodes = [node for node in state.nfs.serving_nodes(export) if _can_hold_addresses(state, node)]
+        addresses = list(service_addresses(state, profile, nodes))
+        probes = [probe for address in addresses for probe in _contact_probes(address, export.versions)]
+        probes += (probe for node in nodes for probe in _access_probes(state, node, export))
+        floating = [address for address in addresses if address.host in state.addresses_on(address.node)]
+        probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
+        yield Endpoint(
+            key=f"share/nfs/{export.name}",
+            kind=_("NFS export"),
+            name=export.path,
+            probes=tuple(probes),
+            nodes=tuple(nodes),
+            depends_on=volume_dependencies(export.volume),
+            open_action_id="share.nfs",
+        )
+    for server in state.nfs.servers:
+        for unmanaged in server.unmanaged_exports:
+            yield _unmanaged_endpoint(state, profile, server, unmanaged)
+
+
+def _can_hold_addresses(state: ShareState, node: str) -> bool:
+    member = state.ctdb_member(node)
+    return member is None or member.is_ok
+
+
+def _null_call(target: str, address: ServiceAddress, port: int, program: int, versions: tuple[int, ...]) -> Probe:
+    return Probe(
+        "nfs.null_call",
+        target.format(address=address.with_port(port)),
+        {"host": address.host, "port": port, "program": program, "versions": list(versions)},
+        node=address.node,
+        service=address.service("nfs"),
+        is_standby=address.is_standby,
+        is_lasting=not address.is_standby,
+        explained_by=(f"share/nfs/{address.node}", f"share/nfs/unmanaged/{address.node}"),
+        advice=_("Check the NFS server and its log on the node. If it hangs, restart it."),
+    )
+
+
+def _contact_probes(address: ServiceAddress, versions: tuple[int, ...]) -> Iterator[Probe]:
+    yield _null_call(_("NFS at {address}"), address, NFS_PORT, _NFS_PROGRAM, versions)
+    if 3 in versions:
+        yield _null_call(_("The NFS mount service at {address}"), address, MOUNT_PORT, _MOUNT_PROGRAM, (3,))
+        yield _null_call(_("rpcbind at {address}"), address, RPCBIND_PORT, _RPCBIND_PROGRAM, (2,))
+
+
+def _access_probes(state: ShareState, name: str, export: NfsExport) -> Iterator[Probe]:
+    """Ganesha does not use the node's mount, but that has the same permissions and free space."""
+    root = mount_point(export.volume)
+    node = state.node(name)
+    if node is None or not node.is_on_mounted_volume(root):
+        return
+    path = f"{root}/{export.directory}".rstrip("/")
+    yield Probe(
+        "shares.access",
+        _("The directory of NFS export {path}").format(path=export.path),
+        {
+            "path": path,
+            "users": [[0, 0] if export.squash is Squash.NONE else [export.anonymous_uid, export.anonymous_gid]],
+            "write": bool(export.read_write),
+            "has_other_users": export.squash is not Squash.ALL,
+            "allows_subdirectories": True,
+        },
+        level=ProbeLevel.ACCESS,
+        site=ProbeSite.NODE,
+        node=name,
+        is_standby=not state.receives_clients(name),
+        is_lasting=True,
+        interval=directory_interval(state),
+        explained_by=(
+            f"share/nfs/{name}",
+            f"share/nfs/export/{export.name}",
+            *volume_causes(export.volume, export.directory),
+        ),
+        advice=_("Check the owner, the mode, the mount and the free space of {path}.").format(path=path),
+    )
+
+
+def _round_trip_probe(export: NfsExport, address: ServiceAddress, reader: ServiceAddress) -> Probe:
+    return Probe(
+        "nfs.round_trip",
+        _("Writing to volume {volume} over NFS at {address}").format(volume=export.volume, address=address.host),
+        {
+            "host": address.host,
+            "reader": reader.host,
+            "port": NFS_PORT,
+            "mount_port": MOUNT_PORT,
+            "export": f"/{probe_share_name(export.volume)}",
+        },
+        level=ProbeLevel.ROUND_TRIP,
+        site=ProbeSite.NODE,
+        node=address.node,
+        explained_by=(f"share/nfs/{address.node}", *volume_causes(export.volume)),
+        advice=_("See /var/log/ganesha/ganesha.log on the node."),
+    )
+
+
+def _unmanaged_endpoint(state: ShareState, profile: Profile, server: NfsServer, export: UnmanagedExport) -> Endpoint:
+    """Its port, addresses and versions are unknown, so it is probed only where the node listens on the usual port."""
+    addresses = service_addresses(state, profile, [server.node]) if server.listens_on_all_addresses else ()
+    probes = tuple(
+        _null_call(_("NFS at {address}"), address, NFS_PORT, _NFS_PROGRAM, versions=())
+        for address in addresses
+        if not address.is_standby
+    )
+    return Endpoint(
+        key=f"share/nfs/{server.node}:{export.path}",
+        kind=_("NFS export"),
+        name=f"{server.node}:{export.path}",
+        probes=probes,
+        open_action_id="share.nfs",
+        unchecked_reason="" if probes else _("The server's address or port is unknown."),
+    )

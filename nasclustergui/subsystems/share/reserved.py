@@ -1,0 +1,16 @@
+"""The names that round trips reserve. The application's lists leave them out."""
+
+from __future__ import annotations
+
+PROBE_ACCOUNT = "nascluster-probe"
+PROBE_PARENT_DIRECTORY = ".nascluster-probe"  # In the root of a volume. GlusterFS's own probes use it too.
+PROBE_DIRECTORY = f"{PROBE_PARENT_DIRECTORY}/shares"
+
+
+def probe_share_name(volume: str) -> str:
+    """Return the name of the hidden SMB share, and of the hidden NFS export, for round trips on a volume."""
+    return f"{PROBE_ACCOUNT}-{volume}"
+
+
+def is_probe_share(name: str) -> bool:
+    return name.lower().startswith(probe_share_name(""))

@@ -1,0 +1,128 @@
+"""Which users a share admits, and as whom they access its files."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
+from nasclustergui.subsystems.share.smb.parameters import parse_list
+
+ROOT_IDENTITY = (0, 0)
+# Variables, domain accounts, names of Windows groups, SIDs and netgroups
+_NOT_A_UNIX_NAME = re.compile(r"[%\\ ]|^S-1-|&")
+
+Identity = tuple[int, ...]  # A user ID, and then the group IDs with the primary one first.
+
+
+class FileAccess(NamedTuple):
+    """The identities with which clients use a share. There are none if they are unknown."""
+
+    identities: tuple[Identity, ...]
+    is_writable: bool
+
+
+def _entries(share: SmbShare, parameter: str) -> tuple[str, ...]:
+    return parse_list(share.parameter_value(parameter))
+
+
+def _listed_users(node: ShareNode, users: Iterable[LocalUser], entries: Iterable[str]) -> list[LocalUser]:
+    """Return those of the users that one of Samba's user lists names. Like Samba, ignore case."""
+    names = {entry.lower() for entry in entries}
+    group_names = {name.lstrip(GROUP_PREFIXES) for name in names if name.startswith(tuple(GROUP_PREFIXES))}
+    groups = [group for group in node.groups if group.name.lower() in group_names]
+    names.update(member.lower() for group in groups for member in group.members)
+    group_ids = {group.gid for group in groups}
+    return [user for user in users if user.name.lower() in names or user.gid in group_ids]
+
+
+def _login_users(node: ShareNode, share: SmbShare) -> list[LocalUser]:
+    names = [account.name for account in node.samba_accounts if not account.is_disabled]
+    if parse_smb_bool(share.parameter_value("guest ok")):
+        names.append(node.global_parameters.get("guest account", "nobody"))
+    return list(filter(None, map(node.user, names)))
+
+
+def admitted_users(node: ShareNode, share: SmbShare) -> list[LocalUser] | None:
+    """Return the users who can connect to the share on this node, or None if the local accounts do not tell."""
+    valid = _entries(share, "valid users")
+    if node.error or node.config_error or node.domain or any(map(_NOT_A_UNIX_NAME.search, valid)):
+        return None
+    if node.has_directory_service:
+        groups = (entry.lstrip(GROUP_PREFIXES) for entry in valid if entry.startswith(tuple(GROUP_PREFIXES)))
+        if not all(map(node.group, groups)) or not all(node.user(account.name) for account in node.samba_accounts):
+            return None
+    users = _login_users(node, share)
+    excluded = set(_listed_users(node, users, _entries(share, "invalid users")))
+    return [user for user in (_listed_users(node, users, valid) if valid else users) if user not in excluded]
+
+
+def file_access(node: ShareNode, share: SmbShare) -> FileAccess:
+    """Return the identities of the users who may write or, if nobody may, of those who may read."""
+    is_read_only = parse_smb_bool(share.parameter_value("read only", "yes"))
+    users = admitted_users(node, share)
+    if not users:
+        return FileAccess((), is_writable=not is_read_only)
+    writers = set(_listed_users(node, users, _entries(share, "write list")))
+    if not is_read_only:
+        writers |= set(users) - set(_listed_users(node, users, _entries(share, "read list")))
+    users = [user for user in users if user in writers] or users
+    if _listed_users(node, users, _entries(share, "admin users")):
+        return FileAccess((ROOT_IDENTITY,), is_writable=bool(writers))
+    return FileAccess(_identities(node, share, users), is_writable=bool(writers))
+
+
+def _identities(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> tuple[Identity, ...]:
+    """Apply `force user` and `force group`. Return nothing if they name no local account."""
+    if forced_name := share.parameter_value("force user"):
+        users = list(filter(None, [node.user(forced_name)]))
+    group_name = share.parameter_value("force group")
+    forced_group = node.group(group_name.removeprefix("+"))
+    if group_name and forced_group is None:
+        return ()
+    memberships: dict[str, list[int]] = {}
+    for group in node.groups:
+        for member in group.members:
+            memberships.setdefault(member, []).append(group.gid)
+    forced_ids = [forced_group.gid] if forced_group and not group_name.startswith("+") else []
+    return tuple((user.uid, *forced_ids, user.gid, *memberships.get(user.name, ())) for user in users)
+
+
+def nobody_admitted_reason(state: ShareState, share: SmbShare) -> str:
+    """Return why no user can connect to a clustered share on any node, or "" if one can or that is unknown."""
+    nodes = [node for node in state.nodes if node.name in share.nodes and not node.error and not node.config_error]
+    if not share.is_cluster_wide or not nodes or any(admitted_users(node, share) != [] for node in nodes):
+        return ""
+    if parse_smb_bool(share.parameter_value("guest ok")) and not share.parameter_value("valid users"):
+        return ""
+    if not any(_login_users(node, share) for node in nodes):
+        return _("A login is required, but there is no enabled SMB user.")
+    parameter = "valid users" if share.parameter_value("valid users") else "invalid users"
+    setting = f"{parameter} = {share.parameter_value(parameter)}"
+    return _("“{setting}” admits no enabled SMB user.").format(setting=setting)
+
+
+def refused_users(share: SmbShare, node: ShareNode, reference: ShareNode) -> list[str]:
+    """Return the users who can connect to the share on the `reference` node, but not on this one."""
+    admitted = admitted_users(node, share)
+    if admitted is None:
+        return []
+    known = {account.name for account in node.samba_accounts}  # The other node may have been read a moment later.
+    expected = {user.name for user in admitted_users(reference, share) or ()} & known
+    return sorted(expected - {user.name for user in admitted})
+
+
+def reached_connection_limit(state: ShareState, share: SmbShare) -> int:
+    """Return the share's `max connections` if its sessions have reached it, or else 0."""
+    limit = share.parameter_value("max connections")
+    if not limit.isdecimal():
+        return 0
+    sessions = state.sessions_of(share)
+    if state.ctdb:
+        count = len(sessions)
+    else:
+        count = max((sum(session.node == node for session in sessions) for node in share.nodes), default=0)
+    return int(limit) if count >= int(limit) else 0

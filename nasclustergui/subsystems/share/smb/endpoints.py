@@ -1,0 +1,194 @@
+"""An endpoint for each SMB share."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.probes import (
+    ServiceAddress,
+    directory_interval,
+    node_causes,
+    service_addresses,
+    volume_causes,
+    volume_dependencies,
+)
+from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
+from nasclustergui.subsystems.share.smb.access import ROOT_IDENTITY, file_access
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
+from nasclustergui.subsystems.share.smb.parameters import parse_list
+from nasclustergui.subsystems.share.smb.round_trips import login_obstacle, volume_root
+
+SMB_PORT = 445
+_MAX_IDENTITIES = 30
+_SMB1_PROTOCOLS = ("core", "coreplus", "lanman1", "lanman2", "nt1")
+_PREEXEC_INTERVAL = 60.0
+
+
+def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
+    nodes = {node.name: node for node in healthy_nodes(state) if node.smbd_running}
+    addresses = list(service_addresses(state, profile, nodes))
+    for share in state.shares:
+        if is_share_disabled(share) or is_volume_stopped(state, share) or share.is_local_homes:
+            continue
+        own_addresses = [address for address in addresses if address.node in share.nodes]
+        probes = [_contact_probe(nodes[address.node], address) for address in own_addresses]
+        for node in nodes.values():
+            if node.name in share.nodes:
+                is_standby = share.is_cluster_wide and not state.receives_clients(node.name)
+                probes += (replace(probe, is_standby=is_standby) for probe in _node_probes(state, node, share))
+        for address in own_addresses:
+            probes += _round_trip_probes(nodes[address.node], share, address, address.next_in(own_addresses))
+        yield Endpoint(
+            key=f"share/smb/{share.name}",
+            kind=_("SMB share"),
+            name=share.name,
+            probes=tuple(probes),
+            nodes=share.nodes,
+            depends_on=volume_dependencies(share.volume),
+            open_action_id=f"share.smb:{share.name}",
+        )
+
+
+def smb_port(node: ShareNode) -> int:
+    """Return 445, or the port that replaces it. Clients no longer fall back to NetBIOS's port 139."""
+    ports = [int(port) for port in parse_list(node.global_parameters.get("smb ports", "")) if port.isdecimal()]
+    return SMB_PORT if SMB_PORT in ports or not ports else max(ports)
+
+
+def _contact_probe(node: ShareNode, address: ServiceAddress) -> Probe:
+    port = smb_port(node)
+    is_smb1_only = node.global_parameters.get("server max protocol", "").lower() in _SMB1_PROTOCOLS
+    return Probe(
+        "network.tcp" if is_smb1_only else "smb.negotiate",
+        _("SMB at {address}").format(address=address.with_port(port)),
+        {"host": address.host, "port": port},
+        node=node.name,
+        service=address.service("smb"),
+        is_standby=address.is_standby,
+        is_lasting=not address.is_standby,
+        explained_by=(*node_causes(node.name), f"share/nodes/{node.name}/listeners"),
+        advice=_("Check smbd and its log on the node. If it hangs, restart it."),
+    )
+
+
+def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+    if node.is_domain_member:
+        yield _domain_probe(node)
+    if node.name in share.differing_nodes or lacks_mount(node, share):
+        return
+    if path := _local_path(node, share):
+        yield _access_probe(state, node, share, path)
+    yield from _preexec_probes(node, share)
+
+
+def _domain_probe(node: ShareNode) -> Probe:
+    return Probe(
+        "programs.succeeds",
+        _("The connection to the domain {domain}").format(domain=node.domain),
+        {"argv": ["wbinfo", "--ping-dc"]},
+        site=ProbeSite.NODE,
+        node=node.name,
+        is_lasting=True,
+        explained_by=(f"share/nodes/{node.name}/winbind",),
+        advice=_("Check the domain controllers, DNS and the clock. Try “wbinfo --ping-dc” and “net ads testjoin”."),
+    )
+
+
+def _local_path(node: ShareNode, share: SmbShare) -> str:
+    """Return where the node has the share's directory before a client connects, or ""."""
+    if "%" in share.path or not share.path.startswith("/"):
+        return ""
+    if share.uses_libgfapi:
+        is_in_pool = share.parameter_value("glusterfs:volfile_server", "localhost") == "localhost"
+        root = volume_root(node, share.volume) if is_in_pool else ""
+        return posixpath.join(root, share.directory) if root else ""
+    return share.path if share.needs_directory else ""
+
+
+def _fault_causes(node: ShareNode, share: SmbShare) -> tuple[str, ...]:
+    return (
+        f"share/smb/faults/{node.name}",
+        f"share/volumes/{share.volume}/unavailable",
+        f"share/volumes/{share.volume}/unmounted/{node.name}",
+    )
+
+
+def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str) -> Probe:
+    access = file_access(node, share)
+    return Probe(
+        "shares.access",
+        _("The directory of SMB share {name}").format(name=share.name),
+        {
+            "path": path,
+            "checks_parents": not share.uses_libgfapi,
+            "users": [list(identity) for identity in access.identities[:_MAX_IDENTITIES]],
+            "write": access.is_writable,
+            "has_other_users": len(access.identities) > _MAX_IDENTITIES or node.has_directory_service,
+            # Where the administrator manages the permissions, the top level is often read-only on purpose.
+            "allows_subdirectories": share.parameter_value("force group") != COMMON_GROUP or not share.directory,
+        },
+        level=ProbeLevel.ACCESS,
+        site=ProbeSite.NODE,
+        node=node.name,
+        is_lasting=True,
+        interval=directory_interval(state),
+        explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
+        advice=_("Check the owner, the mode, the mount and the free space of {path}.").format(path=path),
+    )
+
+
+def _preexec_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+    """Check the commands that decide whether a client may connect. One that has a `postexec` is never run."""
+    for prefix in ("root ", ""):
+        parameter = f"{prefix}preexec"
+        if not share.parameter_value(parameter) or not parse_smb_bool(share.parameter_value(f"{parameter} close")):
+            continue
+        probe = Probe(
+            "preexec.check",
+            _("The “{parameter}” command of SMB share {name}").format(parameter=parameter, name=share.name),
+            {"share": share.name, "parameter": parameter, "path": share.path, "user": None},
+            level=ProbeLevel.ACCESS,
+            site=ProbeSite.NODE,
+            node=node.name,
+            interval=_PREEXEC_INTERVAL,
+            advice=_("Samba refuses all connections to the share while this command fails. Repair or remove it."),
+        )
+        yield probe
+        identities = (ROOT_IDENTITY,) if prefix else file_access(node, share).identities
+        if identities and not share.parameter_value("postexec") and not share.parameter_value("root postexec"):
+            arguments = {**probe.arguments, "user": list(identities[0])}
+            yield replace(probe, arguments=arguments, level=ProbeLevel.ROUND_TRIP)
+
+
+def _round_trip_probes(
+    node: ShareNode, share: SmbShare, address: ServiceAddress, reader: ServiceAddress
+) -> Iterator[Probe]:
+    root = volume_root(node, share.volume)
+    if not root or not node.is_clustered or login_obstacle(node):
+        return
+    port = smb_port(node)
+    yield Probe(
+        "smb_login.round_trip",
+        _("Writing to volume {volume} over SMB at {address}").format(volume=share.volume, address=address.host),
+        {
+            "host": address.host,
+            "reader": reader.host,
+            "port": port,
+            "share": probe_share_name(share.volume),
+            "account": PROBE_ACCOUNT,
+            "directory": f"{root}/{PROBE_DIRECTORY}",
+        },
+        level=ProbeLevel.ROUND_TRIP,
+        site=ProbeSite.NODE,
+        node=node.name,
+        is_standby=address.is_standby,
+        explained_by=(*node_causes(node.name), *_fault_causes(node, share), *volume_causes(share.volume)),
+        advice=_("Check smbd and its log on the node, and the volume's mount."),
+    )

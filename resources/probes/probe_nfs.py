@@ -1,0 +1,125 @@
+"""Probes for NFS: the null call, and a round trip with a minimal NFS 3 client (RFC 1813)."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import os
+import socket
+import struct
+
+from probe_files import ROUND_TRIP_BYTES
+from probe_network import connect, rpc_call
+from probe_runner import BAD_RESPONSE, CANNOT_RUN, NOT_SET_UP, Deadline, ProbeFailure
+
+NFS_PROGRAM = 100003
+MOUNT_PROGRAM = 100005
+MNT = 1
+READ = 6
+WRITE = 7
+CREATE = 8
+REMOVE = 12
+FILE_SYNC = 2
+ATTRIBUTES_BYTES = 84
+AUTH_SYS_ROOT = struct.pack(">7I", 1, 20, 0, 0, 0, 0, 0)
+RESERVED_PORTS = range(900, 1024)
+NFS3ERR_JUKEBOX = 10008  # The server is in its grace period, which clients wait out.
+ERRNO_BY_STATUS = {69: errno.EDQUOT, 70: errno.ESTALE}  # The other usual ones have the same numbers.
+
+
+def null_call(deadline: Deadline, host: str, port: int, program: int, versions: list[int]) -> None:
+    """Call the null procedure of each version. Without versions, it is enough that NFS 4 or 3 responds."""
+    with connect(deadline, host, port) as connection:
+        for version in versions:
+            rpc_call(connection, deadline, program, version, 0)
+        if not versions:
+            try:
+                rpc_call(connection, deadline, program, 4, 0)
+            except ProbeFailure:
+                rpc_call(connection, deadline, program, 3, 0)
+
+
+def opaque(data: bytes) -> bytes:
+    return struct.pack(">I", len(data)) + data + bytes(-len(data) % 4)
+
+
+def opaque_at(data: bytes, offset: int) -> bytes:
+    (length,) = struct.unpack_from(">I", data, offset)
+    return data[offset + 4 : offset + 4 + length]
+
+
+def connect_as_root(deadline: Deadline, source: str, host: str, port: int) -> socket.socket:
+    """Connect from a reserved port of the `source` address. Whether the port can be reached is the null call's job."""
+    for source_port in sorted(RESERVED_PORTS, key=lambda _port: os.urandom(2)):
+        timeout = deadline.remaining()
+        connection = socket.socket(socket.AF_INET6 if ":" in source else socket.AF_INET)
+        try:
+            connection.settimeout(timeout)
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # Reserved ports are scarce.
+            connection.bind((source, source_port))
+            connection.connect((host, port))
+        except OSError as error:
+            connection.close()
+            if error.errno not in (errno.EADDRINUSE, errno.EADDRNOTAVAIL):
+                raise ProbeFailure(CANNOT_RUN, error.strerror or "Connection timed out") from None
+        else:
+            return connection
+    raise ProbeFailure(CANNOT_RUN, f"No reserved port of {source} is available")
+
+
+def call(connection: socket.socket, deadline: Deadline, program: int, procedure: int, body: bytes) -> bytes:
+    """Return the result without its status. Raises OSError with the server's error."""
+    result = rpc_call(connection, deadline, program, 3, procedure, body, AUTH_SYS_ROOT)
+    (status,) = struct.unpack_from(">I", result)
+    if status == NFS3ERR_JUKEBOX:
+        raise ProbeFailure(CANNOT_RUN, "The NFS server is in its grace period")
+    if status:
+        number = ERRNO_BY_STATUS.get(status, status)
+        raise OSError(number, os.strerror(number))
+    return result[4:]
+
+
+def mount(deadline: Deadline, host: str, port: int, export: str) -> bytes:
+    """Return the file handle of the export's directory."""
+    with connect_as_root(deadline, host, host, port) as connection:
+        try:
+            return opaque_at(call(connection, deadline, MOUNT_PROGRAM, MNT, opaque(export.encode())), 0)
+        except (FileNotFoundError, PermissionError):
+            raise ProbeFailure(NOT_SET_UP) from None
+
+
+def read_file(connection: socket.socket, deadline: Deadline, handle: bytes) -> bytes:
+    result = call(connection, deadline, NFS_PROGRAM, READ, opaque(handle) + struct.pack(">QI", 0, ROUND_TRIP_BYTES))
+    (has_attributes,) = struct.unpack_from(">I", result)
+    return opaque_at(result, 4 + has_attributes * ATTRIBUTES_BYTES + 8)
+
+
+def round_trip(deadline: Deadline, host: str, reader: str, port: int, mount_port: int, export: str) -> None:
+    """Write a file through this node's address `host`, read it through `reader`, and delete it.
+
+    NFS 3 has no state, so the server records no client for which a failover would wait. If `reader` fails, the file is
+    read through `host`, since the other node's own probes report that. A leftover file is removed by the next run.
+    """
+    entry = opaque(mount(deadline, host, mount_port, export)) + opaque(f"nfs-{os.uname().nodename}-{host}".encode())
+    content = os.urandom(ROUND_TRIP_BYTES)
+    with connect_as_root(deadline, host, host, port) as writer:
+        with contextlib.suppress(FileNotFoundError):
+            call(writer, deadline, NFS_PROGRAM, REMOVE, entry)
+        unchecked_with_mode = struct.pack(">8I", 0, 1, 0o600, 0, 0, 0, 0, 0)
+        handle = opaque_at(call(writer, deadline, NFS_PROGRAM, CREATE, entry + unchecked_with_mode), 4)
+        try:
+            request = opaque(handle) + struct.pack(">QII", 0, len(content), FILE_SYNC) + opaque(content)
+            call(writer, deadline, NFS_PROGRAM, WRITE, request)
+            reader_deadline = Deadline(deadline.remaining() / 3)
+            try:
+                with connect_as_root(reader_deadline, host, reader, port) as other:
+                    stored = read_file(other, reader_deadline, handle)
+            except (ProbeFailure, OSError):
+                stored = read_file(writer, deadline, handle)
+        except (ProbeFailure, OSError):
+            with contextlib.suppress(ProbeFailure, OSError):
+                call(writer, deadline, NFS_PROGRAM, REMOVE, entry)
+            raise
+        call(writer, deadline, NFS_PROGRAM, REMOVE, entry)
+    if stored != content:
+        raise ProbeFailure(BAD_RESPONSE, f"The file that was read back through {reader} differs")
