@@ -16,7 +16,6 @@ from probe_programs import last_line, run_program
 from probe_runner import (
     BAD_RESPONSE,
     CANNOT_RUN,
-    DENIED,
     LOGIN,
     MISSING,
     NO_SPACE,
@@ -127,7 +126,11 @@ class SmbClient(SmbConnection):
         return self.call("login", SESSION_SETUP, fixed + token, expected)[8:]
 
     def log_in(self, account: str, password_hash: bytes) -> None:
-        if self.negotiate((DIALECT_2_1,)):
+        try:
+            status = self.negotiate((DIALECT_2_1,))
+        except (ProbeFailure, OSError):  # The contact probe reports that.
+            raise ProbeFailure(CANNOT_RUN, "The server does not negotiate") from None
+        if status:
             raise ProbeFailure(CANNOT_RUN, "The server does not offer SMB 2.1")
         first = NTLM_SIGNATURE + struct.pack("<II", 1, NTLM_FLAGS) + bytes(16)
         challenge = self.send_token(first, STATUS_MORE_PROCESSING_REQUIRED)
@@ -198,7 +201,7 @@ def round_trip(deadline: Deadline, host: str, reader: str, port: int, share: str
                 stored = writer.read(len(content))
             writer.close()
     except ProbeFailure as failure:
-        if failure.kind in (UNREACHABLE, DENIED):  # The contact probe decides whether clients are affected too.
+        if failure.kind == UNREACHABLE:  # The contact probe decides whether clients are affected too.
             raise ProbeFailure(CANNOT_RUN, failure.detail) from None
         if failure.detail.startswith("tree connect") and not is_set_up(deadline, share, directory):
             raise ProbeFailure(NOT_SET_UP) from None

@@ -48,7 +48,7 @@ def _outage_problem(state: ShareState) -> Problem:
         )
     advice = _diagnosis_advice()
     volume = state.volumes.get(state.cluster_lock_volume)
-    if volume and volume.write_restrictions:
+    if volume and volume.write_restrictions and state.ctdb and state.ctdb.in_recovery:
         names = {"volume": volume.name, "option": volume.write_restrictions[0]}
         cause = _("CTDB cannot take its cluster lock, because {option} is on for volume {volume}.").format(**names)
         text = join_sentences(cause, text)

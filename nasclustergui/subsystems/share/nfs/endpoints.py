@@ -108,7 +108,7 @@ def _access_probes(state: ShareState, name: str, export: NfsExport) -> Iterator[
 def _round_trip_probe(export: NfsExport, address: ServiceAddress, reader: ServiceAddress) -> Probe:
     return Probe(
         "nfs.round_trip",
-        _("Writing to volume {volume} over NFS at {address}").format(volume=export.volume, address=address.host),
+        _("Volume {volume} over NFS at {address}").format(volume=export.volume, address=address.host),
         {
             "host": address.host,
             "reader": reader.host,

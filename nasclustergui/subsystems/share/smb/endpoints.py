@@ -176,7 +176,7 @@ def _round_trip_probes(
     port = smb_port(node)
     yield Probe(
         "smb_login.round_trip",
-        _("Writing to volume {volume} over SMB at {address}").format(volume=share.volume, address=address.host),
+        _("Volume {volume} over SMB at {address}").format(volume=share.volume, address=address.host),
         {
             "host": address.host,
             "reader": reader.host,
