@@ -88,6 +88,10 @@ class Probe:
             point that reaches none of them, and never has, is taken to be outside their network.
         has_fallback: Whether clients turn to the endpoint's other targets of the same kind if this one fails, as with
             the members of etcd. The failure is then a warning until all of them fail.
+        fallback_group: With `has_fallback`, limits the other targets to those of the same group, such as a replica set.
+        fallbacks_needed: With `has_fallback`, how many of the other targets must work, as for a quorum.
+        stalls_clients: With `has_fallback`, whether clients nevertheless wait for this target if it hangs.
+        is_advisory: Whether a failure may be intended. It is then a warning, and does not forbid a reboot.
         is_standby: Whether it checks a node that would take over. It then runs only in the reboot check.
         may_be_unused: Whether the target may be closed on purpose, like Consul's DNS. UNREACHABLE, DENIED and MISSING
             then count only once the vantage point has reached `service`, whatever the site.
@@ -107,6 +111,10 @@ class Probe:
     runs_on: tuple[str, ...] = ()
     service: str = ""
     has_fallback: bool = False
+    fallback_group: str = ""
+    fallbacks_needed: int = 1
+    stalls_clients: bool = False
+    is_advisory: bool = False
     is_standby: bool = False
     is_lasting: bool = False
     may_be_unused: bool = False
@@ -230,12 +238,16 @@ class EndpointStatus:
         """Return whether clients notice this failure: the workstation shares it, and there is no fallback."""
         if any(item.succeeded and item.vantage == WORKSTATION for item in failed.observations):
             return False
-        if not failed.probe.has_fallback:
+        probe = failed.probe
+        if probe.is_advisory:
+            return False
+        hangs = any(item.failure is FailureKind.NO_RESPONSE for item in failed.failures)
+        if not probe.has_fallback or (hangs and probe.stalls_clients):
             return True
-        alternatives = (
-            result for result in self.results if result.probe.has_fallback and result.probe.kind == failed.probe.kind
-        )
-        return not any(result.outcome in (ProbeOutcome.OK, ProbeOutcome.SLOW) for result in alternatives)
+        working = [result.probe for result in self.results if result.outcome in (ProbeOutcome.OK, ProbeOutcome.SLOW)]
+        group = (probe.kind, probe.fallback_group)
+        fallbacks = sum(other.has_fallback and (other.kind, other.fallback_group) == group for other in working)
+        return fallbacks < probe.fallbacks_needed
 
     @property
     def is_down(self) -> bool:

@@ -23,7 +23,7 @@ def probe_effects(probes: ProbesState, nodes: Collection[str]) -> Iterator[Subsy
     for title, (result, statuses) in failures.items():
         at_stake = [status.endpoint for status in statuses if status.endpoint.involved_nodes & set(nodes)]
         evidence = evidence_text([result])
-        if at_stake and result.probe.node not in nodes:
+        if at_stake and result.probe.node not in nodes and not result.probe.is_advisory:
             names = summarize_names(f"{endpoint.kind} {endpoint.name}" for endpoint in at_stake)
             text = join_sentences(
                 _("During the reboot, clients depend on it for: {endpoints}.").format(endpoints=names), evidence
