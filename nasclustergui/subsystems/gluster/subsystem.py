@@ -12,12 +12,14 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.impact import FailureEffect, FailureScenario
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.gluster import health
+from nasclustergui.subsystems.gluster.endpoints import endpoints
 from nasclustergui.subsystems.gluster.events import events_between
 from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus
@@ -49,6 +51,7 @@ _cached_problems = cached_while_unchanged(health.find_problems)
 _cached_effects = cached_while_unchanged(failure_effects)
 _cached_critical_sets = cached_while_unchanged(outage_node_combinations, key=health_cache_key)
 _cached_components = cached_while_unchanged(node_components)
+_cached_endpoints = cached_while_unchanged(endpoints, key=health_cache_key)
 
 
 class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
@@ -62,6 +65,8 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     drifts = lazy_hook("drift")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
+    diagnose = lazy_hook("diagnosis")
+    probe_setup_steps = lazy_hook("round_trips")
 
     def create_manager(self, cluster: Cluster) -> GlusterManager:
         """Create the manager. This and the following hooks are documented in `Subsystem`."""
@@ -84,6 +89,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         if state.status_error:  # Not cached, because the problem's text contains the time of the last status.
             return health.find_problems(state)
         return _cached_problems(state)
+
+    def endpoints(self, state: GlusterState, profile: Profile) -> tuple[Endpoint, ...]:
+        return _cached_endpoints(state, profile)
 
     def impact(self, state: GlusterState, scenario: FailureScenario) -> tuple[FailureEffect, ...]:
         return _cached_effects(state, scenario)
