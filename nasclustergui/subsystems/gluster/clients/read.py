@@ -127,7 +127,8 @@ def _classify_process(
     argv = [word for word in argv if word]
     program = argv[0].rsplit("/", 1)[-1] if argv else ""
     if program not in ("glusterfs", "glusterfsd", "glusterd"):
-        internal = program in ("glfsheal", "gluster", "gsyncd")
+        is_probe = program.startswith("python") and any("probe_runner" in word for word in argv)
+        internal = is_probe or program in ("glfsheal", "gluster", "gsyncd")
         return ClientProcess(
             node, pid, program, ClientKind.DAEMON if internal else ClientKind.GFAPI_PROGRAM, endpoints=endpoints
         )
@@ -178,6 +179,10 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
     )
     processes = [process for node_processes in by_node.values() for process in node_processes]
     node_addresses = {address for process in processes for address, _port, _brick_port in process.endpoints}
+    statuses = [
+        (_without_ended(pool, volume, connections, processes, job=job), reporting)
+        for volume, (connections, reporting) in zip(volumes, statuses, strict=True)
+    ]
     addresses = {connection.address for connections, _reporting in statuses for connection in connections}
     external = sorted(addresses - node_addresses - {pool.nodes[node].host for node in pool.nodes})
     names = _resolve_names(pool, external, job)
@@ -196,6 +201,24 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
             )
         )
     return listings
+
+
+def _without_ended(
+    pool: Pool, volume: Volume, connections: Sequence[BrickConnection], processes: Sequence[ClientProcess], *, job: Job
+) -> tuple[BrickConnection, ...]:
+    """Drop the connections of a node's short-lived clients, such as a round trip, whose process was gone already."""
+    owned = {endpoint for process in processes for endpoint in process.endpoints}
+    node_addresses = {address for address, _port, _brick_port in owned}
+
+    def endpoint(connection: BrickConnection) -> tuple[str, str, str]:
+        return connection.address, connection.port, str(connection.brick_port)
+
+    unowned = {endpoint(connection) for connection in connections if connection.address in node_addresses} - owned
+    if not unowned:
+        return tuple(connections)
+    current, _reporting = pool.query(gluster.volume_status(volume.name, "clients"), parse_clients, job)
+    ended = unowned - set(map(endpoint, current))
+    return tuple(connection for connection in connections if endpoint(connection) not in ended)
 
 
 def read_connected_clients(
