@@ -11,6 +11,7 @@ from dataclasses import replace
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
+from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import GlusterState, PartlyConnectedClient, Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
@@ -45,7 +46,7 @@ def client_problems(volume: Volume) -> list[Problem]:
             severity=severity,
             title=title,
             text=text,
-            advice=(_advice(volume, clients),),
+            advice=(*_naming_advice(volume, clients), _advice(volume, clients)),
             action=action,
             clients=names,
         )
@@ -108,6 +109,15 @@ def _describe_missing_connections(clients: Sequence[PartlyConnectedClient]) -> s
             for bricks, names in by_bricks.items()
         )
     )
+
+
+def _naming_advice(volume: Volume, clients: Sequence[PartlyConnectedClient]) -> tuple[str, ...]:
+    """Point to name resolution if a client lacks exactly the bricks that are not named by address."""
+    by_name = [brick for brick in volume.bricks if brick.online and not is_ip_address(brick.host)]
+    if not any(set(client.disconnected_bricks) == {brick.name for brick in by_name} for client in clients):
+        return ()
+    text = _("The client reaches only the bricks that are named by address. Add {hosts} to its /etc/hosts or to DNS.")
+    return (text.format(hosts=summarize_names(brick.host for brick in by_name)),)
 
 
 def _advice(volume: Volume, clients: Sequence[PartlyConnectedClient]) -> str:

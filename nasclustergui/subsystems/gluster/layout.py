@@ -306,7 +306,7 @@ def _location_findings(brick: BrickSpec) -> list[LayoutFinding]:
 
 
 def _check_peer(brick: BrickSpec, state: GlusterState) -> None:
-    peer = next((peer for peer in state.peers if brick.host in peer.hostnames), None)
+    peer = state.peer_of_host(brick.host)
     if peer is None:
         hint = _("Use the host name that the pool knows, or add the node to the pool first.")
         raise InvalidInput(_("{host} is not a member of the pool.").format(host=brick.host), field="host", hint=hint)
@@ -316,7 +316,8 @@ def _check_peer(brick: BrickSpec, state: GlusterState) -> None:
 
 
 def _check_unused(brick: BrickSpec, state: GlusterState) -> None:
-    uuid = next((peer.uuid for peer in state.peers if brick.host in peer.hostnames), "")
+    peer = state.peer_of_host(brick.host)
+    uuid = peer.uuid if peer else ""
     for volume in state.volumes:
         for other in volume.bricks:
             same_node = other.host_uuid == uuid if other.host_uuid and uuid else other.host == brick.host

@@ -560,6 +560,14 @@ class GlusterState:
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)
 
+    def peer_of_host(self, host: str) -> Peer | None:
+        """Return the peer with this host name. Its bricks may use a name that `pool list` does not show."""
+        named = next((peer for peer in self.peers if host in peer.hostnames), None)
+        if named is not None:
+            return named
+        uuids = {brick.host_uuid for volume in self.volumes for brick in volume.bricks if brick.host == host}
+        return next((peer for peer in self.peers if peer.uuid in uuids), None)
+
     def candidate_brick_hosts(self, node: str) -> tuple[str, ...]:
         """Return the disconnected, unidentified brick hosts that this node might be, if it matches no peer."""
         if any(peer.node == node for peer in self.peers):

@@ -8,38 +8,66 @@ from collections.abc import Sequence
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.subsystems.gluster.layout import BrickSpec
-from nasclustergui.subsystems.gluster.model import GlusterState, Peer
+from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer
 
 
-def pool_host_name(state: GlusterState, node: str) -> str:
-    """Return a node's host name in the pool. Raises InvalidInput (field "host") if it is not a peer."""
+def pool_host_name(state: GlusterState, node: str, volume: str = "") -> str:
+    """Return the host name for a node's new brick. Raises InvalidInput (field "host") if it is not a peer."""
     peer = next((peer for peer in state.peers if peer.node == node), None)
     if peer is None:
         raise InvalidInput(_("{host} is not a member of the pool.").format(host=node), field="host")
-    return preferred_host_name(peer, state)
+    return preferred_host_name(peer, state, volume)
 
 
-def preferred_host_name(peer: Peer, state: GlusterState) -> str:
-    """Return the name to use for a peer, preferring the one that its existing bricks use."""
-    for name in peer.hostnames:
-        if any(brick.host == name for volume in state.volumes for brick in volume.bricks):
-            return name
-    brick_hosts = (brick.host for volume in state.volumes for brick in volume.bricks if brick.host_uuid == peer.uuid)
-    return next(brick_hosts, peer.hostnames[0])
+def preferred_host_name(peer: Peer, state: GlusterState, volume: str = "") -> str:
+    """Return the name of a peer that clients are most likely to resolve, since they connect to bricks by name.
+
+    That is the name of its bricks in this volume, or else in any. If it has no bricks, or bricks under several names,
+    it is an address if most other bricks are named by address.
+    """
+    everywhere = [brick for other in state.volumes for brick in other.bricks]
+    candidates = _host_names(peer, _bricks_of(state, volume)) or _host_names(peer, everywhere) or peer.hostnames
+    if not everywhere:
+        return candidates[0]
+    by_address = names_bricks_by_address(state, volume)
+    return next((name for name in candidates if is_ip_address(name) == by_address), candidates[0])
 
 
-def resolve_host(state: GlusterState, host: str) -> str:
-    """Resolve a host typed by the user, translating a node name from the profile to its host name in the pool."""
-    if any(host in peer.hostnames for peer in state.peers):
+def names_bricks_by_address(state: GlusterState, volume: str = "") -> bool:
+    """Return whether most bricks of the volume, or else of the pool, are named by address."""
+    bricks = _bricks_of(state, volume) or [brick for other in state.volumes for brick in other.bricks]
+    return 2 * sum(is_ip_address(brick.host) for brick in bricks) > len(bricks)
+
+
+def resolve_host(state: GlusterState, host: str, volume: str = "") -> str:
+    """Return the host name for a new brick whose host the user has typed.
+
+    A node's name in the profile is always translated. Any other name of a peer may select a network, so it is kept
+    unless the volume already has bricks on that peer.
+    """
+    peer = state.peer_of_host(host) or next((peer for peer in state.peers if peer.node == host), None)
+    if peer is None:
         return host
-    return pool_host_name(state, host) if any(host == peer.node for peer in state.peers) else host
+    is_chosen_name = host != peer.node and not _host_names(peer, _bricks_of(state, volume))
+    return host if is_chosen_name else preferred_host_name(peer, state, volume)
+
+
+def _bricks_of(state: GlusterState, volume_name: str) -> Sequence[Brick]:
+    volume = state.volume(volume_name)
+    return volume.bricks if volume else ()
+
+
+def _host_names(peer: Peer, bricks: Sequence[Brick]) -> list[str]:
+    """Return the names under which the peer has these bricks."""
+    return [brick.host for brick in bricks if brick.host_uuid == peer.uuid or brick.host in peer.hostnames]
 
 
 def brick_on_disk(disk: Disk, volume: str, state: GlusterState) -> BrickSpec:
     """Return a brick on the disk, in a directory named after the volume. The mount point itself is never used."""
     return BrickSpec(
-        host=pool_host_name(state, disk.node),
+        host=pool_host_name(state, disk.node, volume),
         path=disk.path_of(volume),
         node=disk.node,
         rack=disk.rack,

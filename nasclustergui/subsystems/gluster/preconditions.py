@@ -79,7 +79,8 @@ def _check_rebalance_running(args: CheckArgs, state: GlusterState) -> str:
 
 def _check_bricks_unused(args: CheckArgs, state: GlusterState) -> str:
     """Check that no volume uses the bricks. Compare by peer UUID, because a peer can have several names."""
-    ids = {host: peer.uuid for peer in state.peers for host in peer.hostnames}
+    ids = {brick.host: brick.host_uuid for volume in state.volumes for brick in volume.bricks if brick.host_uuid}
+    ids |= {host: peer.uuid for peer in state.peers for host in peer.hostnames}
     expected_bricks = {(ids.get(host, host), path) for host, path in map(split_brick, args["bricks"].splitlines())}
     for volume in state.volumes:
         for brick in volume.bricks:

@@ -39,9 +39,11 @@ from nasclustergui.session.profile_driver import with_profile_postconditions
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.access.plans import ACCESS_RESOURCE
 from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
+from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.peers.commands import START_GLUSTERD_SCRIPT
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight
 from nasclustergui.subsystems.gluster.peers.plans import PEERS_RESOURCE, bricks_on, plan_detach, plan_probe
+from nasclustergui.subsystems.gluster.placement import names_bricks_by_address
 
 GLUSTERD_STATE = "/var/lib/glusterd"
 
@@ -318,8 +320,18 @@ def _peer_steps(facts: JoinFacts, cluster: str) -> tuple[Step, ...]:
     pool = replace(
         facts.gluster, queried_node=facts.gluster.queried_node if facts.gluster.queried_node != facts.name else ""
     )
-    preflight = PeerPreflight(host=facts.name, node=facts.name, findings=(), uuid=uuid)
+    preflight = PeerPreflight(host=_peer_host(facts, pool), node=facts.name, findings=(), uuid=uuid)
     return plan_probe(preflight, pool, cluster).steps
+
+
+def _peer_host(facts: JoinFacts, pool: GlusterState) -> str:
+    """Return the name under which the machine joins the pool, and which its bricks get.
+
+    If the other bricks are named by their nodes' addresses, clients may not resolve any host name.
+    """
+    brick_hosts = {brick.host for volume in pool.volumes for brick in volume.bricks}
+    uses_node_addresses = names_bricks_by_address(pool) and not brick_hosts.isdisjoint(facts.node_addresses.values())
+    return facts.address if uses_node_addresses and facts.address else facts.name
 
 
 def _join_consequences(report: JoinReport) -> Iterator[Consequence]:

@@ -117,7 +117,8 @@ def _diagnose(
     session: Session, volume: str, brick: str, new_brick: str
 ) -> tuple[VolumeDiagnosis, BrickDestination | None]:
     findings = run_query(session, partial(diagnose_volume, brick_to_replace=brick), volume)
-    destination = run_query(session, inspect_destination, findings.pool_state, new_brick) if new_brick else None
+    inspect = partial(inspect_destination, volume=volume)
+    destination = run_query(session, inspect, findings.pool_state, new_brick) if new_brick else None
     if destination is not None:
         new_brick_spec, _storage = destination
         reject_drained_nodes(session, [new_brick_spec.node])

@@ -87,7 +87,9 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "
     )
 
 
-def inspect_destination(pool: Pool, state: GlusterState, brick: str, job: Job) -> tuple[BrickSpec, BrickStorageState]:
+def inspect_destination(
+    pool: Pool, state: GlusterState, brick: str, job: Job, volume: str = ""
+) -> tuple[BrickSpec, BrickStorageState]:
     """Parse a new brick's name ("node4:/bricks/d2/data") and inspect its path.
 
     Raises InvalidInput for an invalid name or a node outside the profile, and NasError if the node is unreachable.
@@ -98,8 +100,9 @@ def inspect_destination(pool: Pool, state: GlusterState, brick: str, job: Job) -
         raise InvalidInput(f"{error}.", field="brick", hint=_("Specify bricks as NODE:/PATH.")) from error
     check_host(host)
     check_brick_path(path)
-    host = resolve_host(state, host)
-    node = next((peer.node for peer in state.peers if host in peer.hostnames), "")
+    host = resolve_host(state, host, volume)
+    peer = state.peer_of_host(host)
+    node = peer.node if peer else ""
     if not node:
         text = _("{host} is not a node of this profile, or not in the pool.").format(host=host)
         hint = _("The disk must be checked first, so the application has to be able to log in to its node.")

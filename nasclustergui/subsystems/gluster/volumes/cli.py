@@ -78,7 +78,7 @@ def _plan_with_bricks(session: Session, options: Namespace) -> Plan:
     state = read_pool(session)
     cluster = session.profile.name
     disks = run_without_progress("", session.connect_and_read_disks)
-    bricks = tuple(_brick_spec(brick, state, disks) for brick in arguments.bricks)
+    bricks = tuple(_brick_spec(brick, options.name, state, disks) for brick in arguments.bricks)
     if options.action == "create":
         plan = plans.plan_create_volume(_volume_spec(options, arguments, bricks), state, cluster, resume=options.ensure)
         if state.volume(options.name) is not None:  # the volume already has its bricks
@@ -159,11 +159,14 @@ def default_redundancy(disperse: int) -> int:
     return max(candidates, default=1)
 
 
-def _brick_spec(brick: str, state: GlusterState, disks: Sequence[Disk]) -> BrickSpec:
+def _brick_spec(brick: str, volume_name: str, state: GlusterState, disks: Sequence[Disk]) -> BrickSpec:
     entered_host, _separator, rest = brick.partition(":/")
-    host = resolve_host(state, entered_host)
+    volume = state.volume(volume_name)
+    is_existing = volume is not None and bool(volume.brick_set_of(brick))  # as with --ensure
+    host = entered_host if is_existing else resolve_host(state, entered_host, volume_name)
     path = f"/{rest}"
-    node = next((peer.node for peer in state.peers if host in peer.hostnames), "")
+    peer = state.peer_of_host(host)
+    node = peer.node if peer else ""
     disks_by_mount = {disk.mount: disk for disk in disks if disk.node == node and disk.mount}
     disk = disks_by_mount.get(find_mount_point(path, list(disks_by_mount)) or "")
     if disk is None:
