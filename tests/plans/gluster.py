@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from nasclustergui.cluster.probes.model import RoundTripSteps
+from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.bitrot import plans as bitrot
 from nasclustergui.subsystems.gluster.bitrot.heal import plan_heal_corrupted
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
@@ -39,6 +42,7 @@ from nasclustergui.subsystems.gluster.quorum import plans as quorum
 from nasclustergui.subsystems.gluster.quota import plans as quota
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
 from nasclustergui.subsystems.gluster.rebalance import plans as rebalance
+from nasclustergui.subsystems.gluster.round_trips import directory_steps
 from nasclustergui.subsystems.gluster.snapshots import plans as snapshots
 from nasclustergui.subsystems.gluster.snapshots import schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotConfig, SnapshotInventory
@@ -85,6 +89,8 @@ def _volumes() -> Iterator[Plan]:
     yield volumes.plan_start(hung, POOL, CLUSTER, force=True)
     yield volumes.plan_stop(DATA, POOL, CLUSTER)
     yield volumes.plan_delete(DATA, POOL, CLUSTER)
+    yield plan_enable_round_trips(RoundTripSteps(Profile(CLUSTER, ()), directory_steps([DATA], enable=True)))
+    yield plan_disable_round_trips(RoundTripSteps(Profile(CLUSTER, ()), directory_steps([DATA], enable=False)))
 
 
 def _bricks() -> Iterator[Plan]:

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 STORAGE_TIMEOUT = 4.0  # seconds
 
 
-class _ClosedPort(NamedTuple):
+class ClosedPort(NamedTuple):
     """A brick to which a probe could not connect."""
 
     volume: str
@@ -193,16 +193,16 @@ def _locked_out_problem(volume: Volume, addresses: str) -> Problem:
     )
 
 
-def _closed_ports(volume: Volume, status: EndpointStatus) -> Iterator[_ClosedPort]:
+def _closed_ports(volume: Volume, status: EndpointStatus) -> Iterator[ClosedPort]:
     bricks = {(brick.host, brick.path): brick for brick in volume.bricks if brick.node and brick.port}
     for result in _failed(status, BRICK_PROBE):
         brick = bricks.get((result.probe.arguments["host"], result.probe.arguments["path"]))
         vantage_points = tuple(item.vantage for item in result.failures if item.failure is FailureKind.UNREACHABLE)
         if brick and vantage_points:
-            yield _ClosedPort(volume.name, brick, vantage_points, status.affects_clients(result))
+            yield ClosedPort(volume.name, brick, vantage_points, status.affects_clients(result))
 
 
-def _blocked_ports(pool: Pool, closed: Sequence[_ClosedPort], job: Job) -> Iterator[Problem]:
+def _blocked_ports(pool: Pool, closed: Sequence[ClosedPort], job: Job) -> Iterator[Problem]:
     """Yield a problem for each node on which such bricks respond locally."""
     by_node = group_by_key((port.brick.node, port) for port in closed)
     pings, _errors = query_in_parallel(
@@ -210,10 +210,10 @@ def _blocked_ports(pool: Pool, closed: Sequence[_ClosedPort], job: Job) -> Itera
     )
     for node, ping in pings.items():
         if blocked := [port for port in by_node[node] if ping.ping_results[port.brick.name] is PingResult.ANSWERED]:
-            yield _blocked_ports_problem(node, blocked)
+            yield blocked_ports_problem(node, blocked)
 
 
-def _blocked_ports_problem(node: str, blocked: Sequence[_ClosedPort]) -> Problem:
+def blocked_ports_problem(node: str, blocked: Sequence[ClosedPort]) -> Problem:
     ports = sorted({str(port.brick.port) for port in blocked})
     places = (
         name if name != WORKSTATION else _("this workstation") for port in blocked for name in port.vantage_points

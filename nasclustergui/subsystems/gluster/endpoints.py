@@ -93,6 +93,7 @@ def _glusterd_probes(volume: Volume, servers: Sequence[Brick], ssh_hosts: Mappin
             node=brick.node,
             service=f"glusterd/{volume.name}",
             has_fallback=True,
+            is_lasting=True,
             explained_by=explained_by,
         )
         if index < MAX_VOLFILE_SERVERS:
@@ -103,6 +104,7 @@ def _glusterd_probes(volume: Volume, servers: Sequence[Brick], ssh_hosts: Mappin
                 node=brick.node,
                 service=f"glusterd/{volume.name}",
                 has_fallback=True,
+                is_lasting=True,
                 interval=LOGGED_PROBE_INTERVAL,
                 explained_by=explained_by,
                 advice=_("Check the volfiles in /var/lib/glusterd/vols, and the glusterd log."),
