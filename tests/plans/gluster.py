@@ -113,6 +113,7 @@ def _bricks() -> Iterator[Plan]:
 def _rebalances() -> Iterator[Plan]:
     running = replace(SPREAD, tasks=(task(),))
     yield volumes.plan_rebalance(SPREAD, POOL, CLUSTER)
+    yield volumes.plan_rebalance(with_bricks(SPREAD, {"free": 0}), POOL, CLUSTER)
     yield volumes.plan_rebalance_stop(running, POOL, CLUSTER)
     yield rebalance.plan_monitor_rebalance(running, POOL, CLUSTER)
     yield rebalance.plan_wait_for_orphans(SPREAD, ["node2"], POOL, CLUSTER, then_rebalance=False)

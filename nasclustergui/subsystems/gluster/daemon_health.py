@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
@@ -47,27 +47,30 @@ def blocked_port_problems(state: GlusterState) -> Iterator[Problem]:
             for volume in state.volumes
             if any(brick.node == node and brick.port in ports for brick in volume.bricks)
         ]
-        title = ngettext(
-            "Brick port {ports} on {node} is blocked", "Brick ports {ports} on {node} are blocked", len(ports)
-        )
         text = _(
             "From {sources}, glusterd on {node} is reachable, but running bricks of {volumes} are not. "
             "New mounts and self-heal may be unable to use these bricks."
         )
-        remedy = _(
-            "In the firewall on {node} and in any network firewalls, allow the TCP ports from base-port to max-port "
-            "in glusterd.vol (by default 49152-60999) for all nodes and clients."
-        )
-        yield Problem(
-            key=f"gluster/brick-ports/{node}",
-            severity=Severity.WARN,
-            title=title.format(ports=summarize_names([str(port) for port in ports]), node=node),
-            text=text.format(sources=sources, node=node, volumes=summarize_names(volumes)),
-            advice=(remedy.format(node=node),),
-            action=Action("gluster.peers", node, _("Show peer")),
-            subject=node,
-            hidden_by_outage_of=node,
-        )
+        text = text.format(sources=sources, node=node, volumes=summarize_names(volumes))
+        yield blocked_ports_problem(node, ports, text)
+
+
+def blocked_ports_problem(node: str, ports: Sequence[int], text: str) -> Problem:
+    title = ngettext("Brick port {ports} on {node} is blocked", "Brick ports {ports} on {node} are blocked", len(ports))
+    remedy = _(
+        "In the firewall on {node} and in any network firewalls, allow the TCP ports from base-port to max-port "
+        "in glusterd.vol (by default 49152-60999) for all nodes and clients."
+    )
+    return Problem(
+        key=f"gluster/brick-ports/{node}",
+        severity=Severity.WARN,
+        title=title.format(ports=summarize_names([str(port) for port in ports]), node=node),
+        text=text,
+        advice=(remedy.format(node=node),),
+        action=Action("gluster.peers", node, _("Show peer")),
+        subject=node,
+        hidden_by_outage_of=node,
+    )
 
 
 def heal_daemon_problems(state: GlusterState) -> Iterator[Problem]:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
-from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.probes import WORKSTATION, EndpointStatus, FailureKind, Probe, ProbeResult
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
+from nasclustergui.subsystems.gluster.daemon_health import blocked_ports_problem
 from nasclustergui.subsystems.gluster.endpoints import (
     ADMITS_CLIENTS_PROBE,
     ADMITS_WRITES_PROBE,
@@ -33,7 +35,7 @@ if TYPE_CHECKING:
 STORAGE_TIMEOUT = 4.0  # seconds
 
 
-class ClosedPort(NamedTuple):
+class _ClosedPort(NamedTuple):
     """A brick to which a probe could not connect."""
 
     volume: str
@@ -193,16 +195,16 @@ def _locked_out_problem(volume: Volume, addresses: str) -> Problem:
     )
 
 
-def _closed_ports(volume: Volume, status: EndpointStatus) -> Iterator[ClosedPort]:
+def _closed_ports(volume: Volume, status: EndpointStatus) -> Iterator[_ClosedPort]:
     bricks = {(brick.host, brick.path): brick for brick in volume.bricks if brick.node and brick.port}
     for result in _failed(status, BRICK_PROBE):
         brick = bricks.get((result.probe.arguments["host"], result.probe.arguments["path"]))
         vantage_points = tuple(item.vantage for item in result.failures if item.failure is FailureKind.UNREACHABLE)
         if brick and vantage_points:
-            yield ClosedPort(volume.name, brick, vantage_points, status.affects_clients(result))
+            yield _ClosedPort(volume.name, brick, vantage_points, status.affects_clients(result))
 
 
-def _blocked_ports(pool: Pool, closed: Sequence[ClosedPort], job: Job) -> Iterator[Problem]:
+def _blocked_ports(pool: Pool, closed: Sequence[_ClosedPort], job: Job) -> Iterator[Problem]:
     """Yield a problem for each node on which such bricks respond locally."""
     by_node = group_by_key((port.brick.node, port) for port in closed)
     pings, _errors = query_in_parallel(
@@ -210,36 +212,20 @@ def _blocked_ports(pool: Pool, closed: Sequence[ClosedPort], job: Job) -> Iterat
     )
     for node, ping in pings.items():
         if blocked := [port for port in by_node[node] if ping.ping_results[port.brick.name] is PingResult.ANSWERED]:
-            yield blocked_ports_problem(node, blocked)
+            yield _closed_ports_problem(node, blocked)
 
 
-def blocked_ports_problem(node: str, blocked: Sequence[ClosedPort]) -> Problem:
-    ports = sorted({str(port.brick.port) for port in blocked})
-    places = (
-        name if name != WORKSTATION else _("this workstation") for port in blocked for name in port.vantage_points
-    )
+def _closed_ports_problem(node: str, blocked: Sequence[_ClosedPort]) -> Problem:
+    vantage_points = [name for port in blocked for name in port.vantage_points]
+    places = summarize_names(_("this workstation") if name == WORKSTATION else name for name in vantage_points)
     affects_clients = any(port.affects_clients for port in blocked)
-    title = ngettext("Brick port {ports} on {node} is blocked", "Brick ports {ports} on {node} are blocked", len(ports))
-    if affects_clients:
-        text = _("Bricks of {volumes} are running, but cannot be reached from {places}. Clients there lack quorum.")
-    else:
-        text = _(
-            "Bricks of {volumes} are running, but cannot be reached from {places}. Clients there write fewer copies."
-        )
-    remedy = _(
-        "In the firewall on {node} and in any network firewalls, allow the TCP ports from base-port to max-port "
-        "in glusterd.vol (by default 49152-60999) for all nodes and clients."
+    cause = _("Bricks of {volumes} are running, but cannot be reached from {places}.")
+    text = join_sentences(
+        cause.format(volumes=summarize_names(port.volume for port in blocked), places=places),
+        _("Clients there lack quorum.") if affects_clients else _("Clients there write fewer copies."),
     )
-    advice = [remedy.format(node=node)]
-    if all(port.vantage_points == (WORKSTATION,) for port in blocked):
+    problem = blocked_ports_problem(node, sorted({port.brick.port or 0 for port in blocked}), text)
+    advice = list(problem.advice)
+    if set(vantage_points) == {WORKSTATION}:
         advice.append(_("If this workstation is locked out on purpose, run “nasclustergui probe --forget-reached”."))
-    return Problem(
-        key=f"gluster/brick-ports/{node}",
-        severity=Severity.CRITICAL if affects_clients else Severity.WARN,
-        title=title.format(ports=summarize_names(ports), node=node),
-        text=text.format(volumes=summarize_names(port.volume for port in blocked), places=summarize_names(places)),
-        advice=tuple(advice),
-        action=Action("gluster.peers", node, _("Show peer")),
-        subject=node,
-        hidden_by_outage_of=node,
-    )
+    return replace(problem, severity=Severity.CRITICAL if affects_clients else Severity.WARN, advice=tuple(advice))

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -20,6 +20,7 @@ from nasclustergui.subsystems.gluster.model import (
 )
 from nasclustergui.subsystems.gluster.plans.steps import running_rebalance
 from nasclustergui.subsystems.gluster.rebalance.history import TaskProgress
+from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import hidden_files_warning
 from nasclustergui.subsystems.gluster.rebalance.meter import node_key
 from nasclustergui.subsystems.gluster.rebalance.model import (
     RebalanceSurvey,
@@ -256,8 +257,9 @@ def _not_moved_findings(volume: Volume, nodes: Sequence[NodeProgress]) -> Iterat
     skipped = sum(node.skipped for node in nodes)
     if failures:
         by_node = ", ".join(f"{node.node} {format_count(node.failures)}" for node in nodes if node.failures)
-        text = _("By node: {nodes}. The files remain in place and accessible to clients. See {log} for the reasons.")
+        text = _("By node: {nodes}. The files remain in place. See {log} for the reasons.")
         text = text.format(nodes=by_node, log=f"/var/log/glusterfs/{volume.name}-rebalance.log")
+        text = join_sentences(text, hidden_files_warning(volume))
         title = ngettext("{n} file could not be migrated", "{n} files could not be migrated", failures)
         yield RebalanceFinding(
             Severity.WARN, title.format(n=format_count(failures)), text, offered_actions=(RebalanceAction.SHOW_FILES,)

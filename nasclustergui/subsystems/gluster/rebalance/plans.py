@@ -33,6 +33,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 )
 from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import no_rebalance, volume_started, volume_stopped
+from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 from nasclustergui.subsystems.gluster.rebalance.read import TERMINATE_SCRIPT, node_state_command
 from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
 from nasclustergui.subsystems.gluster.step_conditions import Require, WaitFor, all_of
@@ -166,8 +167,9 @@ def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: Gluster
 
 
 def _add_rebalance(volume: Volume, state: GlusterState, steps: list[Step], consequences: list[Consequence]) -> None:
-    steps.append(rebalance_step(volume.name, pick_command_node(state), fix_layout=False))
-    consequences.append(rebalance_consequence())
+    node = pick_command_node(state)
+    steps += [*safeguard_steps(volume, node), rebalance_step(volume.name, node, fix_layout=False)]
+    consequences += [rebalance_consequence(), *safeguard_consequences(volume)]
 
 
 def _build_rebalance_plan(

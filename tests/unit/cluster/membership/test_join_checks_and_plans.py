@@ -36,6 +36,7 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, VolumeConfig
+from tests.recorded import pools
 from tests.recorded.joining import LOGIN, NODES, VERSIONS, inspection, machine, member, peer, verdict
 
 
@@ -340,6 +341,12 @@ def test_old_etcd_data_is_renamed_unless_from_another_cluster(runs: bool, initia
         assert step.command.argv[-2:] == ("/var/lib/etcd/default", "/var/lib/etcd/default.before-join-S")
         assert step.undo_command is not None
         assert ("ran" in step.undo_command.argv) is runs
+
+
+def test_node_joins_by_address_if_the_bricks_are_named_by_address() -> None:
+    look = inspection()
+    data = pools.with_bricks(pools.volume(), *({"host": f"10.0.0.{n}"} for n in (1, 2, 3)))
+    assert "Add 10.0.0.5 to the pool" in titles(join(replace(look, gluster=replace(look.gluster, volumes=(data,)))))
 
 
 def test_edge_node_does_not_become_a_peer() -> None:

@@ -25,6 +25,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import has_bricks, volume_deleted
+from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_start
 
@@ -183,7 +184,7 @@ def plan_add_brick(
         )
     ]
     if with_rebalance:
-        steps.append(rebalance_step(volume.name, node, fix_layout=False))
+        steps += [*safeguard_steps(volume, node), rebalance_step(volume.name, node, fix_layout=False)]
     # A rebalance can take days, and must not block other changes to the bricks for that long.
     locked_parts = ("rebalance",) if with_rebalance else ("rebalance", "bricks")
     touches = (*volume_resources(volume.name, *locked_parts), *brick_resources(bricks))
@@ -218,4 +219,4 @@ def _add_consequences(volume: Volume, bricks: Sequence[layout.BrickSpec], rebala
             text = _("A new set has several bricks on one node. If that node fails, they all go offline.")
             yield Consequence(Severity.WARN, text)
     no_rebalance = Consequence(Severity.INFO, _("Existing files are not moved until you rebalance"))
-    yield rebalance_consequence() if rebalance else no_rebalance
+    yield from (rebalance_consequence(), *safeguard_consequences(volume)) if rebalance else (no_rebalance,)

@@ -34,6 +34,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import volume_deleted
+from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 from nasclustergui.subsystems.gluster.step_conditions import Require, all_of
 
 
@@ -209,7 +210,8 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
         raise InvalidInput(text.format(volume=volume.name), hint=_("Add a set of bricks first."))
     require_no_task(volume)
     step = rebalance_step(volume.name, pick_command_node(state), fix_layout)
-    consequences = [rebalance_consequence()]
+    safeguards = [] if fix_layout else safeguard_steps(volume, step.node)
+    consequences = [rebalance_consequence(), *safeguard_consequences(volume)]
     if fix_layout:
         consequences = [
             Consequence(Severity.INFO, _("New files are distributed over all bricks; existing files are not moved"))
@@ -226,7 +228,7 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
     return Plan(
         title=step.title,
         cluster=cluster,
-        steps=(step,),
+        steps=(*safeguards, step),
         consequences=tuple(consequences),
         undo_text=undo,
         confirmation_name=volume.name,
