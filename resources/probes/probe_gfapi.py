@@ -5,12 +5,14 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import os
+import threading
 
 from probe_files import ROUND_TRIP_BYTES
 from probe_gluster import brick, brick_port, glusterd
 from probe_runner import BAD_RESPONSE, CANNOT_RUN, NOT_SET_UP, Deadline, ProbeFailure
 
 GLUSTERD_SOCKET = b"/var/run/glusterd.socket"  # Works whichever address glusterd listens on.
+CLOSE_SECONDS = 0.5
 STAT_SIZE = 256  # At least that of `struct stat`.
 
 
@@ -70,8 +72,13 @@ class VolumeClient:
             self._call("glfs_unlink", self._volume, path)
 
     def close(self) -> None:
-        """Wait for the operations in the background. Cutting them off would leave entries to heal."""
-        self._library.glfs_fini(self._volume)
+        """Let the operations in the background finish, since cutting them off would leave entries to heal.
+
+        libgfapi then spends ten seconds waiting for its own threads, which the end of this process makes needless.
+        """
+        closing = threading.Thread(target=self._library.glfs_fini, args=(self._volume,), daemon=True)
+        closing.start()
+        closing.join(CLOSE_SECONDS)
 
 
 def last_error() -> OSError:

@@ -14,6 +14,8 @@ pytestmark = pytest.mark.lab
 LAB = dict(nodes=4, joined=3, disks=2, etcd=False)
 CLIENT = 4
 WRITE = "timeout -s KILL 5 dd if=/dev/zero of=/mnt/data/file$$ bs=200k count=1 conv=fsync"
+CRITICAL = "Act now"
+WARNING = "Needs attention"
 GLUSTER = "gluster --mode=script volume"
 
 
@@ -71,7 +73,7 @@ def test_round_trips_find_a_read_only_volume_and_leave_nothing(cluster: Lab) -> 
         assert not cluster.sh(2, "ls -A /bricks/d1/data/.nascluster-probe/gluster").stdout
         assert "Number of entries: 1" not in cluster.sh(1, f"{GLUSTER} heal data info").stdout
         with mounted(cluster), option(cluster, "features.read-only", "on"):
-            assert status(cluster) == ("Critical", ["Volume data: features.read-only is on"])
+            assert status(cluster) == (CRITICAL, ["Volume data: features.read-only is on"])
             assert not client_can_write(cluster)
     finally:
         run(cluster, "probe", "remove", "--yes")
@@ -82,12 +84,12 @@ def test_round_trips_find_a_read_only_volume_and_leave_nothing(cluster: Lab) -> 
 def test_frozen_brick_is_named(cluster: Lab) -> None:
     with fault(cluster, (2,), "fsfreeze --freeze /bricks/d1", "fsfreeze --unfreeze /bricks/d1"):
         title = "Volume data: the file system of node2:/bricks/d1/data is frozen or hung"
-        assert status(cluster) == ("Critical", [title])
+        assert status(cluster) == (CRITICAL, [title])
     assert status(cluster) == ("Healthy", [])
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("nodes", "verdict"), [((3,), "Warning"), ((2, 3), "Critical")])
+@pytest.mark.parametrize(("nodes", "verdict"), [((3,), WARNING), ((2, 3), CRITICAL)])
 def test_brick_ports_blocked_for_clients(cluster: Lab, nodes: tuple[int, ...], verdict: str) -> None:
     assert status(cluster) == ("Healthy", [])
     block = f"iptables -A INPUT -s 10.77.0.1,{cluster.address(CLIENT)} -p tcp --dport 49152:60999 -j REJECT"
@@ -97,7 +99,7 @@ def test_brick_ports_blocked_for_clients(cluster: Lab, nodes: tuple[int, ...], v
         assert sorted(title.partition(" on ")[2] for title in titles) == [f"node{n} is blocked" for n in nodes]
         mount = f"mount -t glusterfs {cluster.address(1)}:/data /mnt/data"
         is_served = not cluster.sh(CLIENT, f"{mount} && {WRITE} && umount /mnt/data", check=False).returncode
-        assert is_served == (verdict == "Warning")
+        assert is_served == (verdict == WARNING)
 
 
 @pytest.mark.long
@@ -106,7 +108,7 @@ def test_access_rules_count_once_they_lock_out_a_client(cluster: Lab) -> None:
         assert client_can_write(cluster)
         assert status(cluster) == ("Healthy", []), "the workstation is no client"
     with mounted(cluster), option(cluster, "auth.allow", "192.0.2.1"):
-        assert status(cluster) == ("Warning", [f"Volume data locks out {cluster.address(CLIENT)}"])
+        assert status(cluster) == (WARNING, [f"Volume data locks out {cluster.address(CLIENT)}"])
         assert not client_can_write(cluster)
     assert status(cluster) == ("Healthy", [])
 
@@ -116,7 +118,7 @@ def test_read_only_volume_counts_once_a_client_writes(cluster: Lab) -> None:
     with option(cluster, "features.read-only", "on"), mounted(cluster):
         assert status(cluster) == ("Healthy", [])
         assert not client_can_write(cluster)
-        assert status(cluster) == ("Warning", ["Volume data: features.read-only is on"])
+        assert status(cluster) == (WARNING, ["Volume data: features.read-only is on"])
 
 
 @pytest.mark.long
@@ -130,3 +132,29 @@ def test_added_bricks_are_named_like_the_others(cluster: Lab) -> None:
     run(cluster, "gluster", "volume", "add-brick", "data", *(f"node{n}:/bricks/d2/data" for n in (1, 2, 3)), "--yes")
     info = cluster.sh(1, f"{GLUSTER} info data").stdout
     assert all(f" {cluster.address(n)}:/bricks/d2/data" in info for n in (1, 2, 3))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("through_application", [False, True])
+def test_growing_a_full_volume_hides_no_files(cluster: Lab, through_application: bool) -> None:
+    """The second set is assigned more files, but has no inodes for their link files. Plain GlusterFS loses them."""
+    name = "safe" if through_application else "plain"
+    sets = [[f"{cluster.address(n)}:/srv/{name}{number}/brick" for n in (1, 2, 3)] for number in (1, 2, 3)]
+    for node in (1, 2, 3):
+        cluster.sh(node, f"for n in 1 2 3; do mkdir /srv/{name}$n; mount -t tmpfs -o size=50m - /srv/{name}$n; done")
+    cluster.sh(1, f"{GLUSTER} create {name} replica 3 {' '.join(sets[0] + sets[1])} && {GLUSTER} start {name}")
+    mount = f"mount -t glusterfs {cluster.address(1)}:/{name} /mnt/data"
+    write = "mkdir /mnt/data/team; for n in $(seq 40); do echo $n > /mnt/data/team/$n; done"
+    cluster.sh(CLIENT, f"{mount} && {write}; umount /mnt/data")
+    for node in (1, 2, 3):
+        used = f"$(df --output=iused /srv/{name}2 | tail -1 | tr -d ' ')"
+        cluster.sh(node, f"mount -o remount,size=900m,nr_inodes={used} /srv/{name}2")
+    if through_application:
+        run(cluster, "gluster", "volume", "add-brick", name, *sets[2], "--rebalance", "--yes")
+    else:
+        cluster.sh(1, f"{GLUSTER} add-brick {name} {' '.join(sets[2])} && {GLUSTER} rebalance {name} start")
+    cluster.sh(1, f"while {GLUSTER} rebalance {name} status | grep -q 'in progress'; do sleep 1; done")
+    assert "completed" in cluster.sh(1, f"{GLUSTER} rebalance {name} status").stdout
+    read = "for n in $(seq 40); do cat /mnt/data/team/$n; done"
+    readable = cluster.sh(CLIENT, f"{mount} && {read}; umount /mnt/data").stdout.split()
+    assert (len(readable) == 40) == through_application
