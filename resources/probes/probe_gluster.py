@@ -148,6 +148,6 @@ def connect_to_brick(deadline: Deadline, host: str, ssh_host: str, path: str, po
 
 
 def brick(deadline: Deadline, host: str, path: str, port: int = 0, ssh_host: str = "", tls: bool = False) -> None:
-    """Send a brick the ping of a client. Without TLS, the brick neither logs it nor lists it as a client."""
+    """Send a brick the ping of a client. The brick does not list it as a client."""
     with connect_to_brick(deadline, host, ssh_host, path, port) as connection:
         call(connection, deadline, PING, b"", may_use_tls=tls)

@@ -28,7 +28,7 @@ MAX_VOLFILE_SERVERS = 3
 SMALL_POOL = 6  # Nodes. In a larger pool, the probes that start Python on every node run less often.
 # In seconds
 LARGE_POOL_INTERVAL = 48.0
-LOGGED_PROBE_INTERVAL = 120.0  # For probes that add a line to a log.
+LOGGED_PROBE_INTERVAL = 120.0  # For probes that the server logs as a mount or as a TLS error.
 ROUND_TRIP_INTERVAL = 60.0
 
 
@@ -72,7 +72,7 @@ def _keys(volume: Volume, *names: str) -> tuple[str, ...]:
 
 def _causes_of_outages(volume: Volume, state: GlusterState) -> Iterator[str]:
     """Yield the keys of the problems that would explain a failure of the volume, or of a share on it."""
-    yield from _keys(volume, "down", "server-quorum", "stalled", "writes/")
+    yield from _keys(volume, "down", "server-quorum", "stalled")
     for number, access in enumerate(volume_access(volume), 1):
         if access is not Access.FULL:
             yield from _keys(volume, f"set/{number}")
@@ -180,7 +180,7 @@ def _refusal_probes(volume: Volume, interval: float) -> Iterator[Probe]:
             runs_on=(brick.node,),
             is_advisory=True,
             interval=interval,
-            explained_by=_keys(volume, "locked-out") if kind == ADMITS_CLIENTS_PROBE else (),
+            explained_by=_keys(volume, "locked-out" if kind == ADMITS_CLIENTS_PROBE else "writes/refused/"),
         )
 
 
@@ -204,5 +204,6 @@ def _round_trip_probes(volume: Volume) -> Iterator[Probe]:
         site=ProbeSite.NODE,
         runs_on=nodes,
         interval=ROUND_TRIP_INTERVAL,
+        explained_by=_keys(volume, "writes/"),
         advice=_("Mount the volume, and check the logs of the client and the bricks in /var/log/glusterfs."),
     )
