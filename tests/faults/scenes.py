@@ -174,10 +174,10 @@ class SharesScene(Scene):
     def set_up(self) -> None:
         self._configure(f"share setup --volume {shares.VOLUME} --address {','.join(shares.FLOATING_ADDRESSES)}")
         self._shorten_ping_timeout()
-        self._configure("share group add staff")
-        add_user = f"share user add {shares.SMB_USER} --group staff --password-file /dev/stdin"
+        self._configure("share group add sales")
+        add_user = f"share user add {shares.SMB_USER} --group sales --password-file /dev/stdin"
         self._configure(add_user, text=f"{shares.SMB_PASSWORD}\n")
-        self._configure(f"share create {shares.SHARE} {shares.VOLUME} --user @staff")
+        self._configure(f"share create {shares.SHARE} {shares.VOLUME} --user @sales")
         self._configure("share nfs setup")
         export = f"builds --volume {shares.VOLUME} --directory builds --rw 10.77.0.0/24 --versions 3,4"
         self._configure(f"share nfs create {export}")

@@ -44,12 +44,14 @@ SKIPPED = 77  # exit status of a part that cannot run here
 TESTS_FAILED = 1  # pytest's exit status if it ran to the end
 NO_TESTS = 5  # pytest's exit status if no test was selected
 STOP_TIMEOUT = 60.0  # seconds that a stopped part gets to remove its labs
+FAULT_CAMPAIGN_LIMIT = 4 * 3600.0  # seconds; the long campaign alone takes an hour
 MIN_PARALLEL = 5  # parts that always run in parallel, regardless of load
 MAX_CPU_BOUND = 2  # how many of them may be CPU-bound; these use the time that the labs spend waiting
 MAX_PARALLEL = 8  # parts that run in parallel while the machine is idle enough
 NICENESS = 2  # the nice value of CPU-bound parts; low enough that they still finish before the others
 # The longest lab parts start first and the shortest last, so that no single part is left running at the end.
 LONGEST_LAB_PARTS = (
+    "fault_campaign",
     "benchmarks", "smb_setup", "shares_from_bare", "setup_faults", "setup_services", "setup_wizard", "setup",
     "nfs_failover", "nfs", "shares", "gluster_benchmark", "consul_cluster_store",
     "drbd_operations", "drbd_watching", "ceph_mapping", "thin_lvm", "guests", "grafana_stand_in", "ceph_operations",
@@ -177,6 +179,7 @@ def parts() -> Iterator[Part]:
             LAB_PYTEST,
             (f"tests/lab/{path.name}",),
             x11=name.startswith("window"),
+            limit=FAULT_CAMPAIGN_LIMIT if name == "fault_campaign" else Part.limit,
             tier=lab_file_tier(path),
             has_guests=name in LAB_PARTS_WITH_GUESTS,
         )
