@@ -3,9 +3,9 @@
 import os
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any
 
 from tests.faults.draws import Draw, draw_fault, find_draw
@@ -108,22 +108,24 @@ def _observe(stage: Stage, draw: Draw, result: Result) -> None:
     """
     reboot_modes = stage.modes if draw.reboots else stage.modes[:1]
     for _attempt in range(2):
-        with ThreadPoolExecutor() as pool:
-            first_attempt = pool.submit(stage.ask_clients)
+        with ThreadPoolExecutor(1) as background, ThreadPoolExecutor(stage.scene.parallel_commands) as pool:
+            first_attempt = background.submit(stage.ask_clients)
             time.sleep(HEAD_START_SECONDS)
+            statuses = {mode: pool.submit(stage.status, mode) for mode in stage.modes}
             reboot_checks = {mode: pool.submit(stage.may_reboot, mode, draw.reboot_node) for mode in reboot_modes}
-            statuses = list(pool.map(stage.status, stage.modes))
+            wait(statuses.values())
             after = stage.ask_clients()
             before = first_attempt.result()
         if not after or after.keys() & before.keys():
             break
     result.client_failures = {client: error for client, error in after.items() if client in before}
     result.passing_failures = {client: (before | after)[client] for client in before.keys() ^ after.keys()}
-    for mode, status in zip(stage.modes, statuses, strict=True):
+    for mode, status in statuses.items():
         may_reboot = reboot_checks[mode].result() if mode in reboot_checks else ""
-        result.answers[mode] = replace(_answer(status, draw.fault), may_reboot=may_reboot)
+        result.answers[mode] = _answer(status.result(), may_reboot, draw.fault)
 
 
-def _answer(status: dict[str, Any], fault: Fault) -> Answer:
+def _answer(status: dict[str, Any], may_reboot: str, fault: Fault) -> Answer:
     problems = [f"{problem['severity']}: {problem['title']}: {problem['text']}" for problem in status["problems"]]
-    return Answer(status["verdict"], problems or [status["verdict_text"]], names_fault(status["problems"], fault))
+    is_named = names_fault(status["problems"], fault)
+    return Answer(status["verdict"], problems or [status["verdict_text"]], is_named, may_reboot)

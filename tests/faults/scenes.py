@@ -55,6 +55,7 @@ class Scene:
         failover_seconds: How long clients may fail when a node goes down or comes back.
         rejoin_seconds: How long a booted node needs to take its share of the work again.
         recovery_seconds: How long to wait for recovery before the lab is rebuilt.
+        parallel_commands: How many of the application's commands the nodes can serve at once.
     """
 
     name: ClassVar[str]
@@ -64,6 +65,7 @@ class Scene:
     failover_seconds = 45
     rejoin_seconds = 8
     recovery_seconds = 25
+    parallel_commands = 4
 
     def __init__(self, lab: Lab) -> None:
         self.lab = lab
@@ -396,6 +398,7 @@ class DrbdScene(Scene):
     failover_seconds = 90
     rejoin_seconds = 30
     recovery_seconds = 90
+    parallel_commands = 1  # more would overload the emulated processors
 
     def set_up(self) -> None:
         drbd_pair.create_pair(self.lab)
