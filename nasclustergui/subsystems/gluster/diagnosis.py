@@ -174,7 +174,7 @@ def _option_problems(volume: Volume, status: EndpointStatus) -> Iterator[Problem
             title=_("Volume {volume}: {option} is on"),
             text=effect,
             advice=tuple(text.format(volume=volume.name, directory=ROUND_TRIP_DIRECTORY) for text in advice),
-            action=Action("gluster.options", volume.name, _("Show options")),
+            action=Action("gluster.options", f"{volume.name}/{option}", _("Show option")),
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             option=option,
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import N_, _
@@ -30,7 +31,7 @@ def _is_on(volume: Volume, option: str) -> bool:
 def write_restriction_notices(volume: Volume) -> Iterator[Problem]:
     for option, title in TITLE_BY_OPTION.items():
         if _is_on(volume, option):
-            yield volume_problem(
+            notice = volume_problem(
                 volume,
                 key=f"writes/option/{option.partition('.')[2]}",
                 severity=Severity.INFO,
@@ -40,3 +41,5 @@ def write_restriction_notices(volume: Volume) -> Iterator[Problem]:
                 action=Action("gluster.options", f"{volume.name}/{option}", _("Show option")),
                 urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             )
+            # While clients fail, the diagnosis reports the option as a fault.
+            yield replace(notice, caused_by_problems=(f"gluster/{volume.name}/writes/refused/{option}",))
