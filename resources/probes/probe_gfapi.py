@@ -27,6 +27,9 @@ class VolumeClient:
         self._volume = self._open_handle("glfs_new", volume.encode())
         self._call("glfs_set_volfile_server", self._volume, b"unix", GLUSTERD_SOCKET, 0)
         self._call("glfs_set_logging", self._volume, os.devnull.encode(), 0)
+        # A dispersed file that is deleted while its lock is still held stays listed as pending heal.
+        for option in (b"eager-lock", b"other-eager-lock"):
+            self._call("glfs_set_xlator_option", self._volume, b"*-disperse-*", option, b"off")
         self._call("glfs_init", self._volume)
 
     def _call(self, name: str, *arguments: object) -> int:

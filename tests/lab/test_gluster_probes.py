@@ -81,6 +81,19 @@ def test_round_trips_find_a_read_only_volume_and_leave_nothing(cluster: Lab) -> 
 
 
 @pytest.mark.long
+def test_round_trips_leave_nothing_to_heal_in_a_dispersed_volume(cluster: Lab) -> None:
+    bricks = " ".join(f"{cluster.address(n)}:/bricks/d1/ec" for n in (1, 2, 3))
+    create = f"{GLUSTER} create ec disperse 3 {bricks} && {GLUSTER} start ec"
+    with fault(cluster, (1,), create, f"{GLUSTER} stop ec && {GLUSTER} delete ec"):
+        run(cluster, "probe", "setup", "--yes")
+        try:
+            for _round in range(3):
+                assert status(cluster) == ("Healthy", [])
+        finally:
+            run(cluster, "probe", "remove", "--yes")
+
+
+@pytest.mark.long
 def test_frozen_brick_is_named(cluster: Lab) -> None:
     with fault(cluster, (2,), "fsfreeze --freeze /bricks/d1", "fsfreeze --unfreeze /bricks/d1"):
         title = "Volume data: the file system of node2:/bricks/d1/data is frozen or hung"
@@ -100,6 +113,7 @@ def test_brick_ports_blocked_for_clients(cluster: Lab, nodes: tuple[int, ...], v
         mount = f"mount -t glusterfs {cluster.address(1)}:/data /mnt/data"
         is_served = not cluster.sh(CLIENT, f"{mount} && {WRITE} && umount /mnt/data", check=False).returncode
         assert is_served == (verdict == WARNING)
+    cluster.sh(1, f"until [ $({GLUSTER} heal data info | grep -c 'entries: 0') = 3 ]; do {GLUSTER} heal data; done")
 
 
 @pytest.mark.long
@@ -147,7 +161,7 @@ def test_growing_a_full_volume_hides_no_files(cluster: Lab, through_application:
     write = "mkdir /mnt/data/team; for n in $(seq 40); do echo $n > /mnt/data/team/$n; done"
     cluster.sh(CLIENT, f"{mount} && {write}; umount /mnt/data")
     for node in (1, 2, 3):
-        used = f"$(df --output=iused /srv/{name}2 | tail -1 | tr -d ' ')"
+        used = f"$(($(df --output=iused /srv/{name}2 | tail -1) + 1))"
         cluster.sh(node, f"mount -o remount,size=900m,nr_inodes={used} /srv/{name}2")
     if through_application:
         run(cluster, "gluster", "volume", "add-brick", name, *sets[2], "--rebalance", "--yes")
