@@ -12,6 +12,7 @@ from probe_runner import BAD_RESPONSE, CANNOT_RUN, DENIED, UNREACHABLE, Deadline
 MAX_RPC_REPLY = 1 << 20
 LAST_FRAGMENT = 1 << 31
 AUTH_NONE = bytes(8)
+PADDING_BYTES = 10_000  # Fills a packet, also with jumbo frames, so that a path that loses large packets shows.
 RPC_ACCEPT_ERRORS = {1: "program unavailable", 2: "program version mismatch", 3: "procedure unavailable"}
 
 

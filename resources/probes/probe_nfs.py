@@ -9,7 +9,7 @@ import socket
 import struct
 
 from probe_files import ROUND_TRIP_BYTES
-from probe_network import connect, rpc_call
+from probe_network import PADDING_BYTES, connect, rpc_call
 from probe_runner import BAD_RESPONSE, CANNOT_RUN, NOT_SET_UP, Deadline, ProbeFailure
 
 NFS_PROGRAM = 100003
@@ -29,9 +29,10 @@ ERRNO_BY_STATUS = {69: errno.EDQUOT, 70: errno.ESTALE}  # The other usual ones h
 
 def null_call(deadline: Deadline, host: str, port: int, program: int, versions: list[int]) -> None:
     """Call the null procedure of each version. Without versions, it is enough that NFS 4 or 3 responds."""
+    padding = bytes(PADDING_BYTES if program == NFS_PROGRAM else 0)  # rpcbind limits the size of a call.
     with connect(deadline, host, port) as connection:
         for version in versions:
-            rpc_call(connection, deadline, program, version, 0)
+            rpc_call(connection, deadline, program, version, 0, padding)
         if not versions:
             try:
                 rpc_call(connection, deadline, program, 4, 0)

@@ -7,7 +7,7 @@ import socket
 import struct
 import sys
 
-from probe_network import connect, receive
+from probe_network import PADDING_BYTES, connect, receive
 from probe_runner import BAD_RESPONSE, DENIED, Deadline, ProbeFailure
 
 HEADER = struct.Struct("<4sHHIHHIIQIIQ16s")
@@ -21,7 +21,6 @@ FLAG_SIGNED = 8
 STATUS_PENDING = 0x103
 NEGATIVE_SESSION_RESPONSE = 0x83  # Samba's answer to a client that `hosts deny` or `hosts allow` excludes.
 MAX_RESPONSE_BYTES = 1 << 20
-PADDING_BYTES = 10_000  # Fills a packet, also with jumbo frames, so that a path that loses large packets shows.
 
 
 class SmbConnection:

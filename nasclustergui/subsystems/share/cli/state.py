@@ -18,6 +18,11 @@ def read_state(session: Session) -> ShareState:
     return run_query(session, _("Read the shares"), session.require_manager(SHARE).read)
 
 
+def read_fresh_state(session: Session) -> ShareState:
+    """Like `read_state`, but also find out whether the volumes can have snapshots."""
+    return run_query(session, _("Read the shares"), session.require_manager(SHARE).read_fresh)
+
+
 def read_configured_state(session: Session) -> ShareState:
     """Like `read_state`, but fail if the shares and users are unknown, so that they are not listed as empty."""
     state = read_state(session)

@@ -12,7 +12,7 @@ from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_state
+from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
 from nasclustergui.subsystems.share.smb.columns import share_columns, share_json
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
 from nasclustergui.subsystems.share.smb.model import ShareSpec
@@ -48,11 +48,11 @@ def show(session: Session, options: Namespace) -> Exit:
 
 def create(session: Session, options: Namespace) -> Exit:
     spec = ShareSpec(options.name, **{"directory": options.name, **_given_settings(options)})
-    return run_plan_command(session, plan_create_share(read_state(session), spec, session.profile.name), options)
+    return run_plan_command(session, plan_create_share(read_fresh_state(session), spec, session.profile.name), options)
 
 
 def edit(session: Session, options: Namespace) -> Exit:
-    plan = plan_edit_share(read_state(session), options.name, _given_settings(options), session.profile.name)
+    plan = plan_edit_share(read_fresh_state(session), options.name, _given_settings(options), session.profile.name)
     return run_plan_command(session, plan, options)
 
 
