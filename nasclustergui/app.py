@@ -26,6 +26,7 @@ from PySide6.QtCore import (
 from PySide6.QtGui import QFileOpenEvent, QIcon
 from PySide6.QtWidgets import QApplication
 
+import nasclustergui.ui.pyside_features  # noqa: F401
 from nasclustergui.core import bugs
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, set_language
