@@ -142,12 +142,16 @@ def configuration_lines(path, ancestors=()):
 
 def rejected_line(errors):
     """Return what testparm rejects, with the file and line if they can be found. It names only the value."""
+    loaded = re.search(r"Load smb config files from (.+)", errors)
+    main_file = loaded[1] if loaded else "/etc/samba/smb.conf"
+    if loaded and not os.path.exists(main_file):
+        return {"message": f"{main_file}: No such file or directory"}
     complaint = re.search(r".*(?:invalid value '(.*)' for parameter '(.*)'|\((.*)\): value is not ).*", errors)
     if not complaint or "Error loading services" not in errors:
         return None
     value = complaint[1] or complaint[3] or ""
     name = (complaint[2] or "").replace(" ", "").lower()
-    for path, number, line in configuration_lines("/etc/samba/smb.conf"):
+    for path, number, line in configuration_lines(main_file):
         line_name, equals, line_value = line.partition("=")
         line_name = "".join(line_name.split()).lower()
         if equals and line_value.strip() == value and name in ("", line_name) and not line_name.startswith(("#", ";")):
@@ -210,9 +214,10 @@ def config():
             addresses="hostname -I",
         )
         data["addresses"] = data["samba"].pop("addresses")["stdout"].split()
-        data["rejected"] = rejected_line(data["samba"]["effective"]["stderr"])
+        effective = data["samba"]["effective"]
+        data["rejected"] = rejected_line(effective["stderr"]) if effective["status"] > 0 else None
         data["modules"] = vfs_modules(data["samba"].pop("build")["stdout"])
-        data["directories"] = directories(data["samba"]["effective"]["stdout"])
+        data["directories"] = directories(effective["stdout"])
         accounts = data["samba"]["accounts"]
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))

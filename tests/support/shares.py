@@ -170,6 +170,9 @@ TROUBLES = {
     ),
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
     "Samba on node2 cannot load its configuration": TYPING_ERROR,
+    "Samba on node2 is not configured for the cluster": with_nodes(
+        replace(OFFICE, shares=(replace(share("team"), nodes=("node1", "node3")),)), "node2", is_clustered=False
+    ),
     "winbind is stopped on node2": with_nodes(DOMAIN_MEMBERS, "node2", is_winbind_stopped=True),
     "CTDB nodes cannot reach each other: node2 ↔ node3": with_nodes(
         with_nodes(OFFICE, "node2", disconnected_peers=("node3",)), "node3", disconnected_peers=("node2",)

@@ -93,10 +93,10 @@ def takeover_fault(state: ShareState, address: PublicAddress, node: ShareNode) -
 
 @cached_while_unchanged
 def _share_faults(state: ShareState) -> Iterator[tuple[str, str, str]]:
-    """Yield the node, the share and the reason wherever a clustered node cannot serve a clustered share."""
+    """Yield the node, the share and the reason wherever a node cannot serve a clustered share."""
     shares = [share for share in state.shares if share.is_cluster_wide and not is_share_disabled(share)]
-    for node in state.clustered_nodes:
-        for share in shares:
+    for node in state.nodes:
+        for share in shares if not node.error else ():
             if reason := _share_fault(node, share):
                 yield node.name, share.name, reason
 

@@ -31,6 +31,7 @@ def ctdb_problems(state: ShareState) -> Iterator[Problem]:
     for name in node_names(state):
         yield from _node_problems(state, state.node(name) or ShareNode(name))
     yield from _winbind_problems(state)
+    yield from _unclustered_problems(state)
 
 
 def _diagnosis_advice() -> str:
@@ -96,6 +97,22 @@ def _winbind_problems(state: ShareState) -> Iterator[Problem]:
                 title=_("winbind is stopped on {node}").format(node=node.name),
                 text=_("Users of the domain {domain} cannot log in there.").format(domain=node.domain),
                 advice=(_("Start winbind. With CTDB, run “ctdb event script enable legacy 49.winbind”."),),
+                action=show_nodes_action(node.name),
+                subject=node.name,
+                silenced_with_nodes=(node.name,),
+            )
+
+
+def _unclustered_problems(state: ShareState) -> Iterator[Problem]:
+    """Yield the CTDB members whose Samba has left the cluster, such as after its smb.conf was emptied or replaced."""
+    for node in state.nodes if state.clustered_nodes else ():
+        if node.smbd_running and state.ctdb_member(node.name) and not (node.is_clustered or node.config_error):
+            yield Problem(
+                key=f"share/nodes/{node.name}/config",
+                severity=Severity.CRITICAL if state.receives_clients(node.name) else Severity.WARN,
+                title=_("Samba on {node} is not configured for the cluster").format(node=node.name),
+                text=_("Its smb.conf lacks “clustering = yes”, so it does not have the cluster's shares and users."),
+                advice=(_("Make smb.conf the same on all nodes."),),
                 action=show_nodes_action(node.name),
                 subject=node.name,
                 silenced_with_nodes=(node.name,),

@@ -1,5 +1,7 @@
 """The endpoints of shares and exports, the rules that explain their failures, and the plans for round trips."""
 
+import subprocess
+import sys
 from dataclasses import replace
 from typing import Any
 
@@ -214,3 +216,9 @@ def test_new_share_export_and_node_keep_round_trips_complete() -> None:
 
 def test_ganesha_file_without_round_trips_does_not_mention_them() -> None:
     assert "probe" not in render_config(with_probe_exports(SERVING, CONFIG, ()))
+
+
+def test_status_and_reboot_check_do_not_load_qt() -> None:
+    """PySide aborts the process if another thread, such as that of a probe, imports a module while it is loading."""
+    modules = ", ".join(f"nasclustergui.subsystems.share.{name}" for name in ("endpoints", "health", "impact"))
+    subprocess.run([sys.executable, "-c", f"import sys, {modules}; sys.exit('PySide6' in sys.modules)"], check=True)
