@@ -35,7 +35,7 @@ DENIED = "NT_STATUS_ACCESS_DENIED"
 PUT = "put /etc/debian_version"
 SMB_CONF = "/etc/samba/smb.conf"
 RELOAD = "smbcontrol smbd reload-config"
-REMOVE_LAST_LINE = f"sed -i '$d' {SMB_CONF}; {RELOAD}"
+REMOVE_ADDED_LINE = f"sed -i 3d {SMB_CONF}; {RELOAD}"
 
 
 @pytest.fixture
@@ -180,20 +180,21 @@ def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(cluster: Lab, ru
             "iptables -F INPUT",
             "on node2 cannot be reached",
         ),
-        (f"echo 'hosts deny = 10.77.0.1' >>{SMB_CONF}; {RELOAD}", REMOVE_LAST_LINE, "on node2 rejects clients"),
-        (f"echo 'server signing = requird' >>{SMB_CONF}", REMOVE_LAST_LINE, "node2 cannot load its configuration"),
+        (f"sed -i '2a hosts deny = 10.77.0.1' {SMB_CONF}; {RELOAD}", REMOVE_ADDED_LINE, "on node2 rejects clients"),
+        (f"sed -i '2a server signing = requird' {SMB_CONF}", REMOVE_ADDED_LINE, "node2 cannot load its configuration"),
         (
             f"mount -i -o bind,ro {MOUNT_POINT}/team {MOUNT_POINT}/team",
             f"umount -il {MOUNT_POINT}/team",
             "on node2 is read-only",
         ),
     ],
+    ids=["blocked port", "hosts deny", "typing error", "read-only mount"],
 )
 def test_fault_of_one_node_is_named_and_forbids_the_reboot_of_another(
     cluster: Lab, inject: str, undo: str, title: str
 ) -> None:
     with fault(cluster, 2, inject, undo=undo):
-        assert not works(smb(cluster, "team", f"{PUT} refused"))
+        assert wait_until(lambda: not works(smb(cluster, "team", f"{PUT} refused")), 60, pause=2)
         assert any(title in found for found in problem_titles(cluster))
         status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node1")
         assert status != Exit.OK
