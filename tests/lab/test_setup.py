@@ -23,6 +23,7 @@ def test_new_cluster_serves_a_client_and_survives_a_power_cut(cluster: Lab, tmp_
     done = workstation.setup("--yes")
     assert [step["title"] for step in done["steps"]] == [step["title"] for step in planned["steps"]]
     workstation.wait_until_healthy()
+    assert "by round trip" in workstation.run("probe").stdout
     assert "1 x 3 = 3" in cluster.sh(1, "gluster volume info data").stdout
     assert "Set up cluster office" in workstation.run("audit", "show").stdout
     mount = "mkdir -p /mnt/data && mount -t glusterfs nas2:/data /mnt/data"

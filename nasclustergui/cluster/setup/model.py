@@ -144,6 +144,12 @@ class SetupFacts:
     def storage_machines(self) -> tuple[SetupMachineFacts, ...]:
         return tuple(machine for machine in self.machines if machine.is_storage)
 
+    @property
+    def uses_round_trips(self) -> bool:
+        """A new cluster gets round trips, and an existing one keeps its setting."""
+        is_new = not any(machine.system.completed_entries for machine in self.machines)
+        return is_new or (self.existing_profile is not None and self.existing_profile.round_trips)
+
     def machines_needing(self, part: SetupPart) -> tuple[SetupMachineFacts, ...]:
         """Return the machines on which the part is not complete."""
         return tuple(machine for machine in self.machines if part in machine.pending_parts)

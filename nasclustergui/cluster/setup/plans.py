@@ -120,9 +120,7 @@ def _profile_steps(facts: SetupFacts) -> Iterator[Step]:
 
 
 def _round_trip_steps(facts: SetupFacts) -> Iterator[Step]:
-    """Turn round trips on for a new cluster. What they need comes with each volume, share and export."""
-    is_new = not any(machine.system.completed_entries for machine in facts.machines)
-    if is_new and not (facts.existing_profile and facts.existing_profile.round_trips):
+    if facts.uses_round_trips and not (facts.existing_profile and facts.existing_profile.round_trips):
         yield round_trips_profile_step(enable=True)
 
 

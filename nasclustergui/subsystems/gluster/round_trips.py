@@ -46,7 +46,7 @@ def directory_steps(volumes: Sequence[Volume], *, enable: bool) -> LifecycleStep
     for volume in volumes:
         brick = _representative_brick(volume)
         if brick and _is_writable(volume) and (can_have_round_trips(volume) or not enable):
-            steps.append(_directory_step(volume.name, brick, create=enable))
+            steps.append(directory_step(volume.name, brick, create=enable))
         else:
             skipped.append(volume.name)
     if not skipped:
@@ -80,7 +80,7 @@ def _test_command(brick: Brick, *, exists: bool) -> Command:
     return Command(("test", *test, f"{brick.path}/{ROUND_TRIP_DIRECTORY}"))
 
 
-def _directory_step(volume: str, brick: Brick, *, create: bool) -> Step:
+def directory_step(volume: str, brick: Brick, *, create: bool) -> Step:
     def command(verb: str) -> Command:
         script = load_compact_script("gluster", "round_trip_directory.sh")
         return shell_command(script, verb, volume, ROUND_TRIP_DIRECTORY, timeout=MOUNT_TIMEOUT)

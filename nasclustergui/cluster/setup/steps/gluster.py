@@ -18,11 +18,12 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds, un
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.layout import VolumeSpec
-from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, VolumeType
+from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, VolumeType
 from nasclustergui.subsystems.gluster.peers.commands import START_GLUSTERD_SCRIPT
 from nasclustergui.subsystems.gluster.placement import arrange_disks, brick_on_disk
 from nasclustergui.subsystems.gluster.plans.steps import start_step
 from nasclustergui.subsystems.gluster.postconditions import bricks_respond, volume_started
+from nasclustergui.subsystems.gluster.round_trips import directory_step
 from nasclustergui.subsystems.gluster.volumes.plans.create import plan_create_volume
 
 # Waits for $1 connected peers. `peer probe` returns before the handshake is complete.
@@ -107,7 +108,11 @@ def volume_steps(facts: SetupFacts) -> LifecycleSteps:
     # A postcondition waits for the bricks instead of `background_task`, so that the exported script does not stop to
     # ask.
     is_up = (volume_started(name), bricks_respond(name, [brick.name for brick in bricks]))
-    return LifecycleSteps((create, replace(start, background_task="", postconditions=is_up)), plan.consequences)
+    steps = [create, replace(start, background_task="", postconditions=is_up)]
+    if facts.uses_round_trips:
+        first = Brick(host=bricks[0].host, path=bricks[0].path, node=bricks[0].node)
+        steps.append(directory_step(name, first, create=True))
+    return LifecycleSteps(tuple(steps), plan.consequences)
 
 
 def _expected_pool(facts: SetupFacts) -> GlusterState:

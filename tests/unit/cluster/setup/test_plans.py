@@ -48,6 +48,7 @@ def test_every_peer_waits_for_the_others_before_the_volume_is_created() -> None:
 
 def test_only_a_new_cluster_gets_round_trips() -> None:
     assert "Enable round trips in the profile" in titles(fresh_facts(), "")
+    assert "Create .nascluster-probe/gluster in volume data" in titles(fresh_facts(), "nas1")
     assert "Enable round trips in the profile" not in titles(completed_facts(but="nas4"), "")
 
 
