@@ -285,6 +285,7 @@ def _etcd() -> Iterator[tuple[str, ClusterState]]:
     for kind in ("NOSPACE", "CORRUPT", "WHATEVER"):
         yield f"alarm {kind}", etcd(alarms=(MemberAlarm(kind, "node1"),))
     yield "alarms are for root only", etcd(alarms_require_root=True)
+    yield "followers are cut off", etcd(disconnected_followers=(("node2", "node3"),))
     yield "who belongs to etcd is for root only, and it has no leader", etcd(members=(), members_require_root=True)
     yield "a node sends no heartbeat", etcd(registrations=(Registration("node1"),), expected_nodes=("node1", "node2"))
     yield "heartbeats status is unavailable", etcd(registrations_error="not allowed")

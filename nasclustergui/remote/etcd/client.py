@@ -23,6 +23,7 @@ from nasclustergui.remote.etcd.connection import MemberConnection, PendingQuery
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.remote.etcd.errors import RpcFailed, short_reason
 from nasclustergui.remote.etcd.leases import EtcdLeases
+from nasclustergui.remote.etcd.probes import EtcdProbes
 from nasclustergui.remote.etcd.recorded import record_and_replay
 from nasclustergui.remote.etcd.rpc import etcd_protos
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession, diagnose_tls
@@ -45,7 +46,7 @@ _REPLAY_SECONDS = 30.0
 _MAX_RESTARTS = 3  # How often a listing restarts if its revision is compacted while it is being read.
 
 
-class EtcdClient(EtcdAdmin, EtcdLeases):
+class EtcdClient(EtcdAdmin, EtcdLeases, EtcdProbes):
     """A client for one etcd cluster. Thread-safe."""
 
     kind = StoreKind.ETCD

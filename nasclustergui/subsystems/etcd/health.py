@@ -25,6 +25,7 @@ def problems(state: EtcdState, offline_nodes: Collection[str] = ()) -> tuple[Pro
     all_problems = [
         *_quorum_problems(state, offline_nodes),
         *_alarm_problems(state),
+        *(_link_problem(*pair) for pair in state.disconnected_followers),
         *_learner_problems(state, offline_nodes),
         *node_problems(state.node_records),
         *_version_problems(state),
@@ -76,6 +77,18 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
             subject=first,
             caused_by_nodes=member_nodes,
         )
+
+
+def _link_problem(first: str, second: str) -> Problem:
+    return Problem(
+        key=f"etcd/link/{first}/{second}",
+        severity=Severity.WARN,
+        title=_("The etcd members {first} and {second} cannot reach each other").format(first=first, second=second),
+        text=_("If the leader fails, the remaining servers may be unable to elect a new one."),
+        advice=(_("Check the network and the firewall between their peer ports (usually 2380)."),),
+        action=_open_members_action(first),
+        subject=first,
+    )
 
 
 def online_count_text(state: EtcdState) -> str:

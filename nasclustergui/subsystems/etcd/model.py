@@ -149,6 +149,7 @@ class EtcdState:
     alarms_require_root: bool = False  # only root may list the alarms
     leader_requires_root: bool = False  # there is a leader, but only root may see which member it is
     stray_heartbeats: tuple[str, ...] = ()  # nodes that still register in etcd although Consul has replaced it
+    disconnected_followers: tuple[tuple[str, str], ...] = ()  # the labels of pairs that cannot reach each other
 
     @property
     def leader(self) -> Member | None:

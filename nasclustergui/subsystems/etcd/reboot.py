@@ -1,8 +1,9 @@
-"""The reboot check for etcd: whether the other members can reach each other, and whether the member will rejoin."""
+"""The reboot check for etcd: whether the other members commit and reach each other, and the member will rejoin."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 
 from nasclustergui.core.errors import NasError
@@ -10,10 +11,14 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
-from nasclustergui.remote.etcd.metrics import active_peers
+from nasclustergui.core.probes import FailureKind, ProbeFailed
+from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.subsystems.etcd.boot_readiness import check_next_start, check_peer_certificate
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.peer_links import read_active_peers
 from nasclustergui.subsystems.etcd.store import EtcdHandle
+
+COMMIT_TIMEOUT = 8.0
 
 
 def check_reboot(store: EtcdHandle, state: EtcdState, nodes: frozenset[str], job: Job) -> Iterator[FailureEffect]:
@@ -29,9 +34,41 @@ def check_reboot(store: EtcdHandle, state: EtcdState, nodes: frozenset[str], job
         yield from _check_remaining_voter_certificates(store, remaining_voters, job)
     majority = state.quorum.majority
     if leaving and 1 < majority <= len(remaining_voters):  # `impact.py` reports too few remaining voters
-        tasks = {str(member.id): partial(_read_peers, store, member) for member in remaining_voters}
+        tasks = {
+            str(member.id): partial(read_active_peers, store.client.profile, member) for member in remaining_voters
+        }
         answers = {int(member_id): answer for member_id, answer in gather_outcomes(tasks, job).items()}
         yield from check_connections(remaining_voters, answers, majority)
+        yield from check_commits(store.client, remaining_voters, majority, job)
+
+
+def check_commits(
+    client: EtcdClient, remaining_voters: Sequence[Member], majority: int, job: Job
+) -> Iterator[FailureEffect]:
+    """Check that enough of them apply a new Raft entry. One with a stalled disk still reports its status."""
+
+    def commit(member: Member, job: Job) -> None:
+        with suppress(ProbeFailed):  # A refused write is a Raft entry too, and the read shows whether it was applied.
+            client.probe_write(member.endpoint, COMMIT_TIMEOUT / 2, job)
+        client.probe_read(member.endpoint, COMMIT_TIMEOUT, job)
+
+    outcomes = gather_outcomes({member.label: partial(commit, member) for member in remaining_voters}, job)
+    errors = {name: outcome for name, outcome in outcomes.items() if isinstance(outcome, NasError)}
+    if len(remaining_voters) - len(errors) >= majority:
+        return
+    stalled = [
+        name
+        for name, error in errors.items()
+        if isinstance(error, ProbeFailed) and error.kind is not FailureKind.CANNOT_RUN
+    ]
+    if not stalled:
+        raise next(iter(errors.values()))
+    yield FailureEffect(
+        Harm.OUTAGE,
+        _("etcd would lose quorum"),
+        _("These members do not commit new writes: {nodes}.").format(nodes=summarize_names(stalled)),
+        _("Check the disk and the log of {nodes} first.").format(nodes=summarize_names(stalled)),
+    )
 
 
 def _check_remaining_voter_certificates(
@@ -45,10 +82,6 @@ def _check_remaining_voter_certificates(
     for answer in gather_outcomes(tasks, job).values():
         if not isinstance(answer, NasError):  # an unreachable node is reported separately
             yield from answer
-
-
-def _read_peers(store: EtcdHandle, member: Member, _job: Job) -> frozenset[int]:
-    return active_peers(store.client.profile, member.endpoint)
 
 
 def check_connections(

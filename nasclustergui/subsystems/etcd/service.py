@@ -16,16 +16,19 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.events import Event
+from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.probes import Probe
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.core.store_kind import StoreKind, cluster_store_kind
 from nasclustergui.keyvalue.cluster_lock.guard import StoreLockGuard
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.etcd import endpoints
 from nasclustergui.subsystems.etcd.model import EtcdState
 
 if TYPE_CHECKING:
@@ -34,6 +37,7 @@ if TYPE_CHECKING:
     from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, ExpiryTimes
     from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeases
     from nasclustergui.subsystems.etcd.manager import EtcdManager
+    from nasclustergui.subsystems.etcd.peer_links import MemberPairs, PeerLinkCheck
     from nasclustergui.subsystems.etcd.store import EtcdHandle
 
 _SHOW_LOCK_ACTION = "config.coordination:operation"  # "config" is the etcd page, and "operation" the cluster lock.
@@ -66,6 +70,7 @@ class EtcdService(Manager[EtcdState]):
         # An optional login as another etcd user, for operations that require root. It outlives a recreated client.
         self._second_login: SecondaryLogin | None = None
         self._expiry_cache: CertificateExpiryCache | None = None
+        self._link_check: PeerLinkCheck | None = None
         self._loaded_file_times: tuple[float, ...] = ()
 
     def read(self, job: Job) -> EtcdState:
@@ -118,7 +123,15 @@ class EtcdService(Manager[EtcdState]):
         if not all(member.healthy for member in state.members):
             self._reconnect_if_renewed()
         self._record_login_result(state.login_refused)
-        return state
+        return replace(state, disconnected_followers=self._find_disconnected_followers(state, job))
+
+    def _find_disconnected_followers(self, state: EtcdState, job: Job) -> MemberPairs:
+        from nasclustergui.subsystems.etcd.peer_links import PeerLinkCheck
+
+        if self._cluster.playback is not None:
+            return ()
+        self._link_check = self._link_check or PeerLinkCheck()
+        return self._link_check.find_disconnected(state, self._cluster.profile.etcd, job)
 
     def _reconnect_if_renewed(self) -> None:
         """Load renewed certificates after a failure. A working client is kept, since it may hold locks."""
@@ -267,6 +280,13 @@ class EtcdService(Manager[EtcdState]):
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Return "" if the step had the expected effect, and otherwise what was observed."""
         return self.manager().verify(condition, step, job)
+
+    def run_probe(self, probe: Probe, timeout: float, job: Job) -> None:
+        """Use the connection of the last reading, so that a probe neither prompts nor repeats a rejected password."""
+        connection = self._connection
+        if connection is None or self._login_refused:
+            raise StoreError(_("The application is not logged in to etcd."))
+        endpoints.run_probe(connection.client, probe, timeout, job)
 
     def close(self) -> None:
         """Release held locks and leases, and close the client."""

@@ -45,6 +45,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     id = name = "etcd"
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(critical_node_sets)
+    endpoints = lazy_hook("endpoints")
     topology_rows = lazy_hook("topology")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")

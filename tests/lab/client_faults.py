@@ -1,0 +1,43 @@
+"""Faults that only a client notices, and what the command line says about them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from tests.lab.cluster import Lab
+from tests.lab.docker_cli import CommandLine
+from tests.lab.logins import cli
+
+
+@contextmanager
+def dropped_port(lab: Lab, n: int, port: int, protocol: str = "tcp") -> Iterator[None]:
+    rule = ("INPUT", "-p", protocol, "--dport", str(port), "-j", "DROP")
+    lab.exec(n, "iptables", "-I", *rule)
+    try:
+        yield
+    finally:
+        lab.exec(n, "iptables", "-D", *rule)
+
+
+@contextmanager
+def hung_unit(lab: Lab, n: int, unit: str) -> Iterator[None]:
+    lab.exec(n, "systemctl", "kill", "--signal=STOP", unit)
+    try:
+        yield
+    finally:
+        lab.exec(n, "systemctl", "kill", "--signal=CONT", unit)
+
+
+def status_problems(lab: Lab, *severities: str) -> dict[str, dict[str, Any]]:
+    """Return the problems of these severities by title, by default the warnings and the critical ones."""
+    problems = CommandLine(lab).data("status")["problems"]
+    return {item["title"]: item for item in problems if item["severity"] in (severities or ("warn", "critical"))}
+
+
+def probe_results(lab: Lab) -> dict[str, dict[str, Any]]:
+    """Return the endpoints by key."""
+    _status, output, _errors = cli(lab, lab.profile_path, "probe", "--json")
+    return {endpoint["key"]: endpoint for endpoint in json.loads(output)["endpoints"]}
