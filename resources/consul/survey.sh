@@ -11,6 +11,7 @@ for process in $(grep -lsx consul /proc/[0-9]*/comm); do
   raft=$(find "$process/fd" -type l -printf '%l\n' 2>/dev/null | sed -nE 's,(.*/raft)/(raft\.db|wal/.*)$,\1,p' | head -n 1)
   [ -n "$raft" ] || continue
   echo "@raft $raft"
+  echo "@free $(stat -f -c '%a %S' -- "$process/root$raft")"
   # A server in a container has other paths than the node, and no unit of its own.
   [ "$raft" -ef "$process/root$raft" ] || continue
   unit=$(sed -nE 's,.*/system\.slice/(.*\.slice/)?([^/]*\.service)$,\2,p' "$process/cgroup" | head -n 1)

@@ -78,7 +78,7 @@ def test_reboot_is_refused_for_a_stray_file(cluster: Lab, run: CommandLine, path
 def test_check_that_the_drain_breaks_is_awaited_after_the_undrain(cluster: Lab, run: CommandLine) -> None:
     agent = api(cluster.spec, 4)
     for n in (3, 4):
-        api(cluster.spec, n).put("/agent/service/register", {"Name": "web"})
+        api(cluster.spec, n).put("/agent/service/register", {"Name": "web", "Port": 22})
     url = "http://127.0.0.1:8500/v1/agent/health/service/id/web"  # Fails in maintenance mode.
     check = {"HTTP": url, "Header": {"X-Consul-Token": [MANAGEMENT_TOKEN]}, "Interval": "1s", "Status": "passing"}
     agent.put("/agent/service/register", {"Name": "web", "ID": "probe", "Check": check})
@@ -102,6 +102,7 @@ def test_leader_stays_up_if_the_followers_cannot_reach_each_other(cluster: Lab, 
     leader = api(cluster.spec).leader()
     with cluster.partitioned(*(n for n in cluster.spec.numbers if f"node{n}" != leader)):
         assert "cannot reach each other" in run(f"node may-reboot {leader}", Exit.FAILED)
+        assert "cannot reach the Consul server" in run("status")
 
 
 def test_quorum_is_rebuilt_from_two_survivors(cluster: Lab, run: CommandLine) -> None:

@@ -10,6 +10,7 @@ from nasclustergui.subsystems.consul.model import (
     NODE_MAINTENANCE_CHECK,
     SERF_CHECK,
     AclResource,
+    BlockedPort,
     CheckStatus,
     ConsulCheck,
     ConsulInstance,
@@ -131,5 +132,8 @@ TROUBLES = {
     ),
     "Consul datacenter down": healthy(datacenters=(Datacenter("dc1"), Datacenter("dc2", server_count=1))),
     "Consul split": healthy(split_brain_agents=("node3",)),
+    "Consul leader cut off": healthy(blocked_ports=(BlockedPort("node1", 8300, ("node2", "node3")),)),
+    "Consul followers cut off": healthy(blocked_ports=(BlockedPort("node2", 8300, ("node3",)),)),
+    "Consul catalog incomplete": healthy(unlisted_services={"node3": ("smb",)}),
     "Consul catalog outdated": healthy(unsynced_agents=("node3",)),
 }

@@ -20,20 +20,26 @@ class TokenSource:
         fixed_token: The token to use without asking, if any.
         ask: Returns the token from the keyring or the user, and caches its own answer.
         acls_enabled: None until an agent has been asked.
+        last_token: What `get` returned last, for requests that must not prompt.
     """
 
     def __init__(self, fixed_token: Secret | None = None, ask: Callable[[], Secret | None] | None = None) -> None:
         self.fixed_token = fixed_token
         self.ask = ask
         self.acls_enabled: bool | None = None
+        self.last_token = Secret("")
 
     def get(self, probe_acls: Callable[[], bool]) -> Secret:
         """Return the token, which is empty if none is needed or given."""
+        self.last_token = normalize_token(self._find(probe_acls))
+        return self.last_token
+
+    def _find(self, probe_acls: Callable[[], bool]) -> Secret | None:
         if self.fixed_token or self.ask is None:
-            return normalize_token(self.fixed_token)
+            return self.fixed_token
         if self.acls_enabled is None:
             self.acls_enabled = probe_acls()
-        return normalize_token(self.ask() if self.acls_enabled else None)
+        return self.ask() if self.acls_enabled else None
 
 
 def environment_token() -> Secret:

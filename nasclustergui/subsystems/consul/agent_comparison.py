@@ -11,11 +11,12 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.consul.client import ConsulClient
-from nasclustergui.subsystems.consul.model import CheckStatus, ConsulCheck, ConsulState, combined_status
-from nasclustergui.subsystems.consul.read import read_agent_checks
+from nasclustergui.subsystems.consul.model import CheckStatus, ConsulCheck, ConsulNode, ConsulState, combined_status
+from nasclustergui.subsystems.consul.read import read_agent_checks, read_agent_service_ids, read_catalog_service_ids
 from nasclustergui.subsystems.consul.recovery.read import read_peers
 
 COMPARISON_INTERVAL = 30.0
+SYNC_SECONDS = 2.0  # For an instance that has just been registered.
 
 
 class AgentComparison:
@@ -39,7 +40,9 @@ class AgentComparison:
         state = replace(
             with_agent_checks(state, self._failing_checks(state, asked, job)), split_brain_agents=split_agents
         )
-        self._disagreeing = (*split_agents, *state.unsynced_agents)
+        unlisted = self._unlisted_services(state, asked.difference(split_agents), job)
+        state = replace(state, unlisted_services=unlisted)
+        self._disagreeing = (*split_agents, *state.unsynced_agents, *unlisted)
         if is_due:
             self._next_comparison = time.monotonic() + COMPARISON_INTERVAL
         return state
@@ -48,6 +51,21 @@ class AgentComparison:
         suspects = {server.profile_node for server in state.servers if not server.is_healthy_voter}
         suspects.update(state.absent_agents)
         return agents_in_other_cluster(self._client, suspects & asked, leader, job)
+
+    def _unlisted_services(self, state: ConsulState, asked: set[str], job: Job) -> dict[str, tuple[str, ...]]:
+        listed = {(instance.node, instance.id) for instance in state.instances}
+
+        def find_unlisted(node: ConsulNode, job: Job) -> tuple[str, ...]:
+            agent = self._client.for_node(node.profile_node)
+            if all((node.name, service_id) in listed for service_id in read_agent_service_ids(agent, job)):
+                return ()
+            if node.profile_node not in self._disagreeing:
+                job.sleep(SYNC_SECONDS)
+            return tuple(sorted(read_agent_service_ids(agent, job) - read_catalog_service_ids(agent, node.name, job)))
+
+        nodes = (node for node in state.nodes if node.is_alive and node.profile_node in asked)
+        answers = gather_outcomes({node.profile_node: partial(find_unlisted, node) for node in nodes}, job)
+        return {name: answer for name, answer in answers.items() if answer and not isinstance(answer, NasError)}
 
     def _failing_checks(self, state: ConsulState, asked: set[str], job: Job) -> list[ConsulCheck]:
         with_checks = {check.node for check in state.checks if check.is_run_by_agent}

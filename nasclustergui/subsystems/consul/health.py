@@ -7,15 +7,17 @@ from dataclasses import replace
 
 from nasclustergui.core.errors import ConsulError
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
-from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.keyvalue.nodes.health import node_problems
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.model import (
     SERF_CHECK,
     AclResource,
+    BlockedPort,
     ConsulCheck,
     ConsulNode,
+    ConsulServer,
     ConsulService,
     ConsulState,
     MemberStatus,
@@ -48,9 +50,11 @@ def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
     if state.split_brain_agents:
         yield _split_problem(state)
     yield from _access_problems(state)
+    yield from (_blocked_port_problem(state, blocked) for blocked in state.blocked_ports)
     yield from _server_problems(state)
     yield from _agent_problems(state)
     yield from map(_unsynced_problem, state.unsynced_agents)
+    yield from (_unlisted_problem(node, services) for node, services in state.unlisted_services.items())
     for node in state.nodes:
         yield from _node_check_problems(node)
     if state.has_leader:
@@ -101,6 +105,16 @@ def _unsynced_problem(node: str) -> Problem:
     )
 
 
+def _unlisted_problem(node: str, services: Sequence[str]) -> Problem:
+    title = _("Consul's catalog lacks {services} on {node}")
+    return replace(
+        _unsynced_problem(node),
+        key=f"consul/unlisted/{node}",
+        title=title.format(services=summarize_names(services), node=node),
+        text=_("The agent has not reported the registration, so clients are not sent there."),
+    )
+
+
 def _access_problems(state: ConsulState) -> Iterator[Problem]:
     """Missing rights are as severe as the worst fault that they could hide."""
     catalog = (AclResource.NODE, AclResource.SERVICE)
@@ -116,6 +130,38 @@ def _access_problems(state: ConsulState) -> Iterator[Problem]:
         )
 
 
+def _blocked_port_problem(state: ConsulState, blocked: BlockedPort) -> Problem:
+    leader = state.leader
+    is_outage = leader is not None and (blocked.target, blocked.port) == (leader.display_name, leader.port)
+    if is_outage:
+        title = ngettext(
+            "{sources} cannot reach Consul's leader {node} on port {port}",
+            "{sources} cannot reach Consul's leader {node} on port {port}",
+            len(blocked.sources),
+        )
+        text = _("Requests through their agents fail, since they are forwarded to the leader.")
+    else:
+        title = ngettext(
+            "{sources} cannot reach the Consul server {node} on port {port}",
+            "{sources} cannot reach the Consul server {node} on port {port}",
+            len(blocked.sources),
+        )
+        text = _("If the leader fails, the remaining servers may be unable to elect a new one.")
+    advice = _("Check the firewall rules and the network for port {port} of {node}.")
+    return Problem(
+        key=f"consul/port/{blocked.target}/{blocked.port}",
+        severity=Severity.CRITICAL if is_outage else Severity.WARN,
+        title=title.format(sources=summarize_names(blocked.sources), node=blocked.target, port=blocked.port),
+        text=text,
+        advice=(advice.format(port=blocked.port, node=blocked.target),),
+        action=_show_servers(),
+        subject=blocked.target,
+        urgency=Urgency.SERVICE_OUTAGE if is_outage else Urgency.CAUSES_OTHER_PROBLEMS,
+        hidden_by_outage_of=blocked.target,
+        silenced_with_nodes=(blocked.target,),
+    )
+
+
 def _server_problems(state: ConsulState) -> Iterator[Problem]:
     is_at_risk = state.has_leader and state.failure_tolerance == 0
     risk = _("Until this server is back, the cluster cannot tolerate another server failure.") if is_at_risk else ""
@@ -124,7 +170,7 @@ def _server_problems(state: ConsulState) -> Iterator[Problem]:
             continue
         name = server.display_name
         _display_state, status = wording.server_badge(server)
-        advice = [_agent_advice()]
+        advice = [_ports_advice(server)] if server.is_alive else [_agent_advice(), _ports_advice(server)]
         if server.status is MemberStatus.LEFT:
             advice.append(_("Autopilot's min_quorum setting keeps a failed server in the Raft configuration."))
         yield Problem(
@@ -138,6 +184,7 @@ def _server_problems(state: ConsulState) -> Iterator[Problem]:
             urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             hidden_by_outage_of=server.profile_node,
             silenced_with_nodes=(name,),
+            caused_by_problems=tuple(f"consul/port/{name}/{port}" for port in (server.port, server.gossip_port)),
         )
     if len(state.servers) < state.expected_server_count:
         title = _("Consul has only {count} of {expected} servers")
@@ -269,6 +316,11 @@ def _show_servers() -> Action:
 
 def _agent_advice() -> str:
     return _("Check “systemctl status {unit}” on the node.").format(unit="consul")
+
+
+def _ports_advice(server: ConsulServer) -> str:
+    text = _("Read the agent's log, and check that the other servers reach its ports {gossip} (TCP, UDP) and {port}.")
+    return text.format(gossip=server.gossip_port, port=server.port)
 
 
 def _output_advice() -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -12,6 +12,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.probes import Probe
+from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.recipe import PlanInputReader, Replanner
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.threads import AdaptiveSemaphore
@@ -26,6 +28,7 @@ from nasclustergui.remote.consul.kv import ConsulStore
 from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN_VERIFIER, datacenter_of
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.consul import endpoints
 from nasclustergui.subsystems.consul.access import read_token_access
 from nasclustergui.subsystems.consul.agent_comparison import AgentComparison
 from nasclustergui.subsystems.consul.coordination.stores import ConsulStores
@@ -36,6 +39,7 @@ from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
 from nasclustergui.subsystems.consul.read import DatacenterReader, read_agent_checks, read_locks
 from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.read import survey_quorum
+from nasclustergui.subsystems.consul.server_ports import ServerPortCheck
 from nasclustergui.subsystems.consul.split_brain import SplitBrainCheck, writes_keys
 
 MAX_AGENT_QUERIES = 3
@@ -54,6 +58,7 @@ class ConsulManager(Manager[ConsulState]):
         self._agent_queries = AdaptiveSemaphore(MAX_AGENT_QUERIES)
         self._readers: dict[str, DatacenterReader] = {}
         self._comparison = AgentComparison(self._client)
+        self._port_check = ServerPortCheck(self._client, cluster)
         self._split_brain_check = SplitBrainCheck()
         self._node_records = NodeRecords(StoreKind.CONSUL)
         self._node_addresses: dict[str, list[str]] = {}
@@ -86,24 +91,33 @@ class ConsulManager(Manager[ConsulState]):
     def _read(self, job: Job) -> ConsulState:
         state = self.read_datacenter("", job)
         state = self._comparison.cross_check_with_agents(state, self.cluster.nodes.online_names(), job)
+        state = replace(state, blocked_ports=self._port_check.find_blocked_ports(state, job))
         records = read_node_records(self._node_records, state, self.cluster.profile, self.key_value_store(), job)
         self._node_records = records
         return replace(state, node_records=records, own_lock_keys_by_session=self.stores.own_lock_keys_by_session())
 
     def read_datacenter(self, name: str, job: Job) -> ConsulState:
         """Read any datacenter, or the profile's own for "". The result is not recorded."""
-        state = self._readers.setdefault(name, DatacenterReader(self.client, name)).read(job)
+        state = self._readers.setdefault(name, DatacenterReader(self.client, name, find_agent_at=self._node_at)).read(
+            job
+        )
         if state.is_remote_datacenter:
             return state
         hosts = {node.address for node in state.nodes}
-        online = self.cluster.nodes.online_names()
-        unasked = [
-            node.name
-            for node in self.cluster.profile.nodes
-            if node.host not in hosts and node.name in online and node.name not in self._node_addresses
-        ]
-        gather_outcomes({node: partial(self._read_addresses, node) for node in unasked}, job)
+        self._read_unknown_addresses((node for node in self.cluster.profile.nodes if node.host not in hosts), job)
         return with_profile_nodes(state, self.cluster.profile, self._node_addresses)
+
+    def _node_at(self, host: str, job: Job) -> str:
+        """Return the profile's node that has this IP address, or ""."""
+        nodes = self.cluster.profile.nodes
+        if not any(node.host == host for node in nodes):
+            self._read_unknown_addresses(nodes, job)
+        return next((node.name for node in nodes if host in (node.host, *self._node_addresses.get(node.name, ()))), "")
+
+    def _read_unknown_addresses(self, nodes: Iterable[NodeProfile], job: Job) -> None:
+        online = self.cluster.nodes.online_names()
+        unasked = [node.name for node in nodes if node.name in online and node.name not in self._node_addresses]
+        gather_outcomes({node: partial(self._read_addresses, node) for node in unasked}, job)
 
     def _read_addresses(self, node: str, job: Job) -> None:
         self._node_addresses[node] = self.cluster.nodes[node].run(_ADDRESSES, job).stdout.split()
@@ -141,6 +155,9 @@ class ConsulManager(Manager[ConsulState]):
         no_locks = () if state.token_access.can_read_all(AclResource.KEY) else None
         return [replace(session, locks=tuple(locks.get(session.id, ())) or no_locks) for session in state.sessions]
 
+    def run_probe(self, probe: Probe, timeout: float, job: Job) -> None:
+        endpoints.run_probe(self.client, probe, timeout, job)
+
     def survey_quorum(self, job: Job) -> QuorumSurvey:
         return survey_quorum(self.cluster, self.client, job)
 
@@ -159,6 +176,7 @@ class ConsulManager(Manager[ConsulState]):
     def invalidate_cache(self) -> None:
         self._readers.clear()
         self._comparison.expire()
+        self._port_check.expire()
         self._split_brain_check.expire()
 
     def allow_retry(self) -> None:

@@ -15,6 +15,7 @@ SERF_CHECK = "serfHealth"
 NODE_MAINTENANCE_CHECK = "_node_maintenance"
 SERVICE_MAINTENANCE_PREFIX = "_service_maintenance:"
 SERVER_SERVICE = "consul"  # The leader registers each server as an instance of this service.
+DEFAULT_GOSSIP_PORT = 8301
 
 
 class CheckStatus(StrEnum):
@@ -112,6 +113,11 @@ class ConsulInstance:
         """Whether Consul's DNS returns it by default."""
         return self.status in (CheckStatus.PASSING, CheckStatus.WARNING)
 
+    @property
+    def is_unchecked(self) -> bool:
+        """Whether it passes only for lack of a check. The servers are checked through the gossip pool."""
+        return self.status is CheckStatus.PASSING and not self.checks and self.name != SERVER_SERVICE
+
 
 @dataclass(frozen=True)
 class ConsulService:
@@ -125,6 +131,10 @@ class ConsulService:
     @property
     def available_instances(self) -> tuple[ConsulInstance, ...]:
         return tuple(instance for instance in self.instances if instance.is_available)
+
+    @property
+    def is_unchecked(self) -> bool:
+        return all(instance.is_unchecked for instance in self.instances)
 
     @property
     def status(self) -> CheckStatus:
@@ -181,6 +191,12 @@ class ConsulServer:
     is_voter: bool = False
     is_leader: bool = False
     autopilot_healthy: bool | None = None
+    gossip_port: int = DEFAULT_GOSSIP_PORT
+
+    @property
+    def port(self) -> int:
+        """The port for Raft and for forwarded requests."""
+        return int(self.address.rpartition(":")[2])
 
     @property
     def display_name(self) -> str:
@@ -193,6 +209,15 @@ class ConsulServer:
     @property
     def is_healthy_voter(self) -> bool:
         return self.is_voter and self.is_alive and self.autopilot_healthy is not False
+
+
+@dataclass(frozen=True)
+class BlockedPort:
+    """A TCP port of the running server `target` to which the servers `sources` cannot connect, by display names."""
+
+    target: str
+    port: int
+    sources: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -243,6 +268,7 @@ class ConsulState:
         absent_agents: Nodes of the profile's Consul section that Consul does not know.
         split_brain_agents: Nodes of the profile that belong to a second cluster with a leader of its own.
         unsynced_agents: Nodes of the profile with failures that the catalog lacks. Those checks are the agent's.
+        unlisted_services: The IDs of the instances that an agent has and the catalog lacks, by node of the profile.
         own_lock_keys_by_session: The key of each lock or leadership that this process has acquired, by session ID.
         node_records: The heartbeats, drains and maintenance of the cluster's nodes.
     """
@@ -259,6 +285,8 @@ class ConsulState:
     absent_agents: tuple[str, ...] = ()
     split_brain_agents: tuple[str, ...] = ()
     unsynced_agents: tuple[str, ...] = ()
+    unlisted_services: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    blocked_ports: tuple[BlockedPort, ...] = ()
     instances: tuple[ConsulInstance, ...] = ()
     sessions: tuple[ConsulSession, ...] = ()
     own_lock_keys_by_session: Mapping[str, str] = field(default_factory=dict)

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from nasclustergui.remote.consul.agent import unexpected_response_error
 from nasclustergui.subsystems.consul.model import (
+    DEFAULT_GOSSIP_PORT,
     NODE_MAINTENANCE_CHECK,
     SERF_CHECK,
     SERVICE_MAINTENANCE_PREFIX,
@@ -154,7 +155,10 @@ def parse_servers(
         if node.is_server:
             address = host_and_port(node.address, member["Tags"]["port"])
             node_id = member["Tags"].get("id", "")
-            servers[address] = ConsulServer(node.name, address, id=node_id, status=node.status, version=node.version)
+            gossip_port = int(member.get("Port", DEFAULT_GOSSIP_PORT))
+            servers[address] = ConsulServer(
+                node.name, address, id=node_id, status=node.status, version=node.version, gossip_port=gossip_port
+            )
     health = {entry["Address"]: entry for entry in autopilot}
     for peer in raft_peers:
         address = peer["Address"]

@@ -23,8 +23,16 @@ from nasclustergui.subsystems.consul.parse import JsonObject
 class DatacenterReader:
     """Reads the agents' own datacenter, or another one through them. It knows nothing of the profile's nodes."""
 
-    def __init__(self, client: ConsulClient, datacenter: str = "", clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(
+        self,
+        client: ConsulClient,
+        datacenter: str = "",
+        clock: Callable[[], float] = time.monotonic,
+        find_agent_at: Callable[[str, Job], str] = lambda _host, _job: "",
+    ) -> None:
+        """`find_agent_at` returns the name of the client's agent that has an IP address, or ""."""
         self._client = client
+        self._find_agent_at = find_agent_at
         self._datacenter = datacenter
         self._catalog = CatalogReader(clock)
 
@@ -34,7 +42,9 @@ class DatacenterReader:
             agent_name, leader = select_agent(self._client, job)
             try:
                 return self._read(agent_name, leader, job)
-            except (NoLeader, AgentUnavailable):  # The leader or the agent was lost halfway.
+            except (NoLeader, AgentUnavailable):  # The leader or the agent was lost halfway, or they are cut off.
+                if leader and (leaders_agent := self._find_agent_at(parse.host_of(leader), job)):
+                    self._client.current_agent = leaders_agent
                 agent_name, leader = select_agent(self._client, job)
                 return self._read(agent_name, leader, job)
 
@@ -122,6 +132,23 @@ def read_agent_checks(agent: ConsulClient, job: Job, *, only_failing: bool = Fal
     with parse.translate_parse_errors():
         entries = agent.request("GET", "/v1/agent/checks", job, query=query, timeout_seconds=PROBE_TIMEOUT).json()
         return [parse.parse_check(entry) for entry in entries.values()]
+
+
+def read_agent_service_ids(agent: ConsulClient, job: Job) -> set[str]:
+    with parse.translate_parse_errors():
+        return set(agent.request("GET", "/v1/agent/services", job, timeout_seconds=PROBE_TIMEOUT).json())
+
+
+def read_catalog_service_ids(agent: ConsulClient, node: str, job: Job) -> set[str]:
+    with parse.translate_parse_errors():
+        entry = agent.request("GET", f"/v1/catalog/node/{node}", job, timeout_seconds=PROBE_TIMEOUT).json()
+        return set((entry or {}).get("Services") or ())
+
+
+def read_raft_indexes(client: ConsulClient, job: Job) -> dict[str, int]:
+    """Return the index of the last entry that each server has stored, by its address. They can be 2 s old."""
+    with parse.translate_parse_errors():
+        return {server["Address"]: int(server["LastIndex"]) for server in _read_autopilot(client, job, {})}
 
 
 def _require_datacenter(name: str, known: Sequence[str]) -> None:

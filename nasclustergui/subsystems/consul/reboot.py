@@ -3,82 +3,69 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
+from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.consul.boot_readiness import check_next_start
 from nasclustergui.subsystems.consul.commands import DRIVER, LIST_FAILING_CHECKS_ARGV
-from nasclustergui.subsystems.consul.impact import takes_voter_offline
 from nasclustergui.subsystems.consul.manager import ConsulManager
-from nasclustergui.subsystems.consul.model import CheckStatus, ConsulServer, ConsulState
-from nasclustergui.subsystems.consul.parse import host_of
+from nasclustergui.subsystems.consul.model import CheckStatus, ConsulInstance, ConsulState
+from nasclustergui.subsystems.consul.remaining_voters import check_remaining_voters
+from nasclustergui.subsystems.consul.server_ports import find_unreachable
 
-_CONNECT = 'exec 3<>"/dev/tcp/$0/$1"'
-_NOT_CONNECTED = (1, 124)  # The exit statuses for an error and for a timeout.
+MAX_TRIED_INSTANCES = 3
 RECOVERY_TIMEOUT = 600.0
 
 
 def check_reboot(
     state: ConsulState, manager: ConsulManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
-    yield from _check_remaining_voters(state, manager, cluster, nodes, job)
+    yield from check_remaining_voters(state, manager.client, cluster, nodes, job)
+    yield from _check_unchecked_instances(state, cluster, nodes, job)
     for member in state.nodes:
         if member.is_alive and member.profile_node in nodes:
             must_join = any(server.name != member.name for server in state.servers)
             yield from check_next_start(cluster.nodes[member.profile_node], job, must_join=must_join)
 
 
-def _check_remaining_voters(
-    state: ConsulState, manager: ConsulManager, cluster: Cluster, nodes: frozenset[str], job: Job
+def _check_unchecked_instances(
+    state: ConsulState, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
-    """Check that enough of them respond and reach each other. `impact` reports if there are too few."""
-    remaining = state.healthy_voters(nodes)
-    if not takes_voter_offline(state, nodes) or len(remaining) < state.quorum_size:
-        return
-    names = [voter.profile_node for voter in remaining if voter.profile_node]
-    leaders = gather_outcomes({name: manager.client.for_node(name).read_leader_address for name in names}, job)
-    silent = [name for name in names if not leaders.get(name) or isinstance(leaders[name], NasError)]
-    if len(remaining) - len(silent) < state.quorum_size:
-        text = _("These servers are not responding or report no leader: {nodes}.").format(nodes=summarize_names(silent))
-        advice = _("Bring {nodes} back online first.").format(nodes=summarize_names(silent))
-        yield FailureEffect(Harm.OUTAGE, _("Consul would lose quorum"), text, advice)
-        return
-    responding = [voter for voter in remaining if voter.profile_node not in silent]
-    if not any(_can_be_elected(voter, responding, state.quorum_size, cluster, job) for voter in responding):
-        text = _("Too few of these members are connected to each other to elect a leader: {members}.")
-        text = text.format(members=summarize_names(voter.display_name for voter in responding))
-        advice = _("Check the network and the firewall between their server ports (usually 8300).")
-        yield FailureEffect(Harm.OUTAGE, _("The remaining Consul servers cannot reach each other"), text, advice)
+    """Try the ports of a service's remaining instances if none has a check. Consul calls even a dead one passing."""
+    online = [name for name in cluster.nodes.online_names() if name not in nodes]
+    tasks = {}
+    for service in state.user_services:
+        hosts = {item: state.nodes_by_name[item.node].profile_node for item in service.available_instances}
+        remaining = {instance: node for instance, node in hosts.items() if node not in nodes}
+        if 0 < len(remaining) < len(hosts) and all(instance.is_unchecked for instance in remaining):
+            tasks[service.name] = partial(_accepts_connections, remaining, online, cluster)
+    if dead := [name for name, accepts in gather_outcomes(tasks, job).items() if accepts is not True]:
+        yield FailureEffect(
+            Harm.UNKNOWN,
+            _("Only unchecked instances of {services} would remain").format(services=summarize_names(dead)),
+            text=_("They have no health check, and none of them accepts connections on a registered TCP port."),
+            advice=_("Start an instance on another node, or give the remaining ones a health check."),
+        )
 
 
-def _can_be_elected(
-    candidate: ConsulServer, voters: Sequence[ConsulServer], majority: int, cluster: Cluster, job: Job
+def _accepts_connections(
+    hosts: Mapping[ConsulInstance, str], online: Sequence[str], cluster: Cluster, job: Job
 ) -> bool:
-    """Consul looks healthy as long as the leader reaches each follower, even if those cannot reach each other."""
-
-    def is_connected(voter: ConsulServer, job: Job) -> bool:
-        return _reaches(candidate, voter, cluster, job) and _reaches(voter, candidate, cluster, job)
-
-    tasks = {voter.address: partial(is_connected, voter) for voter in voters if voter != candidate}
-    return 1 + sum(gather_or_raise(tasks, job).values()) >= majority
-
-
-def _reaches(source: ConsulServer, target: ConsulServer, cluster: Cluster, job: Job) -> bool:
-    """A server outside the profile cannot be tested, and is assumed to."""
-    if not source.profile_node:
-        return True
-    argv = ("timeout", "4", "bash", "-c", _CONNECT, host_of(target.address), target.address.rpartition(":")[2])
-    command = Command(argv, needs_root=False, include_in_recording=False, read_only=True)
-    return cluster.nodes[source.profile_node].run(command, job).status not in _NOT_CONNECTED
+    """Connect from each instance's own node, which a firewall for clients does not hinder, or else from any."""
+    for instance, host in list(hosts.items())[:MAX_TRIED_INSTANCES]:
+        source = host if host in online else next(iter(online), "")
+        socket = (instance.address, instance.port)
+        if source and instance.port and not find_unreachable(cluster.nodes[source], [socket], job):
+            return True
+    return False
 
 
 def pending_recovery(

@@ -22,6 +22,7 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     error_action = lazy_hook("health")
     partial_read_error = lazy_hook("health")
     events = lazy_hook("events")
+    endpoints = lazy_hook("endpoints")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

@@ -51,7 +51,7 @@ def service_columns() -> list[Column[Any]]:
     """Return the columns for both services and their instances."""
     return [
         Column(_("Service"), _service_name, ColumnKind.NAME, width=220, icon="waypoints"),
-        Column(_("Status"), lambda item: wording.health_check_badge(item.status), ColumnKind.STATE, width=130),
+        Column(_("Status"), wording.service_badge, ColumnKind.STATE, width=130),
         Column(_("Node"), lambda item: item.node if isinstance(item, ConsulInstance) else "", width=110),
         Column(_("Address"), _service_address, ColumnKind.MONO, width=170, hide_below_width=760),
         Column(_("Health"), _service_health, width=190),

@@ -11,8 +11,10 @@ from nasclustergui.subsystems.consul.model import (
     AclResource,
     CheckStatus,
     ConsulCheck,
+    ConsulInstance,
     ConsulNode,
     ConsulServer,
+    ConsulService,
     ConsulState,
     MemberStatus,
     TokenAccess,
@@ -31,6 +33,10 @@ def health_check_badge(status: CheckStatus) -> Badge:
         CheckStatus.CRITICAL: (DisplayState.CRITICAL, _("Critical")),
         CheckStatus.MAINTENANCE: (DisplayState.MAINTENANCE, _("Maintenance")),
     }[status]
+
+
+def service_badge(item: ConsulService | ConsulInstance) -> Badge:
+    return (DisplayState.UNKNOWN, _("Not checked")) if item.is_unchecked else health_check_badge(item.status)
 
 
 def member_badge(status: MemberStatus) -> Badge:
@@ -69,7 +75,7 @@ def server_explanation(server: ConsulServer) -> str:
     if server.status is not MemberStatus.ALIVE:
         return _("The other agents cannot reach this server.")
     if not server.is_voter:
-        return _("Autopilot promotes the server to a voter once it has been stable for a while.")
+        return _("Autopilot promotes the server to a voter once it has been reachable and stable for a while.")
     return _("The server has no contact with the leader, or its Raft log is too far behind.")
 
 

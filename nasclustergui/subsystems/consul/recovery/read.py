@@ -34,9 +34,19 @@ def read_peers(agent: ConsulClient, job: Job) -> tuple[str, ...]:
     return tuple(agent.with_token(Secret("")).get("/v1/status/peers", job, {"stale": True}) or ())
 
 
-def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
+def read_free_raft_bytes(node: Node, job: Job) -> int | None:
+    """Return the space that is left for the Raft log of the node's server, or None if that is unknown."""
+    sizes = [line.split() for line in _survey_node(node, job).get("free", ())]
+    return min((int(size[0]) * int(size[1]) for size in sizes if len(size) == 2), default=None)
+
+
+def _survey_node(node: Node, job: Job) -> dict[str, list[str]]:
     command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT, NODE_ADDRESSES_SCRIPT).as_side_effect_free()
-    tags = require_tagged_lines(node.name, node.run(command, job))
+    return require_tagged_lines(node.name, node.run(command, job))
+
+
+def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
+    tags = _survey_node(node, job)
     if "installed" not in tags and "running" not in tags:
         return None
     values = {tag: lines[0] for tag, lines in tags.items()}

@@ -66,6 +66,9 @@ def test_each_fault_has_its_problem() -> None:
         (Severity.CRITICAL, "11 Consul services have failing instances"),
         (Severity.WARN, "Consul datacenter dc2 is unreachable"),
         (Severity.CRITICAL, "Consul is split into separate clusters"),
+        (Severity.CRITICAL, "node2, node3 cannot reach Consul's leader node1 on port 8300"),
+        (Severity.WARN, "node3 cannot reach the Consul server node2 on port 8300"),
+        (Severity.WARN, "Consul's catalog lacks smb on node3"),
         (Severity.WARN, "Consul's catalog is out of date for node3"),
     ]
 

@@ -1,0 +1,124 @@
+"""Consul's HTTP API and its DNS interface as endpoints, and how the API's probes run."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from functools import partial
+from ipaddress import ip_address
+from itertools import islice
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_probes import ROUND_TRIP_INTERVAL, StoreProbe, read_through_any
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.probes import probe_read, probe_write
+from nasclustergui.subsystems.consul.model import SERVER_SERVICE, CheckStatus, ConsulNode, ConsulService, ConsulState
+
+OTHER_AGENTS_INTERVAL = 60.0  # For the agents that the profile's Consul section does not list, which can be many.
+MAX_DNS_SERVICES = 3
+MAX_READERS = 2
+_DNS_LABEL = re.compile(r"[A-Za-z0-9-]{1,63}")
+_SHARED_CAUSES = ("consul/leader", "consul/read", "consul/split", "consul/port/")
+
+
+def endpoints(state: ConsulState, profile: Profile) -> Iterator[Endpoint]:
+    agents = [node for node in state.nodes if node.is_alive and node.profile_node]
+    names = [agent.profile_node for agent in agents]
+    if not state.can_read_all_nodes:
+        names = list(profile.consul.nodes)
+    yield Endpoint(
+        "consul/api",
+        _("Consul API"),
+        state.datacenter,
+        probes=(*(_read_probe(name, profile) for name in names), *_round_trip_probes(state, names, profile)),
+        explained_by=_SHARED_CAUSES,
+        open_action_id="consul.show:servers",
+    )
+    addresses = dict(islice(_resolvable_services(state), MAX_DNS_SERVICES))
+    yield Endpoint(
+        "consul/dns",
+        _("Consul DNS"),
+        state.datacenter,
+        probes=tuple(_dns_probe(agent, addresses, profile) for agent in agents) if addresses else (),
+        explained_by=_SHARED_CAUSES,
+        open_action_id="consul.show:services",
+        unchecked_reason="" if addresses else _("No passing service is known that could be looked up."),
+    )
+
+
+def _read_probe(node: str, profile: Profile) -> Probe:
+    is_listed = node in profile.consul.nodes
+    return Probe(
+        StoreProbe.READ,
+        _("Consul's API"),
+        site=ProbeSite.MANAGER,
+        node=node,
+        service=f"consul-api {node}",
+        has_fallback=True,
+        may_be_unused=not is_listed,  # Its API may have another port or certificate.
+        interval=0.0 if is_listed else OTHER_AGENTS_INTERVAL,
+        explained_by=(f"consul/server/{node}", f"consul/node/{node}"),
+        advice=_("Read the agent's log, and check that it reaches the servers' port (usually 8300)."),
+    )
+
+
+def _round_trip_probes(state: ConsulState, agents: Sequence[str], profile: Profile) -> Iterator[Probe]:
+    """Write through the agent that the reading came from, which is known to work."""
+    writer = state.queried_agent
+    readers = [name for name in agents if name != writer and name in profile.consul.nodes][:MAX_READERS]
+    yield Probe(
+        StoreProbe.ROUND_TRIP,
+        _("Consul's key-value store"),
+        {"writer": writer, "readers": readers or [writer]},
+        ProbeLevel.ROUND_TRIP,
+        ProbeSite.MANAGER,
+        interval=ROUND_TRIP_INTERVAL,
+        advice=_("Check the servers' logs and the disks of their data directories."),
+    )
+
+
+def _dns_probe(agent: ConsulNode, addresses: dict[str, list[str]], profile: Profile) -> Probe:
+    node = agent.profile_node
+    return Probe(
+        "dns.consul",
+        _("Consul's DNS interface"),
+        {"agent_address": agent.address, "addresses": addresses},
+        site=ProbeSite.NODE,
+        node=node,
+        service=" ".join(("consul-dns", *addresses)),  # A token may allow only some services.
+        has_fallback=True,
+        may_be_unused=True,
+        interval=0.0 if node in profile.consul.nodes else OTHER_AGENTS_INTERVAL,
+        explained_by=(f"consul/server/{node}", f"consul/node/{node}"),
+        advice=_(
+            "Read the agent's log. With ACLs, its default or DNS token must exist and may read nodes and services."
+        ),
+    )
+
+
+def _resolvable_services(state: ConsulState) -> Iterator[tuple[str, list[str]]]:
+    """Yield the services with a passing instance, each with the addresses of all its instances."""
+    services = sorted(state.services.values(), key=lambda service: service.name == SERVER_SERVICE)
+    for service in services:
+        is_passing = any(instance.status is CheckStatus.PASSING for instance in service.instances)
+        if is_passing and _DNS_LABEL.fullmatch(service.name) and (addresses := _ip_addresses(service)):
+            yield service.name, addresses
+
+
+def _ip_addresses(service: ConsulService) -> list[str]:
+    """Return nothing if an instance has a host name, for which Consul would ask other DNS servers."""
+    try:
+        return sorted({str(ip_address(instance.address)) for instance in service.instances})
+    except ValueError:
+        return []
+
+
+def run_probe(client: ConsulClient, probe: Probe, timeout: float, job: Job) -> None:
+    if probe.kind == StoreProbe.READ:
+        probe_read(client, probe.node, timeout, job)
+    else:
+        probe_write(client, probe.arguments["writer"], timeout, job)
+        read_through_any(probe.arguments["readers"], partial(probe_read, client), timeout, job)
