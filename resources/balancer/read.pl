@@ -63,7 +63,7 @@ if ($statistics) {
     my ($program) = grep -x, grep(/haproxy[^\/]*$/, $haproxy->{arguments}[0]), "/usr/sbin/haproxy";
     if ($program && open my $version, "-|", $program, "-v") { print_part "version", join "", <$version> }
     # HAProxy is running, but its stats socket did not reply.
-    print_part "silent", "" if $haproxy->{pid};
+    print_part "silent", $has_timed_out ? "hung" : "" if $haproxy->{pid};
 }
 
 print_part "links", scalar `ip -j addr` if $pid || $keepalived->{text} || $stamp ne $previous_stamp;

@@ -65,9 +65,17 @@ def tls_failure(error: OSError) -> ProbeFailure:
 
 def http_status(deadline: Deadline, host: str, port: int, path: str, tls: bool, method: str = "HEAD") -> int:
     """Send one request and return the status code of the response. Raises ProbeFailure or OSError."""
+    with connect(deadline, host, port) as connection:
+        return exchange_http(connection, deadline, host, port, path, tls, method)
+
+
+def exchange_http(
+    plain: socket.socket, deadline: Deadline, host: str, port: int, path: str, tls: bool, method: str = "HEAD"
+) -> int:
+    """Like `http_status`, on an open connection."""
     authority = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
     lines = (f"{method} {path} HTTP/1.1", f"Host: {authority}", "User-Agent: nascluster-probe", "Connection: close")
-    with connect(deadline, host, port) as plain, start_tls(plain, deadline) if tls else plain as connection:
+    with start_tls(plain, deadline) if tls else plain as connection:
         try:
             connection.sendall("\r\n".join((*lines, "", "")).encode())
             status_line = receive(connection, deadline, len("HTTP/1.1 200"))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from nasclustergui.subsystems.balancer.following.model import ServiceFollower
-from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, VrrpRouter
+from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, ConfigError, VrrpRouter
 from tests.support.balancer_scenes import address, api, busy, drifted, pending_confirmation, web
 from tests.support.service_scenes import after_store_switch
 
@@ -28,6 +28,8 @@ TROUBLES = {
     "a server is down": replace(healthy(), balancers=(web(),)),
     "all servers are down": replace(healthy(), balancers=(replace(web(), servers=web().servers[2:]),)),
     "a balancer is silent": with_host(healthy(), "node2", error="node2: no connection", running=False, version=""),
+    "HAProxy hangs": with_host(healthy(), "node2", error="No reply.", running=False, version="", is_hung=True),
+    "a file would not load": replace(healthy(), config_errors=(ConfigError("node1", "HAProxy", "line 3: unknown"),)),
     "HAProxy runs nowhere": replace(healthy(), hosts=tuple(replace(host, running=False) for host in healthy().hosts)),
     "HAProxy is not installed": with_host(healthy(), "node1", running=False, version=""),
     "a configuration is on trial": pending_confirmation(0.0),

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.balancer.model import (
     BackendServer,
     Balancer,
     BalancerState,
+    ConfigError,
     HaproxyNode,
     ServerStatus,
     VirtualIp,
@@ -44,6 +45,7 @@ def shared_problems(state: BalancerState) -> list[Problem]:
     """Return the problems that affect every load balancer."""
     return [
         *_host_problems(state),
+        *map(_config_error_problem, state.config_errors),
         *_configuration_problems(state),
         *_keepalived_problems(state),
         *expiry_problems(state.certificates),
@@ -143,6 +145,9 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
     for host in state.hosts:
         if host.running and not host.error:
             continue
+        if host.is_hung:
+            yield _hung_problem(state, host.node)
+            continue
         action = Action("balancer.read", subject="", label=_("Refresh"))
         bind_advice: tuple[str, ...] = ()
         if host.error:
@@ -181,6 +186,40 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
         )
 
 
+def _hung_problem(state: BalancerState, node: str) -> Problem:
+    """keepalived's usual check only looks for the process, so a hung HAProxy keeps its virtual IPs."""
+    vips = [vip for vip in state.virtual_ips if haproxy_listens_on_vip(state, vip)]
+    has_clients = not vips or any(node in nodes_holding_vip(vip) for vip in vips)
+    return Problem(
+        key=f"balancer/host/{node}",
+        severity=CRITICAL if has_clients else WARN,
+        title=_("HAProxy on {node} is not responding").format(node=node),
+        text=_("Clients that connect to this node get no response."),
+        advice=(_("Read its log with “journalctl -u haproxy”, then run “systemctl restart haproxy” on the node."),),
+        action=Action("balancer.read", subject="", label=_("Refresh")),
+        subject=node,
+        urgency=Urgency.SERVICE_OUTAGE if has_clients else Urgency.CAUSES_OTHER_PROBLEMS,
+        hidden_by_outage_of=node,
+        caused_by_nodes=(node,),
+    )
+
+
+def _config_error_problem(error: ConfigError) -> Problem:
+    edit = Action("balancer.edit-config", subject="", label=_("Edit configuration…"))
+    refresh = Action("balancer.read", subject="", label=_("Refresh"))
+    return Problem(
+        key=f"balancer/invalid/{error.node}/{error.service}",
+        severity=WARN,
+        title=_("{service} on {node} would not load its configuration").format(service=error.service, node=error.node),
+        text=_("The configuration on disk is invalid: {reason}").format(reason=error.reason),
+        advice=(_("Correct it before the next reload, restart or reboot."),),
+        action=edit if error.service == "HAProxy" else refresh,
+        subject=error.node,
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS,
+        hidden_by_outage_of=error.node,
+    )
+
+
 def _nonlocal_bind_advice(state: BalancerState, host: HaproxyNode) -> tuple[str, ...]:
     """Name the kernel settings that HAProxy needs if its configuration binds virtual IPs."""
     advice = _("If it cannot bind a virtual IP, set {setting}=1 with sysctl and in /etc/sysctl.d.")
@@ -191,6 +230,7 @@ def _nonlocal_bind_advice(state: BalancerState, host: HaproxyNode) -> tuple[str,
 def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
     """Yield at most one configuration problem, since each of them explains the ones after it."""
     hosts = state.configurable_hosts
+    invalid_nodes = {error.node for error in state.config_errors if error.service == "HAProxy"}
     compare = Action("balancer.drift", subject="", label=_("Compare…"))
     if pending := next((host.pending_config for host in hosts if host.pending_config), None):
         title = _("A new HAProxy configuration is pending confirmation until {time}").format(
@@ -224,7 +264,7 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
             action=compare,
             subject="HAProxy",
         )
-    elif stale_nodes := [host.node for host in hosts if host.needs_reload]:
+    elif stale_nodes := [host.node for host in hosts if host.needs_reload and host.node not in invalid_nodes]:
         title = _("HAProxy on {nodes} has not loaded its current configuration file").format(
             nodes=", ".join(stale_nodes)
         )

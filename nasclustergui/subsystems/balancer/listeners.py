@@ -9,7 +9,7 @@ from functools import lru_cache
 from ipaddress import ip_address
 
 from nasclustergui.subsystems.balancer.document import HaproxyConfig, expand_variables
-from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
+from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, VirtualIp
 
 _ADDRESS_PATTERN = re.compile(r"(?:(?:ipv|tcp)([46]?)@)?([^@/]*):(\d{1,5})(?:-(\d{1,5}))?")
 ANY_IPV4 = "0.0.0.0"
@@ -110,15 +110,21 @@ def parse_listening(output: str) -> tuple[str, ...]:
 
 def non_haproxy_listeners(state: BalancerState) -> list[Listener]:
     """Return the listeners of other processes on the HAProxy nodes. Their `owner` is the node."""
-    listeners = []
+    listeners: list[Listener] = []
     for host in state.configurable_hosts:
         haproxy_listeners = configured_listeners(host.raw_config, host.variables) if host.running else []
-        for address in host.listening_addresses:
-            # ss prints "*" for a dual-stack socket and "[::]" for an IPv6-only one.
-            listener = parse_listener(address.replace("*:", ":::"), v6only=address.startswith("["), owner=host.node)
-            if listener and not first_overlap(listener, haproxy_listeners):
-                listeners.append(listener)
+        listeners += (item for item in running_listeners(host) if not first_overlap(item, haproxy_listeners))
     return listeners
+
+
+def running_listeners(host: HaproxyNode) -> list[Listener]:
+    """Return the listeners of all processes on the node. Their `owner` is the node."""
+    # ss prints "*" for a dual-stack socket and "[::]" for an IPv6-only one.
+    listeners = (
+        parse_listener(address.replace("*:", ":::"), v6only=address.startswith("["), owner=host.node)
+        for address in host.listening_addresses
+    )
+    return [listener for listener in listeners if listener]
 
 
 def first_overlap(listener: Listener, others: Iterable[Listener]) -> Listener | None:
@@ -129,5 +135,9 @@ def haproxy_listens_on_vip(state: BalancerState, vip: VirtualIp) -> bool:
     """Return whether HAProxy is configured to accept clients on the virtual IP."""
     binds = {bind for balancer in state.balancers for bind in balancer.binds}
     binds |= {bind for frontend in state.frontends for bind in frontend.binds}
+    return binds_cover_vip(binds, vip)
+
+
+def binds_cover_vip(binds: Iterable[str], vip: VirtualIp) -> bool:
     ips = [canonical_ip(ip) for ip in vip.ips]
     return any(listener and listener.covers(ip) for listener in map(parse_listener, binds) for ip in ips)

@@ -22,6 +22,7 @@ from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.certificates import parse_expiry, read_expiry_command
 from nasclustergui.subsystems.balancer.commands import ConfigVersion
+from nasclustergui.subsystems.balancer.config_check import ConfigCheck
 from nasclustergui.subsystems.balancer.driver import PRECONDITIONS, TASK_WAITERS
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
 from nasclustergui.subsystems.balancer.following.read import read_prerequisites
@@ -47,6 +48,7 @@ class BalancerManager(Manager[BalancerState]):
         self._last_readings: dict[str, HaproxyReading] = {}
         self._addresses: dict[str, tuple[str, ...]] = {}  # of the nodes without HAProxy
         self._addresses_read_at: float | None = None
+        self._config_check = ConfigCheck(cluster.nodes)
 
     def invalidate_cache(self) -> None:
         self._last_readings.clear()
@@ -54,6 +56,7 @@ class BalancerManager(Manager[BalancerState]):
     def allow_retry(self) -> None:
         self._last_readings.clear()
         self._addresses_read_at = None
+        self._config_check.expire()
 
     def apply_profile(self, profile: Profile) -> None:
         self._profile = profile
@@ -61,7 +64,8 @@ class BalancerManager(Manager[BalancerState]):
     @record_and_replay
     def read(self, job: Job) -> BalancerState:
         """Read the current state. If no node can be read, raise the error of the first one."""
-        return self.read_hosts(job, refresh_vrrp=False)
+        state = self.read_hosts(job, refresh_vrrp=False)
+        return replace(state, config_errors=self._config_check.find_errors(state, job))
 
     def read_hosts(self, job: Job, *, refresh_vrrp: bool) -> BalancerState:
         """Like `read`. With `refresh_vrrp`, keepalived must report now; else its state may be up to a minute old."""

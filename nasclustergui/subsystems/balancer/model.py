@@ -301,6 +301,8 @@ class HaproxyNode:
         lacks_admin_socket: Whether none of its stats sockets has `level admin`.
         listening_addresses: The TCP addresses on which any process of the node listens; up to a minute old.
         service_followers: The programs that keep load balancers in step with registered services.
+        is_hung: Whether HAProxy accepts a connection to its stats socket, but does not reply.
+        open_frontends: The frontends that accept clients, which excludes paused ones.
     """
 
     node: str
@@ -318,6 +320,8 @@ class HaproxyNode:
     lacks_admin_socket: bool = False
     listening_addresses: tuple[str, ...] = field(default=(), repr=False)
     service_followers: tuple[ServiceFollower, ...] = ()
+    is_hung: bool = False
+    open_frontends: tuple[str, ...] = field(default=(), repr=False)
 
     def service_follower(self, balancer: str) -> ServiceFollower | None:
         return next((follower for follower in self.service_followers if follower.balancer == balancer), None)
@@ -391,6 +395,15 @@ class VirtualIp:
         return next((router.instance for router in self.routers if router.node == node), "") or self.name
 
 
+@dataclass(frozen=True)
+class ConfigError:
+    """Why `service`, which is "HAProxy" or "keepalived", would reject its files at the next start."""
+
+    node: str
+    service: str
+    reason: str
+
+
 @stored_as(virtual_ips="addresses", keepalived_configs="vrrp", interface_addresses="links", vrrp_errors="vrrp_unknown")
 @dataclass(frozen=True)
 class BalancerState:
@@ -414,6 +427,7 @@ class BalancerState:
     frontends: tuple[Frontend, ...] = ()
     certificates: tuple[Certificate, ...] = ()
     cluster_store: StoreKind | None = None
+    config_errors: tuple[ConfigError, ...] = ()
 
     def host(self, node: str) -> HaproxyNode | None:
         return next((host for host in self.hosts if host.node == node), None)

@@ -95,12 +95,14 @@ def parse_reading(node: str, result: Result, previous: HaproxyReading | None = N
     info, _blank, stat = sections.get("said", "").partition("\n\n")
     try:
         stats = parse_stats(stat.strip())
+        frontends = _parse_frontend_stats(stat.strip())
+        host = _parse_host(node, text=parts.get("file", b""), sections=sections, info=info, stats=stats)
         return HaproxyReading(
-            _parse_host(node, text=parts.get("file", b""), sections=sections, info=info, stats=stats),
+            replace(host, open_frontends=tuple(item.name for item in frontends if item.status in ("OPEN", "FULL"))),
             stamp,
             stats,
             parse_keepalived(parts),
-            frontends=_parse_frontend_stats(stat.strip()),
+            frontends=frontends,
             certificates=parse_certificates(node, sections.get("certificates", "")),
             parts=parts,
         )
@@ -183,15 +185,19 @@ def _parse_server_row(row: Sequence[str], columns: Mapping[str, int]) -> Backend
 def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, stats: ServerStats) -> HaproxyNode:
     """Build the node from its configuration `text`, the other parts of the output, and the reply to `show info`.
 
-    Parts: "silent" is present if the stats socket did not reply, "written" is the configuration's modification time,
-    "trial" describes a configuration that is pending confirmation, and "reverted" the last automatic rollback.
+    Parts: "silent" is present if the stats socket did not reply, and is "hung" after a timeout. "written" is the
+    configuration's modification time, "trial" describes a configuration that is pending confirmation, and "reverted"
+    the last automatic rollback.
     """
     if reason := _limit_error(text, sections):
         return HaproxyNode(node, error=reason)
+    variables = dict(line.split("=", 1) for line in sections.get("variables", "").splitlines() if "=" in line)
     if "silent" in sections:
         hint = _("Its log may show the reason: journalctl -u haproxy") if b"stats socket" in text else socket_hint()
         error = _("HAProxy is running on {node}, but its stats socket is not responding.").format(node=node)
-        return HaproxyNode(node, error=f"{error} {hint}", raw_config=text)
+        return HaproxyNode(
+            node, error=f"{error} {hint}", raw_config=text, variables=variables, is_hung=sections["silent"] == "hung"
+        )
     facts = dict(line.split(": ", 1) for line in info.splitlines() if ": " in line)
     version = re.search(r"\d+(\.\d+)+", facts.get("Version", sections.get("version", "")))
     session_rate = sum(row.rate for (_section, name), row in stats.items() if name == "BACKEND")
@@ -207,7 +213,7 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
         rollback_message=_rollback_reason(sections.get("reverted", "")),
         load=HaproxyLoad(session_rate, *load) if facts else None,
         config_files=tuple(sections.get("paths", "").splitlines()),
-        variables=dict(line.split("=", 1) for line in sections.get("variables", "").splitlines() if "=" in line),
+        variables=variables,
         lacks_admin_socket="readonly" in sections,
         listening_addresses=parse_listening(sections.get("listening", "")),
         service_followers=parse_followers(node, sections.get("followers", "")),

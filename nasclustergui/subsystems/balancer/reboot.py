@@ -11,8 +11,9 @@ from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import commands, nonlocal_bind, vrrp_nodes
-from nasclustergui.subsystems.balancer.health import is_down_anywhere
+from nasclustergui.subsystems.balancer.health import is_down_anywhere, nodes_holding_vip
 from nasclustergui.subsystems.balancer.impact import impact, serving_by_host
+from nasclustergui.subsystems.balancer.listeners import binds_cover_vip
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, ServerStatus, VirtualIp
 from nasclustergui.subsystems.balancer.plans import plan_copy_config
@@ -36,11 +37,37 @@ def check_reboot(
         if effect.harm >= Harm.UNKNOWN and effect.title not in already_reported
     )
     yield from _unchecked_servers(fresh, cluster, nodes, job)
+    yield from _missing_frontends(fresh, nodes)
     for host in fresh.responding_hosts:
         if host.node in nodes:
             yield from _haproxy_at_boot(fresh, host, cluster, job)
             yield from _binds_at_boot(fresh, host, cluster, job)
             yield from _keepalived_at_boot(fresh, host.node, cluster, job)
+
+
+def _missing_frontends(state: BalancerState, nodes: frozenset[str]) -> Iterator[FailureEffect]:
+    """Check that the node that would take over a virtual IP has all its frontends open."""
+    open_on = {host.node: host.open_frontends for host in state.hosts if host.running}
+    for vip in state.virtual_ips:
+        holders = set(nodes_holding_vip(vip))
+        standby = [router for router in vip.routers if router.node in vip.standby_nodes and router.node not in nodes]
+        successor = max(standby, key=lambda router: router.priority).node if standby else ""
+        if not holders <= nodes or successor not in open_on:
+            continue
+        served = {name for holder in holders for name in open_on.get(holder, ())}
+        missing = [
+            frontend.name
+            for frontend in state.frontends
+            if frontend.name in served.difference(open_on[successor]) and binds_cover_vip(frontend.binds, vip)
+        ]
+        if missing:
+            title = _("{node} would take over virtual IP {ip}, but does not serve {frontends}")
+            yield FailureEffect(
+                Harm.OUTAGE,
+                title.format(node=successor, ip=summarize_names(vip.ips), frontends=summarize_names(missing)),
+                _("Clients that use this virtual IP would get no response."),
+                _("Enable these frontends there, or give all HAProxy nodes the same configuration."),
+            )
 
 
 def _unchecked_servers(

@@ -26,6 +26,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     name = "HAProxy"
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(critical_node_sets)
+    endpoints = lazy_hook("endpoints")
     search_items = lazy_hook("search")
     topology_rows = lazy_hook("topology")
     drifts = lazy_hook("drift")

@@ -7,8 +7,10 @@ import socket
 import sys
 import threading
 import time
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from socketserver import BaseRequestHandler
 
 NAME = f"{socket.gethostname()}\n".encode()
 
@@ -34,17 +36,24 @@ class Page(BaseHTTPRequestHandler):
         """Suppress logging."""
 
 
-def greet(port: int) -> None:
-    """Send the node's name to every client that connects."""
-    with socket.create_server(("", port)) as server:
-        while True:
-            client, _address = server.accept()
-            with client:
-                client.sendall(NAME)
+class FileService(BaseRequestHandler):
+    """Answers the first request of SMB 2 or of ONC RPC, and sends the node's name to a client that asks nothing."""
+
+    def handle(self) -> None:
+        self.request.settimeout(2)
+        with suppress(OSError), self.request.makefile("rb") as stream:
+            try:
+                prefix = stream.read(4)
+            except TimeoutError:
+                self.request.sendall(NAME)
+                return
+            request = stream.read(int.from_bytes(prefix[1:], "big"))
+            reply = request[:64] if request.startswith(b"\xfeSMB") else request[:4] + b"\0\0\0\1" + bytes(16)
+            self.request.sendall(prefix[:1] + len(reply).to_bytes(3, "big") + reply)
 
 
 class Server(ThreadingHTTPServer):
-    """An HTTP server for many concurrent clients."""
+    """A server for many concurrent clients."""
 
     request_queue_size = 256
     daemon_threads = True
@@ -54,5 +63,5 @@ class Server(ThreadingHTTPServer):
 
 
 for port in () if "--web-only" in sys.argv else (445, 2049):
-    threading.Thread(target=greet, args=(port,), daemon=True).start()
+    threading.Thread(target=Server(("", port), FileService).serve_forever, daemon=True).start()
 Server(("", 8080), Page).serve_forever()

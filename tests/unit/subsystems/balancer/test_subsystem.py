@@ -27,6 +27,8 @@ EXPECTED_PROBLEMS = {
     "a server is down": (Severity.WARN, "Load balancer web-ui: server node3 is down", "balancer.show:web-ui"),
     "all servers are down": (Severity.CRITICAL, "Load balancer web-ui has no available server", "balancer.show:web-ui"),
     "a balancer is silent": (Severity.WARN, "The status of HAProxy on node2 is unknown", "balancer.read"),
+    "HAProxy hangs": (Severity.CRITICAL, "HAProxy on node2 is not responding", "balancer.read"),
+    "a file would not load": (Severity.WARN, "HAProxy on node1 would not load", "balancer.edit-config"),
     "HAProxy runs nowhere": (Severity.CRITICAL, "HAProxy is not running on node1", "balancer.start:node1"),
     "HAProxy is not installed": (Severity.WARN, "HAProxy is not installed on node1", "service.install:haproxy/node1"),
     "a configuration is on trial": (
