@@ -21,7 +21,7 @@ OTHER_AGENTS_INTERVAL = 60.0  # For the agents that the profile's Consul section
 MAX_DNS_SERVICES = 3
 MAX_READERS = 2
 _DNS_LABEL = re.compile(r"[A-Za-z0-9-]{1,63}")
-_SHARED_CAUSES = ("consul/leader", "consul/read", "consul/split", "consul/port/")
+_SHARED_CAUSES = ("consul/leader", "consul/read", "consul/split")
 
 
 def endpoints(state: ConsulState, profile: Profile) -> Iterator[Endpoint]:
@@ -29,12 +29,14 @@ def endpoints(state: ConsulState, profile: Profile) -> Iterator[Endpoint]:
     names = [agent.profile_node for agent in agents]
     if not state.can_read_all_nodes:
         names = list(profile.consul.nodes)
+    leader_ports = [f"consul/port/{server.display_name}/{server.port}" for server in state.servers if server.is_leader]
+    causes = (*_SHARED_CAUSES, *leader_ports)
     yield Endpoint(
         "consul/api",
         _("Consul API"),
         state.datacenter,
         probes=(*(_read_probe(name, profile) for name in names), *_round_trip_probes(state, names, profile)),
-        explained_by=_SHARED_CAUSES,
+        explained_by=causes,
         open_action_id="consul.show:servers",
     )
     addresses = dict(islice(_resolvable_services(state), MAX_DNS_SERVICES))
@@ -43,7 +45,7 @@ def endpoints(state: ConsulState, profile: Profile) -> Iterator[Endpoint]:
         _("Consul DNS"),
         state.datacenter,
         probes=tuple(_dns_probe(agent, addresses, profile) for agent in agents) if addresses else (),
-        explained_by=_SHARED_CAUSES,
+        explained_by=causes,
         open_action_id="consul.show:services",
         unchecked_reason="" if addresses else _("No passing service is known that could be looked up."),
     )
