@@ -30,26 +30,37 @@ def http(
         may_drop: Whether it has rules that close or ignore the connections of some clients.
         may_ban: Whether those rules depend on what a client did before, so that they may hit the probe at any time.
     """
-    with connect(deadline, host, port) as connection:
-        try:
+    try:
+        with connect(deadline, host, port) as connection:
             if proxy_protocol:
                 connection.sendall(PROXY_HEADER)
             status = exchange_http(connection, deadline, host, port, "/", tls)
-        except (ProbeFailure, OSError) as error:
-            if may_refuse_tls and isinstance(error, ProbeFailure) and error.kind == DENIED:
-                return
-            if may_drop:
-                raise ProbeFailure(CANNOT_RUN if may_ban else DENIED, "The frontend drops the connection.") from None
-            raise
+    except (ProbeFailure, OSError) as error:
+        kind = error.kind if isinstance(error, ProbeFailure) else ""
+        is_refusal = kind in (DENIED, BAD_RESPONSE) or isinstance(error, ConnectionError)
+        if may_refuse_tls and is_refusal:  # The reset that follows the alert may overtake it.
+            return
+        if may_drop and kind not in (UNREACHABLE, CANNOT_RUN):
+            raise ProbeFailure(CANNOT_RUN if may_ban else DENIED, "The frontend drops the connection.") from None
+        raise
     if expects_server and status >= 500 and status != 501:
         raise ProbeFailure(BAD_RESPONSE, f"HTTP {status}")
+
+
+def accepts(deadline: Deadline, host: str, port: int) -> None:
+    """Connect to a frontend that may reset the connection at once."""
+    try:
+        connect(deadline, host, port).close()
+    except ProbeFailure as failure:
+        if failure.kind != DENIED:
+            raise
 
 
 def is_answered(host: str, port: int, seconds: float) -> bool:
     """Return whether the host accepts or refuses a connection."""
     try:
         socket.create_connection((host, port), seconds).close()
-    except ConnectionRefusedError:
+    except ConnectionError:
         return True
     except OSError:
         return False

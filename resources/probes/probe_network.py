@@ -9,6 +9,7 @@ import struct
 
 from probe_runner import BAD_RESPONSE, CANNOT_RUN, DENIED, UNREACHABLE, Deadline, ProbeFailure
 
+CONNECT_FAILURES = {errno.EMFILE: CANNOT_RUN, errno.ECONNRESET: DENIED}  # A reset follows an accepted connection.
 MAX_RPC_REPLY = 1 << 20
 LAST_FRAGMENT = 1 << 31
 AUTH_NONE = bytes(8)
@@ -21,7 +22,7 @@ def connect(deadline: Deadline, host: str, port: int) -> socket.socket:
     try:
         connection = socket.create_connection((host, port), deadline.remaining())
     except OSError as error:
-        kind = CANNOT_RUN if error.errno == errno.EMFILE else UNREACHABLE
+        kind = CONNECT_FAILURES.get(error.errno or 0, UNREACHABLE)
         raise ProbeFailure(kind, error.strerror or "Connection timed out") from None
     return connection
 
@@ -60,7 +61,8 @@ def start_tls(connection: socket.socket, deadline: Deadline) -> socket.socket:
 def tls_failure(error: OSError) -> ProbeFailure:
     """Return the failure for a TLS error. An alert is a working server's refusal, such as for a missing certificate."""
     reason = str(getattr(error, "reason", None) or error)
-    return ProbeFailure(DENIED if "ALERT" in reason else BAD_RESPONSE, reason)
+    is_alert = "ALERT" in reason or reason == "TLSV1_UNRECOGNIZED_NAME"
+    return ProbeFailure(DENIED if is_alert else BAD_RESPONSE, reason)
 
 
 def http_status(deadline: Deadline, host: str, port: int, path: str, tls: bool, method: str = "HEAD") -> int:

@@ -76,16 +76,16 @@ def _bind_probes(
     for vip, ip in vips:
         holders = nodes_holding_vip(vip)
         if holders[:1] == (node,) or not (holders or bind.tracks_clients):
-            probe = frontend_probe(bind, ip, port, node if holders else "")
+            probe = frontend_probe(state, bind, ip, port, node if holders else "")
             yield replace(probe, explained_by=(*probe.explained_by, *_vip_causes(vip)))
         elif holders and node in vip.standby_nodes and not own_address:
             yield from _firewall_probes(state, profile, bind, port, standby=node, holder=holders[0])
     if own_address:
-        probe = frontend_probe(bind, own_address, port, node)
+        probe = frontend_probe(state, bind, own_address, port, node)
         probe = replace(probe, service=f"haproxy nodes {listener.raw_address}")
         yield replace(probe, has_fallback=True, is_lasting=False, interval=NODE_ADDRESS_INTERVAL) if vips else probe
     elif _is_local_only(listener):
-        yield on_serving_node(frontend_probe(bind, listener.host, port, node), bind)
+        yield on_serving_node(frontend_probe(state, bind, listener.host, port, node), bind)
 
 
 def _probed_ips(vip: VirtualIp) -> list[str]:

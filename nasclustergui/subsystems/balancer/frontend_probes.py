@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.port_probes import UNKNOWN_PROTOCOL_PROBE, reason_not_to_probe
 from nasclustergui.core.probes import Probe, ProbeSite
 from nasclustergui.subsystems.balancer.binds import FrontendBind
+from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.specs import join_host_port
 
 SMB_PORT = 445
@@ -22,10 +23,11 @@ def reason_not_to_probe_bind(bind: FrontendBind, port: int) -> str:
     return "" if bind.is_http else reason_not_to_probe(port, *bind.server_ports)
 
 
-def frontend_probe(bind: FrontendBind, host: str, port: int, node: str) -> Probe:
+def frontend_probe(state: BalancerState, bind: FrontendBind, host: str, port: int, node: str) -> Probe:
     """Return the probe for the frontend at one address, which `node` serves."""
     kind, arguments = _kind_and_arguments(bind, port)
-    causes = (f"balancer/{name}" for name in bind.backends)
+    backends = (balancer for balancer in state.balancers if balancer.name in bind.backends)
+    causes = (f"balancer/{item.name}" for item in backends if item.is_down or node in state.hosts_without_server(item))
     probe = Probe(
         kind,
         _("Frontend {name} at {address}").format(name=bind.frontend, address=join_host_port(host, port)),
@@ -47,7 +49,7 @@ def on_serving_node(probe: Probe, bind: FrontendBind) -> Probe:
 
 def _kind_and_arguments(bind: FrontendBind, port: int) -> tuple[str, dict[str, Any]]:
     if bind.has_option("accept-netscaler-cip"):
-        return "network.tcp", {}
+        return "balancer.accepts", {}
     if bind.is_http and not bind.has_option("proto"):
         flags = {
             "tls": bind.has_option("ssl"),
@@ -59,7 +61,7 @@ def _kind_and_arguments(bind: FrontendBind, port: int) -> tuple[str, dict[str, A
         }
         return "balancer.http", flags
     if bind.may_drop or not (bind.expects_server or bind.is_http):  # It may close a connection on purpose.
-        return "network.tcp", {}
+        return "balancer.accepts", {}
     ports = {server_port or port for server_port in bind.server_ports}
     is_plain = not bind.is_http and not bind.has_option("ssl", "accept-proxy")
     if is_plain and ports == {SMB_PORT}:

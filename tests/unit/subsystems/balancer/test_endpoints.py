@@ -64,7 +64,7 @@ def test_virtual_ip_without_a_holder_or_a_frontend_is_still_probed() -> None:
         (("mode tcp", "server one 10.20.0.11:445"), "smb.negotiate", {}),
         (("mode tcp", "server one 10.20.0.11:2049"), "nfs.null_call", {"program": 100003}),
         (("mode tcp", SERVER), "ports.responds", {}),
-        (("mode tcp", SERVER, "tcp-request content reject if { src 10.0.0.0/8 }"), "network.tcp", {}),
+        (("mode tcp", SERVER, "tcp-request content reject if { src 10.0.0.0/8 }"), "balancer.accepts", {}),
     ],
 )
 def test_probe_suits_the_frontend(lines: tuple[str, ...], kind: str, arguments: dict[str, object]) -> None:
