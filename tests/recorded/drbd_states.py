@@ -94,6 +94,7 @@ def with_new_volume() -> DrbdState:
             line.replace("volume:0", "volume:1").replace("minor:0", "minor:1") for line in lines if "volume:0" in line
         )
         tags["event"] = [*lines, *(line.replace("UpToDate", "Inconsistent") for line in added), end]
+        tags["proc"] = [*tags["proc"], " 1: cs:Connected ro:Secondary/Secondary ds:Inconsistent/Inconsistent C r-----"]
     return state_of(**nodes)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.drbd.model import Mount, Resource, ResourceRole
+from nasclustergui.subsystems.drbd.model import Mount, Resource, ResourceRole, Volume
 
 STATE_CHANGE_TIMEOUT = 180.0  # A state change waits for the peer, and possibly for a fencing handler.
 FILE_SYSTEM_TIMEOUT = 1800.0  # Unmounting writes all cached data, and mounting may replay a journal.
@@ -44,6 +44,13 @@ def change_role_with_rollback(resource: Resource, role: ResourceRole, *options: 
     if role is ResourceRole.SECONDARY:
         script = 'drbdadm "$@" || { drbdadm primary "$2"; exit 1; }'
     return shell(script, role.lower(), resource.drbd_name, *options, timeout=STATE_CHANGE_TIMEOUT)
+
+
+def stop_verify(resource: Resource, volume: Volume, *, is_version_9: bool) -> Command:
+    """Return the command that moves a verification's stop sector to the start. Only drbdsetup knows that option."""
+    if is_version_9:
+        return drbdadm(resource, "--", "--stop=0", "verify", volume=volume.number)
+    return Command(("drbdsetup", "verify", str(volume.minor), "--stop=0"), timeout=STATE_CHANGE_TIMEOUT)
 
 
 def mount(device: str, target: Mount) -> Command:

@@ -132,7 +132,7 @@ def _blocked_io_findings(resource: Resource, replica: Replica) -> Iterator[Resou
             advice=_("Remove the cause. Run “drbdadm resume-io” only if no other node is writing."),
             nodes=(replica.node,),
         )
-    elif replica.has_mixed_roles:
+    elif replica.has_mixed_roles and not resource.never_synced_volumes:  # A new volume is secondary until its sync.
         yield ResourceFinding(
             ResourceStatus.MIXED_ROLES,
             Severity.WARN,

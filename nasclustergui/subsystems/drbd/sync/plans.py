@@ -72,9 +72,11 @@ def plan_stop_verify(state: DrbdState, name: str, cluster: str) -> Plan:
     for replica in resource.up_replicas:
         on_node = ReplicaSteps(resource, replica.node)
         numbers = {volume.number for volume in replica.peer_volumes if volume.replication is Replication.VERIFY_SOURCE}
+        is_version_9 = state.node(replica.node).is_version_9
         stops = [
-            on_node.build_step(title, commands.drbdadm(resource, "verify", "--stop=0", volume=number))
-            for number in sorted(numbers)
+            on_node.build_step(title, commands.stop_verify(resource, volume, is_version_9=is_version_9))
+            for volume in replica.volumes
+            if volume.number in numbers
         ]
         if stops:
             steps += [*stops[:-1], stops[-1].with_postconditions(on_node.postconditions.is_not_verifying())]

@@ -128,7 +128,7 @@ def test_differences_that_appear_after_planning_stop_the_first_step() -> None:
 def test_verification_is_stopped_without_a_reconnection() -> None:
     assert "disconnect" not in plan_verify(EQUAL, "r0", "", "lab").undo_text
     (step,) = plan_stop_verify(recorded("verifying"), "r0", "lab").steps
-    assert (step.node, str(step.command)) == ("node2", "drbdadm verify --stop=0 r0/0")
+    assert (step.node, str(step.command)) == ("node2", "drbdsetup verify 0 --stop=0")
 
 
 def test_banner_says_what_a_reconnection_does() -> None:
