@@ -85,11 +85,12 @@ def test_hung_osd_that_stays_up(cluster: Lab) -> None:
 
 
 def test_cut_between_two_osd_nodes(cluster: Lab) -> None:
-    cut = f"iptables -A INPUT -s {cluster.address(2)} -p tcp --dport 6800:7300 -j DROP"
+    drop = f"iptables -A INPUT -s {cluster.address(2)} -p tcp -j DROP"
+    cut = f"{drop} --dport 6800:7300; {drop} --sport 6800:7300"
     cluster.exec(1, "ceph", "osd", "set", "nodown")
     with fault(cluster, 3, cut, undo="iptables -F; ceph osd unset nodown"):
-        # New connections fail at once, and requests when the leases end.
-        assert wait_until(lambda: not client_works(cluster), WAIT_SECONDS)
+        assert not client_works(cluster)
+        # Reads fail only once the leases have ended.
         assert wait_until(lambda: "cannot be reached from node2" in run_cli(cluster, "status", check=False).stdout, 120)
         answer = read_json(cluster, "node may-reboot node1")
         assert answer["answer"] == "no"
