@@ -89,6 +89,19 @@ def mount(deadline: Deadline, host: str, port: int, export: str) -> bytes:
             raise ProbeFailure(NOT_SET_UP) from None
 
 
+def create_file(connection: socket.socket, deadline: Deadline, entry: bytes) -> bytes:
+    """Create the file, in place of any leftover, and return its handle."""
+    unchecked_with_mode = struct.pack(">8I", 0, 1, 0o600, 0, 0, 0, 0, 0)
+    try:
+        with contextlib.suppress(FileNotFoundError):
+            call(connection, deadline, NFS_PROGRAM, REMOVE, entry)
+        return opaque_at(call(connection, deadline, NFS_PROGRAM, CREATE, entry + unchecked_with_mode), 4)
+    except OSError as error:
+        if error.errno in (errno.ENOENT, errno.ESTALE):  # Somebody has deleted the reserved directory.
+            raise ProbeFailure(NOT_SET_UP) from None
+        raise
+
+
 def read_file(connection: socket.socket, deadline: Deadline, handle: bytes) -> bytes:
     result = call(connection, deadline, NFS_PROGRAM, READ, opaque(handle) + struct.pack(">QI", 0, ROUND_TRIP_BYTES))
     (has_attributes,) = struct.unpack_from(">I", result)
@@ -99,15 +112,12 @@ def round_trip(deadline: Deadline, host: str, reader: str, port: int, mount_port
     """Write a file through this node's address `host`, read it through `reader`, and delete it.
 
     NFS 3 has no state, so the server records no client for which a failover would wait. If `reader` fails, the file is
-    read through `host`, since the other node's own probes report that. A leftover file is removed by the next run.
+    read through `host`, since the other node's own probes report that.
     """
     entry = opaque(mount(deadline, host, mount_port, export)) + opaque(f"nfs-{os.uname().nodename}-{host}".encode())
     content = os.urandom(ROUND_TRIP_BYTES)
     with connect_as_root(deadline, host, host, port) as writer:
-        with contextlib.suppress(FileNotFoundError):
-            call(writer, deadline, NFS_PROGRAM, REMOVE, entry)
-        unchecked_with_mode = struct.pack(">8I", 0, 1, 0o600, 0, 0, 0, 0, 0)
-        handle = opaque_at(call(writer, deadline, NFS_PROGRAM, CREATE, entry + unchecked_with_mode), 4)
+        handle = create_file(writer, deadline, entry)
         try:
             request = opaque(handle) + struct.pack(">QII", 0, len(content), FILE_SYNC) + opaque(content)
             call(writer, deadline, NFS_PROGRAM, WRITE, request)

@@ -64,6 +64,7 @@ class PoolVolume:
         write_restrictions: The enabled options that keep root from writing, such as "features.read-only".
         lacks_previous_versions: Whether it is known to have no activated, scheduled snapshot.
         lacks_snapshot_support: Whether a brick on this node rules out snapshots. A poll does not find that out.
+        retains_writes: Whether a probe's file would outlast it: in the trash, as WORM or through geo-replication.
     """
 
     name: str
@@ -73,6 +74,7 @@ class PoolVolume:
     write_restrictions: tuple[str, ...] = ()
     lacks_previous_versions: bool = False
     lacks_snapshot_support: bool = False
+    retains_writes: bool = False
 
 
 class CtdbFlag(StrEnum):
@@ -442,6 +444,9 @@ class ShareState:
         """The volume that holds CTDB's cluster lock, or ""."""
         words = self.ctdb.cluster_lock.split() if self.ctdb else []  # A path, or a helper with arguments
         return next((mount.volume for node in self.nodes for word in words if (mount := node.mount_of(word))), "")
+
+    def allows_round_trips(self, volume: str) -> bool:
+        return not any(known.name == volume and known.retains_writes for node in self.nodes for known in node.volumes)
 
     def node(self, name: str) -> ShareNode | None:
         return next((node for node in self.nodes if node.name == name), None)

@@ -56,7 +56,8 @@ def enable_steps(state: ShareState, prepared_roots: Collection[str], locked_shar
     """`prepared_roots` are the mounts that have the probes' directory, and `locked_shares` deny the probe's account."""
     node = require_admin_node(state)
     account_id = smb.probe_account_id(state.nodes)
-    roots = {volume: root for volume in _started_volumes(state) if (root := smb.volume_root(node, volume))}
+    volumes = (volume for volume in _started_volumes(state) if smb.can_prepare(state, volume))
+    roots = {volume: root for volume in volumes if (root := smb.volume_root(node, volume))}
     obstacle = smb.login_obstacle(node)
     smb_volumes = set() if obstacle else {share.volume for share in state.shares} & roots.keys()
     nfs_volumes = {export.volume for export in state.nfs.exports} & roots.keys()
@@ -104,7 +105,7 @@ def new_share_steps(state: ShareState, name: str, volume: str, root: str) -> lis
     """Return the steps that follow the creation of a share, so that round trips cover it and stay out of it."""
     node = require_admin_node(state)
     account_id = smb.probe_account_id(state.nodes)
-    if not state.uses_round_trips or smb.login_obstacle(node):
+    if not state.uses_round_trips or smb.login_obstacle(node) or not smb.can_prepare(state, volume):
         return [smb.lockout_step(node.name, account_id, [name], enable=True)] if node.has_probe_account else []
     steps = list(smb.unix_account_steps((other for other in state.clustered_nodes if not other.error), account_id))
     if not node.has_probe_account:

@@ -24,6 +24,7 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     events = lazy_hook("events")
     settings = lazy_hook("events")  # The configured values, for comparing two points in time.
     endpoints = lazy_hook("endpoints")
+    diagnose = lazy_hook("diagnosis")
     probe_setup_steps = lazy_hook("round_trips")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")

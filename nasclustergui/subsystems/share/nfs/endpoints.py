@@ -32,7 +32,8 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
         probes = [probe for address in addresses for probe in _contact_probes(address, export.versions)]
         probes += (probe for node in nodes for probe in _access_probes(state, node, export))
         floating = [address for address in addresses if address.host in state.addresses_on(address.node)]
-        probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
+        if export.read_write and state.allows_round_trips(export.volume):
+            probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
         yield Endpoint(
             key=f"share/nfs/{export.name}",
             kind=_("NFS export"),

@@ -29,7 +29,12 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
-from nasclustergui.subsystems.share.smb.round_trips import probe_account_id, probe_directory_step, unix_account_steps
+from nasclustergui.subsystems.share.smb.round_trips import (
+    can_prepare,
+    probe_account_id,
+    probe_directory_step,
+    unix_account_steps,
+)
 from nasclustergui.subsystems.share.volume_options import (
     no_quick_read_step,
     volume_options_consequence,
@@ -138,7 +143,8 @@ def _plan_exports(
     config = replace(before, exports=exports, revision=before.revision + 1)
     probed_volumes = {export.volume for export in before.probe_exports}
     if state.uses_round_trips:
-        probed_volumes |= {export.volume for export in exports if not before.find_export(export.name)}
+        new_volumes = {export.volume for export in exports if not before.find_export(export.name)}
+        probed_volumes |= {volume for volume in new_volumes if can_prepare(state, volume)}
     config = with_probe_exports(state, config, probed_volumes & {export.volume for export in exports})
     servers = clustered_servers(state)
     if requires_restart(before, config):
@@ -177,7 +183,8 @@ def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) 
 
 def _round_trip_steps(state: ShareState, volume: str) -> Iterator[Step]:
     """Create the directory of the hidden export that comes with a volume's first export."""
-    if state.uses_round_trips and all(export.volume != volume for export in require_config(state).probe_exports):
+    is_prepared = any(export.volume == volume for export in require_config(state).probe_exports)
+    if state.uses_round_trips and can_prepare(state, volume) and not is_prepared:
         nodes = [node for node in state.clustered_nodes if not node.error]
         account_id = probe_account_id(state.nodes)
         yield from unix_account_steps(nodes, account_id)

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.share.nfs.model import NfsServer, NfsState, Unmana
 from nasclustergui.subsystems.share.nfs.syntax import find_syntax_error
 
 _QUERIES = 4  # That read.sh makes in a row
-_PSEUDO_ROOT_ID = 0
+_PSEUDO_ROOT = (0, "/")  # The ID and the path. A real directory may have that ID too.
 
 
 def read_nfs(nodes: Iterable[Node], previous: NfsState, job: Job, timeout: float) -> NfsState:
@@ -48,7 +48,7 @@ def parse_server(node: str, result: Result) -> NfsServer:
     try:
         text = b64decode(tags.get("config", [""])[0]).decode(errors="replace")
         entries = json.loads(tags["served"][0])["data"][1] if "served" in tags else []
-        served = {int(entry[0]): str(entry[1]) for entry in entries if entry[0] != _PSEUDO_ROOT_ID}
+        served = {int(entry[0]): str(entry[1]) for entry in entries if tuple(entry[:2]) != _PSEUDO_ROOT}
         restarts = int(tags.get("NRestarts", ["0"])[0])
         unavailable_ids = tuple(map(int, tags.get("unavailable", ())))
         replaced_ids = tuple(map(int, tags.get("replaced", ())))

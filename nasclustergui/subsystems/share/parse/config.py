@@ -29,6 +29,7 @@ _NO_FREE_BLOCKS = re.compile(r" 0 [1-9]\d*$")
 _LOCAL_FILE_SYSTEMS = ("ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlayfs")  # As `stat` names them
 _LOCAL_NAME_SERVICES = {"files", "compat", "systemd"}
 _WRITE_RESTRICTIONS = ("features.read-only", "features.worm", "server.all-squash", "server.root-squash")
+_RETAINING_OPTIONS = ("features.trash", "features.worm", "features.worm-file-level", "geo-replication.indexing")
 _INHERITED = (
     "read only",
     "guest ok",
@@ -141,6 +142,7 @@ def _parse_volume(name: str, lines: list[str], data: Mapping[str, Any]) -> PoolV
         caches_lookups="performance.nl-cache" in enabled
         or values.get("performance.md-cache-timeout", "1") not in ("0", "1"),
         write_restrictions=tuple(option for option in _WRITE_RESTRICTIONS if option in enabled),
+        retains_writes=not enabled.isdisjoint(_RETAINING_OPTIONS),
         lacks_previous_versions=name not in data.get("versioned_volumes", [name]),
         lacks_snapshot_support=name in data.get("without_snapshot_support", ()),
     )

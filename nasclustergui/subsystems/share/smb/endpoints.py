@@ -43,7 +43,10 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             if node.name in share.nodes:
                 is_standby = share.is_cluster_wide and not state.receives_clients(node.name)
                 probes += (replace(probe, is_standby=is_standby) for probe in _node_probes(state, node, share))
-        for address in own_addresses:
+        is_writable = not parse_smb_bool(share.parameter_value("read only", "yes")) or share.parameter_value(
+            "write list"
+        )
+        for address in own_addresses if is_writable and state.allows_round_trips(share.volume) else ():
             probes += _round_trip_probes(nodes[address.node], share, address, address.next_in(own_addresses))
         yield Endpoint(
             key=f"share/smb/{share.name}",

@@ -11,7 +11,7 @@ from nasclustergui.core.plan import Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode
+from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
 from nasclustergui.subsystems.share.smb.steps import store_share_command
@@ -59,6 +59,12 @@ def login_obstacle(node: ShareNode) -> str:
         if (value := node.global_parameters.get(name, "")).lower().startswith(prefixes):
             return f"{name} = {value}"
     return ""
+
+
+def can_prepare(state: ShareState, volume: str) -> bool:
+    """Return whether the volume is suitable for round trips, and root can create their directory in it."""
+    known = state.volumes.get(volume)
+    return known is not None and not known.write_restrictions and state.allows_round_trips(volume)
 
 
 def volume_root(node: ShareNode, volume: str) -> str:

@@ -76,6 +76,12 @@ def test_malformed_output(output: str) -> None:
         parse_server("node1", Result(0, output))
 
 
+@pytest.mark.parametrize(("path", "listed"), [("/", []), ("/srv/data", ["/srv/data"])])
+def test_export_with_the_id_of_the_pseudo_root(path: str, listed: list[str]) -> None:
+    server = parse_server("node1", Result(0, f'@served {{"data": [0, [[0, "{path}"]]]}}\n@end'))
+    assert [export.path for export in server.unmanaged_exports] == listed
+
+
 @pytest.mark.parametrize("title", TROUBLES)
 def test_problem(title: str) -> None:
     assert [problem.title for problem in nfs_problems(TROUBLES[title])] == [title]

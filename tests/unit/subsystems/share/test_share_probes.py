@@ -198,6 +198,15 @@ def test_server_that_requires_encryption_gets_no_login() -> None:
     assert not probes(state, "smb/team", "smb_login.round_trip")
 
 
+def test_round_trips_need_a_writable_share_on_a_volume_that_forgets_them() -> None:
+    with_trash = with_nodes(SERVING, *NODES, volumes=(PoolVolume("files", retains_writes=True),))
+    assert len(probes(SERVING, "smb/team", "smb_login.round_trip")) == 3
+    assert not probes(SERVING, "smb/manuals", "smb_login.round_trip")
+    assert not probes(with_trash, "smb/team", "smb_login.round_trip")
+    assert not probes(with_trash, "nfs/builds", "nfs.round_trip")
+    assert not enable_steps(with_trash, prepared_roots=(), locked_shares=()).steps
+
+
 def test_new_share_export_and_node_keep_round_trips_complete() -> None:
     steps = plan_create_share(WITH_ROUND_TRIPS, ShareSpec("films", "media"), "lab").steps
     assert any(step.command.argv[-2:] == ("S-1-22-1-60999:DENIED/0x0/FULL", "films") for step in steps)

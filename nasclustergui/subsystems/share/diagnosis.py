@@ -1,0 +1,25 @@
+"""Look for the cause of a failed probe."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from nasclustergui.core.events import Problem
+from nasclustergui.core.job import Job
+from nasclustergui.core.probes import EndpointStatus
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import ShareState
+
+
+def diagnose(
+    state: ShareState, manager: ShareManager, cluster: Cluster, endpoints: Sequence[EndpointStatus], job: Job
+) -> tuple[Problem, ...]:
+    """Have the next poll run `testparm` and read the accounts and directories, from which the rules name the cause.
+
+    A single reading, as for `status`, has all of that already. GlusterFS diagnoses the volume.
+    """
+    if cluster.is_polling:
+        manager.invalidate_cache()
+        cluster.request_refresh("share")
+    return ()
