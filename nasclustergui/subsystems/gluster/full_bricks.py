@@ -13,6 +13,8 @@ from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_acce
 DEFAULT_RESERVE_PERCENT = 1  # default of storage.reserve
 # Without a reserve, a file system refuses writes while it still reports a few free blocks.
 UNUSABLE_BYTES = 512 * 1024
+# The same goes for inodes, which XFS allocates in chunks of 64. It was seen to refuse files with 40 left.
+UNUSABLE_INODES = 64
 
 
 def reserved_bytes(volume: Volume, brick: Brick) -> int:
@@ -31,9 +33,15 @@ def has_no_space(volume: Volume, brick: Brick) -> bool:
     return brick.free <= (reserved_bytes(volume, brick) or UNUSABLE_BYTES)
 
 
+def _has_no_inodes(brick: Brick) -> bool:
+    if not brick.inodes or brick.inodes_free is None:
+        return False
+    return brick.inodes_free <= min(UNUSABLE_INODES, brick.inodes // 100)
+
+
 def is_full(volume: Volume, brick: Brick) -> bool:
     """Return whether the brick is out of inodes or has no more free space than storage.reserve."""
-    return bool(brick.inodes and brick.inodes_free == 0) or has_no_space(volume, brick)
+    return _has_no_inodes(brick) or has_no_space(volume, brick)
 
 
 def full_bricks(volume: Volume) -> list[Brick]:

@@ -61,7 +61,7 @@ def directory_missing(context: HealContext) -> HealFinding | None:
     else:
         title = _("Brick {brick} has lost its heal index")
     text = _("The brick cannot start in this state.")
-    if first.online is True:
+    if first.online or first.runs_on_failed_disk:
         text = _("The brick process will notice within a minute and exit.")
     text += " " + _("The brick cannot be healed, so only the other replicas have the data.")
     check_mount = _("Check whether the disk is mounted on {node}. If not, mount it and start the offline bricks.")
@@ -125,7 +125,17 @@ def _free_bytes(context: HealContext, brick: Brick) -> int | None:
 
 
 def disk_error(context: HealContext) -> HealFinding | None:
-    """Detect disk errors that the self-heal daemons logged while reading or writing a brick."""
+    """Detect a failed disk, or errors that the self-heal daemons logged while reading or writing a brick."""
+    for brick in context.volume.bricks:
+        if brick.disk_fault and not _is_brick_data_missing(context, brick):
+            return HealFinding(
+                cause=HealCause.DISK_ERROR,
+                severity=Severity.CRITICAL,
+                title=_("Brick {brick} cannot use its disk").format(brick=brick.name),
+                text=brick.disk_fault.description,
+                advice=(_("First repair or replace that disk."),),
+                offered_actions=(HealAction.FAILED_DISK,),
+            )
     errors = [
         (error, node)
         for node, facts in context.daemon_facts_by_node.items()
@@ -206,7 +216,7 @@ def _is_startable(context: HealContext, brick: Brick) -> bool:
     has_fault = (
         context.is_peer_disconnected(brick) or _is_brick_data_missing(context, brick) or _is_full(context, brick)
     )
-    return brick.online is False and not has_fault
+    return brick.online is False and not has_fault and brick.disk_fault is None
 
 
 def glusterd_hangs(context: HealContext) -> HealFinding | None:

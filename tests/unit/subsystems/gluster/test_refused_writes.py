@@ -18,7 +18,7 @@ from tests.support.impact_states import cluster, with_backlogs
 
 DATA = with_backlogs(volume())
 IN_RESERVE = {"free": GIB // 2}
-NO_INODES = {"inodes": 1000, "inodes_free": 0}
+NO_INODES = {"inodes": 20000, "inodes_free": 2}
 FULL = with_bricks(DATA, IN_RESERVE, IN_RESERVE, IN_RESERVE)
 CANNOT_WRITE = "Volume data is full: clients cannot write"
 

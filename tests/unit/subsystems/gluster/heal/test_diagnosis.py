@@ -13,6 +13,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal, is_converging
 from nasclustergui.subsystems.gluster.heal.findings import HealAction, HealCause, HealFinding
 from nasclustergui.subsystems.gluster.heal.history import HealHistory, VolumeHealHistory
@@ -28,7 +29,15 @@ from nasclustergui.subsystems.gluster.heal.model import (
     heal_roles,
 )
 from nasclustergui.subsystems.gluster.heal.plans import plan_enable_self_heal
-from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import (
+    DiskFault,
+    GlusterState,
+    Peer,
+    PeerState,
+    Volume,
+    VolumeStatus,
+    VolumeType,
+)
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from tests.support.heal_states import GIB, volume
 
@@ -241,6 +250,13 @@ def test_full_disk() -> None:
     assert top_finding(findings_for(with_brick(volume(9, 0, 9), 2, inodes_free=0)))[0] is HealCause.DISK_FULL
     # btrfs has no inode count
     assert top_finding(findings_for(with_brick(volume(), 2, inodes=0, inodes_free=0)))[0] is HealCause.HEALTHY
+
+
+def test_brick_on_failed_disk_is_not_to_be_started() -> None:
+    fault = DiskFault(BrickFault.DISK_ERRORS, "The disk returns errors.")
+    found = findings_for(with_brick(volume(9, 0, 9), 2, online=False, disk_fault=fault))
+    assert top_finding(found)[0] is HealCause.DISK_ERROR
+    assert not any(HealAction.START_BRICKS in finding.offered_actions for finding in found)
 
 
 def test_failing_disk() -> None:
