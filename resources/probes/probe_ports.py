@@ -11,7 +11,7 @@ import socket
 import struct
 import time
 
-from probe_network import connect
+from probe_network import connect, start_tls
 from probe_runner import UNREACHABLE, Deadline, ProbeFailure
 
 MIN_WAIT = 0.1  # Seconds for a server to greet, or for a proxy to give up.
@@ -20,8 +20,10 @@ MYSQL_CAPABILITIES = 0x8200  # CLIENT_PROTOCOL_41 and CLIENT_SECURE_CONNECTION
 MYSQL_USER = b"nascluster-probe"
 
 
-def responds(deadline: Deadline, host: str, port: int) -> None:
+def responds(deadline: Deadline, host: str, port: int, try_tls: bool = False) -> None:
     """Check that a process serves the port: it greets, or it keeps a connection open until the client ends it."""
+    if try_tls and completes_tls_handshake(deadline, host, port):
+        return
     started_at = time.monotonic()
     with connect(deadline, host, port) as connection:
         wait = MIN_WAIT + 2 * (time.monotonic() - started_at)
@@ -38,6 +40,16 @@ def responds(deadline: Deadline, host: str, port: int) -> None:
         wait = 1.25 * (time.monotonic() - started_at)
         with connect(deadline, host, port) as connection:
             receives_greeting(connection, deadline, wait)
+
+
+def completes_tls_handshake(deadline: Deadline, host: str, port: int) -> bool:
+    """Try a handshake, since many TLS servers log each connection that ends without one."""
+    with connect(deadline, host, port) as connection:
+        try:
+            start_tls(connection, deadline).close()
+        except (ProbeFailure, ConnectionError):
+            return False
+    return True
 
 
 def receives_greeting(connection: socket.socket, deadline: Deadline, seconds: float) -> bool:

@@ -36,3 +36,15 @@ def wait_for_tasks(lab: Lab, service: str, count: int = 1) -> None:
         return states.stdout.count("Running")
 
     assert wait_until(lambda: running() == count, 120, pause=0.5)
+
+
+def endpoint_outcomes(lab: Lab) -> dict[str, str]:
+    """Run `probe`, and return the outcome of each endpoint by its name."""
+    _status, output, _errors = cli(lab, lab.profile_path, "probe", "--json")
+    return {endpoint["name"]: endpoint["result"] for endpoint in json.loads(output)["endpoints"]}
+
+
+def problem_titles(lab: Lab) -> str:
+    """Run `status`, and return the titles of its problems, one per line."""
+    _status, output, _errors = cli(lab, lab.profile_path, "status", "--json")
+    return "\n".join(problem["title"] for problem in json.loads(output)["problems"])

@@ -10,7 +10,9 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from tests.lab.cluster import Lab
+from tests.lab.docker_cli import endpoint_outcomes, problem_titles, wait_for_tasks
 from tests.lab.logins import cli
+from tests.lab.procs import wait_until
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 2, "disks": 0, "etcd": False, "peer": False, "docker": 2, "swarm": True}
@@ -76,3 +78,36 @@ def test_container_is_addressed_by_node_and_name(cluster: Lab, docker: DockerCli
     assert "NODE/NAME" in docker("container stop app --yes", Exit.INVALID)
     docker("container stop node1/app --yes")
     assert {each["name"]: each["state"] for each in docker.data("container list")}["node1/app"] == "exited"
+
+
+def test_probes_of_published_ports_agree_with_curl(cluster: Lab) -> None:
+    def is_served(port: int) -> bool:
+        return not cluster.hub("curl", "-sm", "2", f"{cluster.address(1)}:{port}", check=False).returncode
+
+    create = ("docker", "service", "create", "--detach", "--constraint=node.hostname==node1")
+    cluster.exec(1, *create, "--name=direct", "--publish=mode=host,target=80,published=8081", "web:1")
+    cluster.exec(1, *create, "--name=mesh", "--publish=8082:80", "web:1")
+    cluster.exec(1, *create, "--name=bad", "broken:1")
+    cluster.exec(1, "docker", "run", "--detach", "--name=deaf", "--publish=8083:81", "web:1")
+    cluster.exec(1, "docker", "run", "--detach", "--name=local", "--publish=127.0.0.1:8084:81", "web:1")
+    cluster.exec(1, "docker", "run", "--detach", "--name=hung", "--publish=8085:80", "web:1")
+    wait_for_tasks(cluster, "mesh")
+    assert wait_until(lambda: is_served(8081) and is_served(8085), 60, pause=0.5)
+    cluster.exec(1, "docker", "exec", "hung", "killall", "-STOP", "httpd")
+    assert not is_served(8083)
+    assert not is_served(8085)
+    has_ipvs = is_served(8082)
+
+    assert endpoint_outcomes(cluster) == {
+        "direct:8081": "ok",
+        "mesh:8082": "ok" if has_ipvs else "failed",
+        "node1/deaf:8083": "failed",
+        "node1/local:8084": "failed",
+        "node1/hung:8085": "failed",
+    }
+    cluster.exec(1, "docker", "rm", "--force", "hung")
+    titles = problem_titles(cluster)
+    assert "Port 8083 of container deaf on node1 cannot be reached" in titles
+    assert "Service bad is in a crash loop" in titles
+    assert has_ipvs or "routing mesh does not work on node1" in titles
+    assert "8082" not in titles

@@ -84,6 +84,9 @@ TROUBLES = {
     "a service does not run": _web(
         task(1, 2, "failed", error="task: non-zero exit (1)", container_id="c"), desired_task_count=1
     ),
+    "a service is in a crash loop": _web(
+        task(1, 2, ago=1), *(task(1, 2, "failed", ago, error="task: non-zero exit (1)") for ago in (6, 12))
+    ),
     "a service starts": _web(task(1, 2, "preparing", ago=5), desired_task_count=1),
     "a task finds no place": _web(*_three, task(4, 0, "pending", error=NO_NODE)),
     "an image is missing": _web(*_three, task(4, 2, "rejected", error="No such image: web:9")),

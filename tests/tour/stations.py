@@ -219,7 +219,8 @@ def show_containers(guide: TourGuide) -> None:
             return set()
         return {state.members_by_id[task.node_id].name for task in web.running_tasks}
 
-    lab.exec(1, "docker", "service", "create", "--detach", "--name=web", "--replicas=4", "--publish=8090:80", "web:1")
+    publish = "--publish=mode=host,target=80"  # The routing mesh needs IPVS, which the lab's kernel may lack.
+    lab.exec(1, "docker", "service", "create", "--detach", "--name=web", "--replicas=4", publish, "web:1")
     app.page("docker")
     app.wait(lambda: len(nodes()) == 4, "a task on each node", 180)
     lab.exec(1, "docker", "node", "update", "--availability=drain", "node4")

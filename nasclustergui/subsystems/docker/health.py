@@ -8,6 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.subsystems.docker.bind_mounts import bind_mount_problems
+from nasclustergui.subsystems.docker.crash_loops import crash_loop_problem, crash_loops
 from nasclustergui.subsystems.docker.error_messages import explain_error, leaderless_advice
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState, SwarmNode, SwarmService
 from nasclustergui.subsystems.docker.placement import ineligibility_reason, satisfies_constraint, summarize_reasons
@@ -71,6 +72,11 @@ def is_global_without_tasks(service: SwarmService) -> bool:
 def lacks_tasks(service: SwarmService) -> bool:
     """Return whether fewer tasks run than intended. A service that was scaled to 0 lacks none."""
     return missing_task_count(service) > 0 or is_global_without_tasks(service)
+
+
+def is_degraded(state: DockerState, service: SwarmService) -> bool:
+    """Return whether the service lacks tasks, or has some that keep failing."""
+    return lacks_tasks(service) or bool(crash_loops(service, state.swarm_read_at))
 
 
 def task_failure_reason(service: SwarmService) -> str:
@@ -318,10 +324,13 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
 
 
 def service_problems(state: DockerState, service: SwarmService) -> Iterator[Problem]:
-    """Report missing tasks or a paused update as one problem, with Docker's reason."""
+    """Report missing tasks, a crash loop or a paused update as one problem, with Docker's reason."""
     paused = service.update_status.state in ("paused", "rollback_paused")
     if is_global_without_tasks(service):
         yield _global_without_tasks_problem(state, service)
+        return
+    if not paused and (loops := crash_loops(service, state.swarm_read_at)):
+        yield crash_loop_problem(state, service, loops)
         return
     if not missing_task_count(service) and not paused:
         yield from stuck_update_problems(service)

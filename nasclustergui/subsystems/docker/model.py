@@ -385,6 +385,15 @@ class DockerObject:
 # ---- The engine of each node
 
 
+@dataclass(frozen=True, order=True)
+class PortBinding:
+    """A port of a node that leads to the port `target` of a container. `address` is "" for all addresses."""
+
+    address: str
+    published: int
+    target: int
+
+
 @stored_as(status_text="said")
 @dataclass(frozen=True)
 class Container:
@@ -400,6 +409,7 @@ class Container:
             stops.
         anonymous_volumes: Their mount points in the container.
         binds: The source and destination of its bind mounts.
+        allows_probes: False if a label turns the probes of its ports off.
     """
 
     id: str
@@ -414,6 +424,8 @@ class Container:
     auto_remove: bool = False
     anonymous_volumes: tuple[str, ...] = ()
     binds: Pairs = ()
+    tcp_bindings: tuple[PortBinding, ...] = ()
+    allows_probes: bool = True
 
     @property
     def is_active(self) -> bool:
@@ -423,6 +435,11 @@ class Container:
     @property
     def fails_health_check(self) -> bool:
         return "(unhealthy)" in self.status_text
+
+    @property
+    def is_starting(self) -> bool:
+        """Whether it has yet to pass its first health check."""
+        return "(health: starting)" in self.status_text
 
 
 @stored_as(sees_directory_under_mount="covered")

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple, TypeVar
 from zlib import crc32
 
 from nasclustergui.core.clock import parse_timestamp, wall_time
+from nasclustergui.core.port_probes import NO_PROBE_LABEL
 from nasclustergui.subsystems.docker.flags import (
     BILLION,
     format_values,
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.docker.model import (
     DockerEngine,
     DockerObject,
     DockerState,
+    PortBinding,
     SwarmNode,
     SwarmService,
     SwarmTask,
@@ -133,6 +135,7 @@ def _parse_container(raw: ApiObject) -> Container:
     }
     anonymous = [item for item in raw.get("Mounts") or () if _ANONYMOUS_VOLUME.fullmatch(item.get("Name") or "")]
     binds = [item for item in raw.get("Mounts") or () if item.get("Type") == "bind"]
+    labels = dict(raw.get("Labels") or {})
     return from_api(
         Container,
         raw,
@@ -140,10 +143,22 @@ def _parse_container(raw: ApiObject) -> Container:
         name=min(raw.get("Names") or [raw["Id"][:12]], key=len).lstrip("/"),  # links add further, longer names
         image=without_digest(raw["Image"]),
         ports=tuple(f"{ip}{public}→{private}/{kind}" for private, public, kind, ip in sorted(ports)),
-        service=dict(raw.get("Labels") or {}).get(SERVICE_LABEL, ""),
+        service=labels.get(SERVICE_LABEL, ""),
         anonymous_volumes=tuple(sorted(item["Destination"] for item in anonymous)),
         binds=tuple(sorted((bind["Source"], bind["Destination"]) for bind in binds)),
+        tcp_bindings=_tcp_bindings(published),
+        allows_probes=labels.get(NO_PROBE_LABEL) != "false",
     )
+
+
+def _tcp_bindings(published: Iterable[ApiObject]) -> tuple[PortBinding, ...]:
+    """Leave out the bindings to all IPv6 addresses, which Docker adds to those for IPv4."""
+    bindings = {
+        PortBinding("" if port.get("IP") == "0.0.0.0" else port.get("IP", ""), port["PublicPort"], port["PrivatePort"])
+        for port in published
+        if port["Type"] == "tcp" and port.get("IP") != "::"
+    }
+    return tuple(sorted(bindings))
 
 
 # ---- Swarm data from a manager

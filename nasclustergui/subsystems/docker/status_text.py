@@ -11,8 +11,9 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.subsystems.docker.commands import masked_value
+from nasclustergui.subsystems.docker.crash_loops import crash_loops
 from nasclustergui.subsystems.docker.error_messages import explain_error
-from nasclustergui.subsystems.docker.health import lacks_tasks, missing_task_count, task_failure_reason
+from nasclustergui.subsystems.docker.health import is_degraded, missing_task_count, task_failure_reason
 from nasclustergui.subsystems.docker.model import Container, DockerState, SwarmNode, SwarmService
 
 JsonRow = dict[str, Any]
@@ -38,12 +39,12 @@ def print_status(state: DockerState | None, error: NasError | None) -> None:
 def list_rows(state: DockerState, kind: str) -> list[JsonRow]:
     """Return all objects of a kind, as the command line names it."""
     if kind == "service":
-        return [_service_row(service) for service in state.services]
+        return [_service_row(state, service) for service in state.services]
     if kind == "node":
         return [_member_row(state, member) for member in state.members]
     if kind == "stack":
         degraded_by_stack = {
-            name: [service.name for service in services if lacks_tasks(service)]
+            name: [service.name for service in services if is_degraded(state, service)]
             for name, services in state.stacks.items()
         }
         return [
@@ -69,13 +70,14 @@ def _container_row(node: str, container: Container) -> JsonRow:
     return row | pick_by_json_names(container, "image ports service")
 
 
-def _service_row(service: SwarmService) -> JsonRow:
+def _service_row(state: DockerState, service: SwarmService) -> JsonRow:
     ports = [f"{port.published or ''}→{port.target}/{port.protocol}" for port in service.published_ports]
     row = pick_by_json_names(service.spec, "name stack mode") | {
         "running": len(service.running_tasks),
         "wanted": service.desired_task_count,
     }
     error = task_failure_reason(service) if missing_task_count(service) else ""
+    error = error or next((loop.latest.error for loop in crash_loops(service, state.swarm_read_at)), "")
     row |= {"image": service.spec.image, "ports": ports, "update": service.update_status.state, "error": error}
     return row | {"completed": len(service.completed_tasks) if service.spec.is_job else None}
 

@@ -34,6 +34,8 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     lifecycle_steps = lazy_hook("lifecycle")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
+    endpoints = lazy_hook("endpoints")
+    diagnose = lazy_hook("endpoints")
     check_reboot = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
 
@@ -170,7 +172,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     def overview_tiles(self, state: DockerState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         if state is None or not state.services:
             return ()
-        healthy = sum(not health.lacks_tasks(service) for service in state.services)
+        healthy = sum(not health.is_degraded(state, service) for service in state.services)
         total = len(state.services)
         tile = OverviewTile("container", _("Services"), str(healthy), _("of {total} healthy").format(total=total))
         if error is not None or not state.queried_manager:

@@ -17,13 +17,13 @@ INTRANET = """\
 services:
   wiki:
     image: wiki:4.2
-    ports: ["8090:80"]
+    ports: [{target: 80, published: 8090, mode: host}]
     environment: {DB_HOST: database, DB_PASSWORD: not-in-the-recording}
     networks: [inside]
     deploy: {replicas: 2, resources: {reservations: {memory: 64M}}}
   calendar:
     image: calendar:2.1
-    ports: ["8091:80"]
+    ports: [{target: 80, published: 8091, mode: host}]
     networks: [inside]
   database:
     image: database:15.5

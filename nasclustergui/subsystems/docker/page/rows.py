@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, language, summarize_names
 from nasclustergui.core.units import exact_time, format_date, format_duration
+from nasclustergui.subsystems.docker.crash_loops import crash_loops
 from nasclustergui.subsystems.docker.error_messages import explain_error
 from nasclustergui.subsystems.docker.health import (
     is_global_without_tasks,
@@ -183,6 +184,9 @@ def service_status(service: SwarmService) -> tuple[str, str]:
 def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, stale: bool) -> Row:
     spec = service.spec
     badge_state, error = service_status(service)
+    if badge_state not in PROBLEM_STATES and crash_loops(service, state.swarm_read_at):
+        badge_state = "warn"
+        error = _("crash loop")
     members = [
         state.members_by_id[task.node_id] for task in service.running_tasks if task.node_id in state.members_by_id
     ]

@@ -77,6 +77,7 @@ EXPECTED_PROBLEMS = {
     "a container starts again and again": (WARN, "Container db on node1", "docker.container:node1/db"),
     "a container is not healthy": (WARN, "Container db on node1", "docker.container:node1/db"),
     "a service does not run": (CRITICAL, "Service web is down", "docker.logs:web"),
+    "a service is in a crash loop": (CRITICAL, "Service web is in a crash loop", "docker.logs:web"),
     "a service starts": (BUSY, "Service web is starting: 0 of 1 tasks running", "docker.service:web"),
     "a task finds no place": (WARN, "Service web: 3 of 4 tasks running", "docker.service:web"),
     "an image is missing": (WARN, "Service web: 3 of 4 tasks running", "docker.service:web"),
