@@ -16,16 +16,24 @@ from nasclustergui.subsystems.k3s.model import (
     ClaimPhase,
     Container,
     ContainerState,
+    Controller,
     DisruptionBudget,
+    EndpointSlice,
+    Ingress,
+    IngressBackend,
     K3sState,
     Kind,
     KubeNode,
     KubeObject,
+    KubeService,
     NodeStatus,
     ObjectRef,
     PersistentVolume,
     Pod,
     PodPhase,
+    ServiceBackend,
+    ServicePort,
+    StalledController,
     VolumeClaim,
     Workload,
 )
@@ -84,6 +92,7 @@ def deployment(name: str, *node_numbers: int, kind: Kind = Kind.DEPLOYMENT, **po
             ready_count=total,
             updated_count=total,
             containers=template,
+            template_labels={"app": name},
         )
     ]
     if kind is Kind.DEPLOYMENT:
@@ -93,6 +102,24 @@ def deployment(name: str, *node_numbers: int, kind: Kind = Kind.DEPLOYMENT, **po
         for index, number in enumerate(node_numbers)
     )
     return [*owners, *pods]
+
+
+def service(app: str, *pod_names: str, target: int = 8080, **changes: Any) -> list[KubeObject]:
+    """Return a service with port 80, and its endpoint slice with these pods. With `target` 0, they lack the port."""
+    ports = {"http": target} if target else {}
+    backends = tuple(
+        ServiceBackend(f"10.42.0.{index}", ObjectRef(Kind.POD, NAMESPACE, name), ports)
+        for index, name in enumerate(pod_names)
+    )
+    plain = KubeService(ObjectRef(Kind.SERVICE, NAMESPACE, app), selector=selector(app=app))
+    return [
+        replace(plain, **{"tcp_ports": (ServicePort("http", 80),), **changes}),
+        EndpointSlice(ObjectRef(Kind.ENDPOINT_SLICE, NAMESPACE, app), service_name=app, backends=backends),
+    ]
+
+
+def ingress(name: str) -> Ingress:
+    return Ingress(ObjectRef(Kind.INGRESS, NAMESPACE, name), backends=(IngressBackend(name, "80"),))
 
 
 def local_claim(name: str, node_number: int) -> list[KubeObject]:
@@ -141,5 +168,10 @@ TROUBLES = {
     "K3s certificates have expired": replace(cluster(), certificates=(CertificateExpiry("node1", expires_at=1.0),)),
     "a K3s server is down": cluster(node(3, server=True, status=NodeStatus.UNKNOWN), servers=3),
     "a Kubernetes node is cordoned": cluster(node(2, cordoned=True)),
+    "a service selects no pod": cluster(*service("web")),
+    "an ingress has no backend": cluster(ingress("web")),
+    "the scheduler has stalled": replace(
+        cluster(), stalled_controllers=(StalledController(Controller.SCHEDULER, "No server renews its leader lease."),)
+    ),
     "a deployment is in a crash loop": cluster(*deployment("web", 2, ready=False, containers=(CRASHING,))),
 }

@@ -13,6 +13,7 @@ import time
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
+from email.utils import mktime_tz, parsedate_tz
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException, HTTPResponse
 from typing import Any, NamedTuple
@@ -47,6 +48,13 @@ class ApiResponse(NamedTuple):
     status: int
     body: bytes
     warnings: tuple[str, ...] = ()
+    date: str = ""
+
+    @property
+    def server_time(self) -> float | None:
+        """The Unix time on the server's clock, to the second."""
+        parts = parsedate_tz(self.date)
+        return mktime_tz(parts) if parts else None
 
     def json(self) -> Any:
         return parse_json(self.body)
@@ -103,7 +111,8 @@ class KubernetesClient:
         with self._open(
             method, _with_query(path, query), job, headers=headers, body=data, timeout_seconds=timeout_seconds
         ) as response:
-            return ApiResponse(response.status, _read_body(response), tuple(response.headers.get_all("Warning", ())))
+            warnings = tuple(response.headers.get_all("Warning", ()))
+            return ApiResponse(response.status, _read_body(response), warnings, response.headers.get("Date", ""))
 
     def stream_lines(
         self,

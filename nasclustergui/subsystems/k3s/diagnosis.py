@@ -8,10 +8,12 @@ from typing import NamedTuple
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.core.units import format_day_and_time
 from nasclustergui.subsystems.k3s.model import (
     ClaimPhase,
     Container,
     ContainerState,
+    Ingress,
     K3sState,
     Kind,
     KubeNode,
@@ -23,6 +25,7 @@ from nasclustergui.subsystems.k3s.model import (
     VolumeClaim,
     Workload,
 )
+from nasclustergui.subsystems.k3s.network_diagnosis import ingress_fault, may_be_empty, service_fault
 
 _IMAGE_REASONS = ("ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "ImageInspectError")
 _PULL_ERROR_PREFIX = re.compile(r'^.*failed to resolve (?:reference "[^"]*"|image): ')
@@ -58,6 +61,8 @@ def diagnose(state: K3sState, item: KubeObject) -> Diagnosis:
             return diagnose_node(item)
         case KubeService():
             return _diagnose_service(state, item)
+        case Ingress() if fault := ingress_fault(state, item):
+            return Diagnosis(Severity.WARN, "backend-missing", _("Backend missing"), fault)
         case VolumeClaim():
             return _diagnose_claim(item)
     return Diagnosis(Severity.OK, "present", status_label="")
@@ -81,6 +86,10 @@ def diagnose_pod(pod: Pod) -> Diagnosis:
             return fault
     if pod.phase is PodPhase.FAILED:
         return Diagnosis(Severity.WARN, "failed", _("Failed"), pod.message)
+    for container in pod.containers:
+        if container.keeps_restarting:
+            text = diagnose_exit(container, will_restart=True).explanation
+            return Diagnosis(Severity.WARN, "restarting", _("Restarting"), text)
     severity = Severity.WARN if pod.is_stuck_unready else Severity.BUSY
     if pod.phase is PodPhase.PENDING:
         return Diagnosis(severity, "starting", _("Starting"), pod.message)
@@ -126,6 +135,7 @@ def diagnose_exit(container: Container, *, will_restart: bool) -> Diagnosis:
         return Diagnosis(severity, "out-of-memory", _("Out of memory"), text)
     exit_code = "?" if container.exit_code is None else container.exit_code
     text = _("Container {name} exited with code {code}.").format(name=container.name, code=exit_code)
+    text = join_sentences(text, container.probe_failure)
     if not will_restart or not container.restarts:
         return Diagnosis(severity, "failed", _("Failed"), text)
     restarts = ngettext("It has restarted {n} time.", "It has restarted {n} times.", container.restarts)
@@ -156,6 +166,8 @@ def diagnose_workload(workload: Workload, pods: Sequence[Pod], children: Sequenc
     # A daemon set no longer counts a dead node, but its pod remains.
     if workload.failure_message or worst.severity >= Severity.WARN:
         return Diagnosis(Severity.WARN, "rollout-stuck", _("Rollout stuck"), cause)
+    if restarting := next((pod for pod in pods if pod.is_serving and pod.is_restarting), None):
+        return diagnose_pod(restarting)
     if lacks_replicas:
         return Diagnosis(Severity.BUSY, "not-ready", _("Not ready"), cause)
     if workload.paused:
@@ -189,9 +201,17 @@ def _diagnose_cron_job(cron_job: Workload, pods: Sequence[Pod], jobs: Sequence[W
     if cron_job.paused:
         return Diagnosis(Severity.INFO, "suspended", _("Suspended"))
     latest = max(jobs, key=lambda job: job.created_at, default=None)
+    diagnosis = Diagnosis(Severity.OK, "scheduled", _("Scheduled"))
     if latest is not None and not latest.completed:
-        return _diagnose_job(latest, [pod for pod in pods if pod.owner == latest.ref])
-    return Diagnosis(Severity.OK, "scheduled", _("Scheduled"))
+        diagnosis = _diagnose_job(latest, [pod for pod in pods if pod.owner == latest.ref])
+    if diagnosis.is_fault or not cron_job.is_overdue:
+        return diagnosis
+    text = _("It has not started a job since {time}, although its schedule is “{schedule}”.")
+    since = format_day_and_time(cron_job.last_scheduled_at or cron_job.created_at)
+    text = text.format(time=since, schedule=cron_job.schedule)
+    if latest is not None and not latest.completed:
+        text = join_sentences(text, _("The job {job} has not finished.").format(job=latest.name))
+    return Diagnosis(Severity.WARN, "overdue", _("Overdue"), text)
 
 
 def diagnose_node(node: KubeNode) -> Diagnosis:
@@ -213,11 +233,13 @@ def diagnose_node(node: KubeNode) -> Diagnosis:
 def _diagnose_service(state: K3sState, service: KubeService) -> Diagnosis:
     if service.selector is None:
         return Diagnosis(Severity.INFO, "no-selector", _("No selector"))
-    if any(pod.is_serving for pod in state.pods_matching(service.namespace, service.selector)):
+    fault = service_fault(state, service)
+    pods = state.pods_matching(service.namespace, service.selector)
+    if not fault and any(pod.is_serving for pod in pods):
         return Diagnosis(Severity.OK, "ready", _("Ready"))
-    return Diagnosis(
-        Severity.WARN, "no-endpoints", _("No endpoints"), _("No ready pod matches the service's selector.")
-    )
+    severity = Severity.INFO if not fault and may_be_empty(state, service) else Severity.WARN
+    text = fault or _("No ready pod matches the service's selector.")
+    return Diagnosis(severity, "no-endpoints", _("No endpoints"), text)
 
 
 def _diagnose_claim(claim: VolumeClaim) -> Diagnosis:

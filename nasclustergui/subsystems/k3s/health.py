@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.k3s.control_plane import control_plane
+from nasclustergui.subsystems.k3s.controllers import restart_advice
 from nasclustergui.subsystems.k3s.diagnosis import Diagnosis, diagnose, diagnose_node
 from nasclustergui.subsystems.k3s.hosts.health import certificate_problems
 from nasclustergui.subsystems.k3s.model import K3sState, KubeNode, KubeObject, Pod
+from nasclustergui.subsystems.k3s.network_diagnosis import service_fault
 
 
 def problems(state: K3sState, _unreachable: Collection[str]) -> tuple[Problem, ...]:
@@ -20,6 +23,7 @@ def problems(state: K3sState, _unreachable: Collection[str]) -> tuple[Problem, .
 @cached_while_unchanged
 def _cluster_problems(state: K3sState) -> Iterator[Problem]:
     yield from _server_problems(state)
+    yield from _controller_problems(state)
     for node in state.nodes:
         yield from _node_problems(node)
     for workload in state.top_level_workloads:
@@ -32,6 +36,32 @@ def _cluster_problems(state: K3sState) -> Iterator[Problem]:
     for claim in state.claims:
         if (diagnosis := diagnose(state, claim)).is_fault:
             yield _object_problem(state, claim, diagnosis, pods=[])
+    yield from _network_problems(state)
+
+
+def _network_problems(state: K3sState) -> Iterator[Problem]:
+    for service in state.services:
+        if service_fault(state, service):
+            problem = _object_problem(state, service, diagnose(state, service), pods=[])
+            yield replace(problem, advice=(_("Correct its selector or targetPort, or delete it if it is unused."),))
+    for ingress in state.ingresses:
+        if (diagnosis := diagnose(state, ingress)).is_fault:
+            problem = _object_problem(state, ingress, diagnosis, pods=[])
+            yield replace(problem, advice=(_("Correct the backend in the ingress, or create the service."),))
+
+
+def _controller_problems(state: K3sState) -> Iterator[Problem]:
+    for stalled in state.stalled_controllers:
+        yield Problem(
+            key=f"k3s/controller/{stalled.controller}",
+            severity=Severity.CRITICAL,
+            title=stalled.title,
+            text=join_sentences(stalled.evidence, _("Running pods keep working, but none is replaced.")),
+            advice=(restart_advice(),),
+            action=Action("terminal.open", state.queried_server, _("Open terminal")),
+            subject=stalled.controller.value,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
+        )
 
 
 def _server_problems(state: K3sState) -> Iterator[Problem]:

@@ -8,6 +8,7 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.k3s.model import K3sState, Kind, KubeNode, KubeObject
 
+_LISTED_KINDS = tuple(kind for kind in Kind if kind is not Kind.ENDPOINT_SLICE)
 _KINDS_BY_NAME = {
     **{name: kind for kind in Kind for name in (kind.lower(), kind.plural)},
     "no": Kind.NODE,
@@ -27,7 +28,7 @@ _KINDS_BY_NAME = {
 }
 
 
-def find_object(state: K3sState, text: str, namespace: str = "", kinds: Collection[Kind] = tuple(Kind)) -> KubeObject:
+def find_object(state: K3sState, text: str, namespace: str = "", kinds: Collection[Kind] = _LISTED_KINDS) -> KubeObject:
     """Find "web" or "deploy/web", in all namespaces unless one is given.
 
     Raises NotFound, or InvalidInput if the kind is wrong or the name is ambiguous.

@@ -23,11 +23,13 @@ from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
 from nasclustergui.remote.kubernetes.watch import CollectionWatch
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.k3s.controllers import read_expired_leases, stalled_controllers
 from nasclustergui.subsystems.k3s.drivers import DRIVER_TABLES, plan_input_readers
 from nasclustergui.subsystems.k3s.hosts.expiry_cache import ExpiryCache
 from nasclustergui.subsystems.k3s.model import ApiServer, K3sState, Kind
 from nasclustergui.subsystems.k3s.node_matching import NodeMatcher
 from nasclustergui.subsystems.k3s.read import API_COLLECTIONS, ObjectsByKind, build_state
+from nasclustergui.subsystems.k3s.replacements import ReplacementCheck, check_replacements
 
 READY_TIMEOUT = 8.0  # Without a quorum, requests hang instead of failing.
 _FAILED_CHECK = re.compile(r"\[-\](\S+)")
@@ -106,13 +108,18 @@ class K3sManager(Manager[K3sState]):
                 continue
             try:
                 objects = read_objects(self.client_for_node(name), job)
+                leaderless, server_time = read_expired_leases(self.client_for_node(name), job)
             except (ServiceDown, NodeError, ApiError) as error:
                 errors[name] = error
                 continue
             self._current_server = name
             nodes = self._matcher.annotate(objects[Kind.NODE], self.client_for_node(name), job)
+            now = server_time or wall_time()  # The objects have the cluster's times, which may differ from ours.
+            state = build_state({**objects, Kind.NODE: nodes}, now)
             return replace(
-                build_state({**objects, Kind.NODE: nodes}, now=wall_time()),
+                state,
+                read_at=wall_time(),
+                stalled_controllers=stalled_controllers(state, leaderless, now),
                 queried_server=name,
                 certificates=self._certificates.read(nodes, job),
                 api_servers=tuple(ApiServer(server, str(error or "")) for server, error in errors.items()),
@@ -147,6 +154,9 @@ class K3sManager(Manager[K3sState]):
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
             K3sState: lambda _old, replanner: replanner.read_cached(K3sState, self.read_once),
+            ReplacementCheck: lambda old, replanner: check_replacements(
+                self, replanner.read_cached(K3sState, self.read_once), old.node_names, replanner.job
+            ),
             **plan_input_readers(self.find_ready_client, self.cluster.nodes),
         }
 

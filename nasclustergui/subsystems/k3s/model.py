@@ -34,6 +34,7 @@ class Kind(StrEnum):
     JOB = "Job"
     CRON_JOB = "CronJob"
     SERVICE = "Service"
+    ENDPOINT_SLICE = "EndpointSlice"
     INGRESS = "Ingress"
     VOLUME_CLAIM = "PersistentVolumeClaim"
     VOLUME = "PersistentVolume"
@@ -60,6 +61,7 @@ _API_GROUPS = {
     Kind.DAEMON_SET: "apps",
     Kind.JOB: "batch",
     Kind.CRON_JOB: "batch",
+    Kind.ENDPOINT_SLICE: "discovery.k8s.io",
     Kind.INGRESS: "networking.k8s.io",
     Kind.DISRUPTION_BUDGET: "policy",
 }
@@ -179,6 +181,10 @@ class Container:
     Attributes:
         reason: Why it is waiting, such as "CrashLoopBackOff".
         exit_code: Of its latest run that has ended, like `exit_reason` (such as "OOMKilled").
+        started_at: When its current run began.
+        last_started_at, last_exited_at: When its latest run that has ended began and ended.
+        probe_failure: The kubelet's warning, if a liveness or startup probe failed recently.
+        keeps_restarting: Whether it runs now, but has been restarted repeatedly and has not been stable since.
     """
 
     name: str
@@ -193,6 +199,11 @@ class Container:
     exit_code: int | None = None
     exit_reason: str = ""
     memory_limit: str = ""
+    started_at: float = 0.0
+    last_started_at: float = 0.0
+    last_exited_at: float = 0.0
+    probe_failure: str = ""
+    keeps_restarting: bool = False
 
 
 class PodPhase(StrEnum):
@@ -217,6 +228,7 @@ class Pod(KubeObject):
         empty_dirs: The names of its emptyDir volumes.
         host_paths: The paths of the hostPath volumes in which it can store data.
         is_static: Whether the kubelet runs it from a file.
+        awaits_default_scheduler: Whether Kubernetes' own scheduler has yet to look at it.
     """
 
     node_name: str = ""
@@ -238,6 +250,12 @@ class Pod(KubeObject):
     cpu_request: float = 0.0
     memory_request: float = 0.0
     extended_requests: Mapping[str, float] = field(default_factory=dict)
+    awaits_default_scheduler: bool = False
+
+    @property
+    def is_restarting(self) -> bool:
+        """Whether a container runs now, but has been restarted repeatedly and recently."""
+        return any(container.keeps_restarting for container in self.containers)
 
     @property
     def is_finished(self) -> bool:
@@ -265,6 +283,9 @@ class Workload(KubeObject):
         paused: Whether a deployment is paused, or a job or cron job is suspended.
         failure_message: The controller's message if a rollout is stuck, pods cannot be created or a job has failed.
         node_name: The `nodeName` of its template, which bypasses the scheduler.
+        changed_at: When its spec or metadata last changed; 0 if unknown.
+        last_scheduled_at: When a cron job last started a job.
+        is_overdue: Whether a cron job has missed its schedule.
     """
 
     desired_count: int = 0
@@ -282,6 +303,10 @@ class Workload(KubeObject):
     node_name: str = ""
     deletes_claims_when_scaled: bool = False
     deletes_claims_when_deleted: bool = False
+    template_labels: Mapping[str, str] = field(default_factory=dict)
+    changed_at: float = 0.0
+    last_scheduled_at: float = 0.0
+    is_overdue: bool = False
 
     @property
     def is_batch(self) -> bool:
@@ -293,14 +318,59 @@ class Workload(KubeObject):
 
 
 @dataclass(frozen=True)
+class ServicePort:
+    name: str
+    number: int
+    node_port: int = 0
+
+
+@dataclass(frozen=True)
 class KubeService(KubeObject):
-    """A service. `ports` are written as kubectl does, such as "80:30080/TCP"."""
+    """A service.
+
+    Attributes:
+        ports: Written as kubectl does, such as "80:30080/TCP".
+        is_node_local: Whether external traffic is accepted only by the nodes that have one of its pods.
+        allows_probes: False if an annotation turns its probes off.
+    """
 
     type: str = ""
     cluster_ip: str = ""
     external_addresses: tuple[str, ...] = ()
     ports: tuple[str, ...] = ()
     selector: Selector | None = None
+    tcp_ports: tuple[ServicePort, ...] = ()
+    is_node_local: bool = False
+    allows_probes: bool = True
+
+    def find_tcp_port(self, name_or_number: str) -> ServicePort | None:
+        return next((port for port in self.tcp_ports if name_or_number in (port.name, str(port.number))), None)
+
+
+@dataclass(frozen=True)
+class ServiceBackend:
+    """An address to which a service sends traffic. `ports` has its port by the name of the service's port."""
+
+    address: str
+    pod: ObjectRef | None = None
+    ports: Mapping[str, int] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class EndpointSlice(KubeObject):
+    """Some of the ready backends of a service."""
+
+    service_name: str = ""
+    is_ipv6: bool = False
+    backends: tuple[ServiceBackend, ...] = ()
+
+
+@dataclass(frozen=True)
+class IngressBackend:
+    """A service in the namespace of the ingress, and the name or number of its port."""
+
+    service: str
+    port: str
 
 
 @dataclass(frozen=True)
@@ -310,6 +380,7 @@ class Ingress(KubeObject):
     ingress_class: str = ""
     addresses: tuple[str, ...] = ()
     routes: tuple[str, ...] = ()
+    backends: tuple[IngressBackend, ...] = ()
 
 
 class ClaimPhase(StrEnum):
@@ -374,6 +445,27 @@ class ApiServer:
     error: str = ""
 
 
+class Controller(StrEnum):
+    """The parts of the control plane that replace pods, by the names of their leases."""
+
+    MANAGER = "kube-controller-manager"
+    SCHEDULER = "kube-scheduler"
+
+    @property
+    def label(self) -> str:
+        return _("The Kubernetes scheduler") if self is Controller.SCHEDULER else _("The Kubernetes controller manager")
+
+
+@dataclass(frozen=True)
+class StalledController:
+    controller: Controller
+    evidence: str
+
+    @property
+    def title(self) -> str:
+        return _("{controller} is not working").format(controller=self.controller.label)
+
+
 @stored_as(ca_expires_at="authority_expires_at")
 @dataclass(frozen=True)
 class CertificateExpiry:
@@ -410,10 +502,12 @@ class K3sState:
     disruption_budgets: tuple[DisruptionBudget, ...] = ()
     events: tuple[KubeEvent, ...] = ()
     certificates: tuple[CertificateExpiry, ...] = ()
+    endpoint_slices: tuple[EndpointSlice, ...] = ()
+    stalled_controllers: tuple[StalledController, ...] = ()
 
     @cached_property
     def objects(self) -> Mapping[ObjectRef, KubeObject]:
-        """All objects except events."""
+        """All objects except events and endpoint slices."""
         groups = (
             self.nodes,
             self.namespaces,
@@ -483,6 +577,21 @@ class K3sState:
         candidates = min(indexed, key=len, default=self.pods_in(namespace))
         return [pod for pod in candidates if selector.matches(pod.labels)]
 
+    def backends_of(self, service: ObjectRef) -> list[ServiceBackend]:
+        """Return a service's ready backends. Of two address families only IPv4 counts, since pods may ignore IPv6."""
+        slices = self._slices_by_service.get((service.namespace, service.name), ())
+        preferred = [item for item in slices if not item.is_ipv6] or slices
+        return [backend for item in preferred for backend in item.backends]
+
+    def serving_pod_of(self, backend: ServiceBackend) -> Pod | None:
+        """Return the backend's pod, unless it is on a dead node or is published although it is not ready."""
+        pod = self.objects.get(backend.pod) if backend.pod else None
+        return pod if isinstance(pod, Pod) and pod.is_serving else None
+
+    def service_of(self, ingress: Ingress, backend: IngressBackend) -> KubeService | None:
+        service = self.objects.get(ObjectRef(Kind.SERVICE, ingress.namespace, backend.service))
+        return service if isinstance(service, KubeService) else None
+
     def serving_count(self, workload: Workload) -> int:
         """Count the ready pods, without those on a dead node that Kubernetes still counts."""
         return sum(pod.is_serving for pod in self.pods_of(workload))
@@ -524,6 +633,10 @@ class K3sState:
     @cached_property
     def _workloads_by_owner(self) -> Mapping[ObjectRef | None, list[Workload]]:
         return group_by(self.workloads, lambda workload: workload.owner)
+
+    @cached_property
+    def _slices_by_service(self) -> Mapping[tuple[str, str], Sequence[EndpointSlice]]:
+        return group_by(self.endpoint_slices, lambda item: (item.namespace, item.service_name))
 
     @cached_property
     def _pods_by_owner(self) -> Mapping[ObjectRef | None, list[Pod]]:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
+from nasclustergui.core.port_probes import NO_PROBE_LABEL
 from nasclustergui.subsystems.k3s.model import (
     WORKLOAD_KINDS,
     ClaimPhase,
@@ -15,7 +16,9 @@ from nasclustergui.subsystems.k3s.model import (
     Container,
     ContainerState,
     DisruptionBudget,
+    EndpointSlice,
     Ingress,
+    IngressBackend,
     Kind,
     KubeEvent,
     KubeNode,
@@ -26,6 +29,8 @@ from nasclustergui.subsystems.k3s.model import (
     PersistentVolume,
     Pod,
     PodPhase,
+    ServiceBackend,
+    ServicePort,
     VolumeClaim,
     Workload,
 )
@@ -133,6 +138,11 @@ def _parse_pod(kind: Kind, raw: ApiObject) -> Pod:
         cpu_request=_total_request(spec, "cpu"),
         memory_request=_total_request(spec, "memory"),
         extended_requests={name: _total_request(spec, name) for name in requested if _is_extended(name)},
+        awaits_default_scheduler=(
+            spec.get("schedulerName") == "default-scheduler"
+            and "nodeName" not in spec
+            and not _condition(raw, "PodScheduled")
+        ),
     )
 
 
@@ -182,6 +192,9 @@ def _parse_container(spec: ApiObject, status: ApiObject, *, is_init: bool) -> Co
         exit_code=last_exit.get("exitCode"),
         exit_reason=last_exit.get("reason", ""),
         memory_limit=spec.get("resources", {}).get("limits", {}).get("memory", ""),
+        started_at=parse_time(states.get("running", {}).get("startedAt")),
+        last_started_at=parse_time(last_exit.get("startedAt")),
+        last_exited_at=parse_time(last_exit.get("finishedAt")),
     )
 
 
@@ -212,7 +225,17 @@ def _parse_workload(kind: Kind, raw: ApiObject) -> Workload:
         node_name=template["spec"].get("nodeName", ""),
         deletes_claims_when_scaled=retention.get("whenScaled") == "Delete",
         deletes_claims_when_deleted=retention.get("whenDeleted") == "Delete",
+        template_labels=template.get("metadata", {}).get("labels", {}),
+        changed_at=_changed_at(metadata),
+        last_scheduled_at=parse_time(status.get("lastScheduleTime")),
     )
+
+
+def _changed_at(metadata: ApiObject) -> float:
+    """Return when anything but the status was last written, or 0 if unknown. Scaling leaves no time."""
+    entries = (entry for entry in metadata.get("managedFields", ()) if entry.get("subresource") != "status")
+    times = [parse_time(entry.get("time")) for entry in entries]
+    return max(times) if times and all(times) else 0.0
 
 
 def _replica_counts(kind: Kind, spec: ApiObject, status: ApiObject) -> dict[str, Any]:
@@ -252,28 +275,62 @@ def _parse_service(kind: Kind, raw: ApiObject) -> KubeService:
         external_addresses=tuple(filter(None, external)),
         ports=tuple(map(port_text, spec.get("ports", ()))),
         selector=parse_selector({"matchLabels": spec["selector"]}) if spec.get("selector") else None,
+        tcp_ports=tuple(
+            ServicePort(port.get("name", ""), port["port"], port.get("nodePort", 0))
+            for port in spec.get("ports", ())
+            if port.get("protocol", "TCP") == "TCP"
+        ),
+        is_node_local=spec.get("externalTrafficPolicy") == "Local",
+        allows_probes=raw["metadata"].get("annotations", {}).get(NO_PROBE_LABEL) != "false",
+    )
+
+
+def _parse_endpoint_slice(kind: Kind, raw: ApiObject) -> EndpointSlice:
+    fields = _common_fields(kind, raw)
+    ports = {port.get("name", ""): port["port"] for port in raw.get("ports") or () if port.get("port")}
+
+    def parse_backend(endpoint: ApiObject) -> ServiceBackend:
+        target = endpoint.get("targetRef", {})
+        pod = (
+            ObjectRef(Kind.POD.value, fields["ref"].namespace, target["name"])
+            if target.get("kind") == Kind.POD
+            else None
+        )
+        return ServiceBackend(endpoint["addresses"][0], pod, ports)
+
+    ready = (item for item in raw.get("endpoints") or () if item.get("conditions", {}).get("ready") is not False)
+    return EndpointSlice(
+        **fields,
+        service_name=raw["metadata"].get("labels", {}).get("kubernetes.io/service-name", ""),
+        is_ipv6=raw["addressType"] == "IPv6",
+        backends=tuple(map(parse_backend, ready)),
     )
 
 
 def _parse_ingress(kind: Kind, raw: ApiObject) -> Ingress:
+    def parse_backend(service: ApiObject) -> IngressBackend:
+        return IngressBackend(service["name"], str(service["port"].get("number") or service["port"].get("name", "")))
+
     def backend_text(backend: ApiObject) -> str:
-        if service := backend.get("service"):
-            return f"{service['name']}:{service['port'].get('number') or service['port'].get('name', '')}"
+        if "service" in backend:
+            target = parse_backend(backend["service"])
+            return f"{target.service}:{target.port}"
         return str(backend["resource"]["name"])
 
     spec = raw["spec"]
     routes = [
-        f"{rule.get('host', '*')}{path.get('path', '')} → {backend_text(path['backend'])}"
+        (f"{rule.get('host', '*')}{path.get('path', '')}", path["backend"])
         for rule in spec.get("rules", ())
         for path in rule.get("http", {}).get("paths", ())
     ]
     if "defaultBackend" in spec:
-        routes.append(f"* → {backend_text(spec['defaultBackend'])}")
+        routes.append(("*", spec["defaultBackend"]))
     return Ingress(
         **_common_fields(kind, raw),
         ingress_class=spec.get("ingressClassName", ""),
         addresses=_load_balancer_addresses(raw),
-        routes=tuple(routes),
+        routes=tuple(f"{route} → {backend_text(backend)}" for route, backend in routes),
+        backends=tuple(parse_backend(backend["service"]) for _route, backend in routes if "service" in backend),
     )
 
 
@@ -344,6 +401,7 @@ _PARSERS: Mapping[Kind, Callable[[Kind, ApiObject], KubeObject]] = {
     Kind.POD: _parse_pod,
     **dict.fromkeys(WORKLOAD_KINDS, _parse_workload),
     Kind.SERVICE: _parse_service,
+    Kind.ENDPOINT_SLICE: _parse_endpoint_slice,
     Kind.INGRESS: _parse_ingress,
     Kind.VOLUME_CLAIM: _parse_claim,
     Kind.VOLUME: _parse_volume,

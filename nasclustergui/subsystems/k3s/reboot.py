@@ -12,17 +12,19 @@ from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.k3s.diagnosis import diagnose_pod
 from nasclustergui.subsystems.k3s.impact import kubernetes_names
 from nasclustergui.subsystems.k3s.manager import K3sManager
-from nasclustergui.subsystems.k3s.model import DisruptionBudget, K3sState, KubeNode, Pod, Workload
+from nasclustergui.subsystems.k3s.model import DisruptionBudget, K3sState, KubeNode, Pod, Workload, group_by
 from nasclustergui.subsystems.k3s.node_matching import kubelet_responds
+from nasclustergui.subsystems.k3s.replacements import ReplacementCheck, check_replacements
 from nasclustergui.subsystems.k3s.scheduling import SchedulerSimulation, describe_eviction_risk, movable_pods
 
 
 def check_reboot(
-    state: K3sState, _manager: K3sManager, _cluster: Cluster, nodes: frozenset[str], _job: Job
+    state: K3sState, manager: K3sManager, _cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
-    """Yield the effects on disruption budgets and emptyDir volumes, which only matter for a planned reboot."""
+    """Yield the pods that could not be created again, and the effects on disruption budgets and emptyDir volumes."""
     names = kubernetes_names(state, nodes)
     pods = movable_pods(state, names)
+    yield from replacement_effects(state, check_replacements(manager, state, names, job))
     scheduler = SchedulerSimulation(state, names)
     for budget in state.disruption_budgets:
         covered = [pod for pod in pods if pod.is_serving and budget.covers(pod)]
@@ -42,6 +44,22 @@ def check_reboot(
         yield FailureEffect(
             Harm.DEGRADED, title, _("By default that happens when the node has been down for 5 minutes.")
         )
+
+
+def replacement_effects(state: K3sState, check: ReplacementCheck) -> Iterator[FailureEffect]:
+    """Yield one effect for each obstacle. It is an outage if a workload has no ready pod on another node."""
+    serving = (pod for pod in movable_pods(state, check.node_names) if pod.is_serving and check.obstacle_for(pod))
+    for obstacle, pods in group_by(serving, check.obstacle_for).items():
+        workloads = {workload.ref: workload for workload in map(state.workload_of, pods) if workload}
+        is_outage = any(
+            not workload.is_batch
+            and all(pod.node_name in check.node_names for pod in state.pods_of(workload) if pod.is_serving)
+            for workload in workloads.values()
+        )
+        title = _("The pods of {workloads} would not be replaced")
+        title = title.format(workloads=summarize_names(ref.kind_and_name for ref in workloads))
+        advice = _("Fix this first, then repeat the check.")
+        yield FailureEffect(Harm.OUTAGE if is_outage else Harm.DEGRADED, title, obstacle, advice)
 
 
 def _budget_effect(

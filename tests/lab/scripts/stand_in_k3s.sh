@@ -99,7 +99,8 @@ start_server() {
         --kubelet-preferred-address-types=InternalIP --kubelet-certificate-authority=$tls/server-ca.crt \
         --kubelet-client-certificate=$tls/client-kube-apiserver.crt --kubelet-client-key=$tls/client-kube-apiserver.key &
     request $tls/client-admin https://127.0.0.1:6443/readyz
-    local common=("--kubeconfig=$admin" --secure-port=0 "--leader-elect=$LEADER_ELECTION")
+    local common=("--kubeconfig=$admin" --bind-address=127.0.0.1 "--leader-elect=$LEADER_ELECTION"
+        "--tls-cert-file=$tls/serving-kube-apiserver.crt" "--tls-private-key-file=$tls/serving-kube-apiserver.key")
     kube-controller-manager "${common[@]}" --root-ca-file=$tls/server-ca.crt --kube-api-qps=200 --kube-api-burst=400 \
         --service-account-private-key-file=$tls/service.key --node-monitor-period=2s --node-monitor-grace-period=20s \
         --controllers='*,-persistentvolume-attach-detach-controller,-horizontal-pod-autoscaler-controller' &

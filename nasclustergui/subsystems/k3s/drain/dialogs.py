@@ -11,6 +11,7 @@ from nasclustergui.subsystems.k3s.drain.fates import DrainOptions, PodDrainForec
 from nasclustergui.subsystems.k3s.drain.plans import plan_drain, require_node
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState
+from nasclustergui.subsystems.k3s.replacements import NOT_CHECKED, ReplacementCheck, check_replacements
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
@@ -29,6 +30,7 @@ class DrainNodeDialog(FormDialog):
         )
         self._state = context.state
         self._node = node
+        self._replacements = NOT_CHECKED
         columns = [(_("Pod"), 260), (_("What happens"), 200), (_("Reason"), STRETCH)]
         self.pods = Tree(columns, accessible_name=_("Pods"), sort_by_severity=False)
         self.delete_emptydir_data = QCheckBox(_("Evict pods with emptyDir volumes, and delete that data"))
@@ -37,13 +39,26 @@ class DrainNodeDialog(FormDialog):
         choices = (self.delete_emptydir_data, self.force, self.only_movable)
         self.revalidate_on_change(*choices)
         self.build_layout(stretched(self.pods), col(*choices, gap=4))
+        names = frozenset({node.name})
+        # Until this is known, and if it cannot be read, the plan's first step checks it.
+        context.reader.read(
+            self,
+            lambda manager, job: check_replacements(manager, context.state, names, job),
+            self._on_checked,
+            lambda _error: None,
+        )
+
+    def _on_checked(self, replacements: ReplacementCheck) -> None:
+        self._replacements = replacements
+        self.refresh()
 
     def refresh(self) -> None:
         super().refresh()
-        self.pods.update_rows([_row(entry) for entry in forecast_drain(self._state, self._node, self._options())])
+        fates = forecast_drain(self._state, self._node, self._options(), self._replacements)
+        self.pods.update_rows([_row(entry) for entry in fates])
 
     def make_plan(self) -> Plan:
-        return plan_drain(self._state, self._node.ref.key, self._options(), self._cluster_name)
+        return plan_drain(self._state, self._node.ref.key, self._options(), self._cluster_name, self._replacements)
 
     def _options(self) -> DrainOptions:
         return DrainOptions(

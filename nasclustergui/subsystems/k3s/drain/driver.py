@@ -9,6 +9,7 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
@@ -20,6 +21,7 @@ from nasclustergui.subsystems.k3s.driver import UnchangedTimer, client_for_step,
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState, ObjectRef, Workload
 from nasclustergui.subsystems.k3s.queries import get_object
+from nasclustergui.subsystems.k3s.replacements import check_replacements
 from nasclustergui.subsystems.k3s.scheduling import is_static_or_daemon_pod
 
 WAIT_SECONDS = 600.0
@@ -30,6 +32,17 @@ _EVICT = (*KUBECTL, "create", "--raw")
 class _PendingWork(NamedTuple):
     text: str
     is_fault: bool = False
+
+
+def require_replaceable(manager: K3sManager, step: Step, job: Job) -> None:
+    """Raise PlanOutdated if a ready pod that is to be evicted could not be created again."""
+    state = manager.read_once(job)
+    node_name = step.driver_args["node"]
+    check = check_replacements(manager, state, frozenset({node_name}), job)
+    for pod in state.pods_on(node_name):
+        if pod.is_serving and pod.uid in step.driver_args["evicted"].split() and (obstacle := check.obstacle_for(pod)):
+            hint = _("Remove the cause, or drain the node on the K3s page and leave such pods on it.")
+            raise PlanOutdated(f"{pod.ref.full_name}: {obstacle}", hint=hint)
 
 
 def evict(manager: K3sManager, node: str, command: Command, job: Job) -> Result:
@@ -81,10 +94,11 @@ def _missing_replacements(state: K3sState, step: Step) -> _PendingWork | None:
     for key, expected in json.loads(step.driver_args["ready"]):
         workload = state.objects.get(ObjectRef.from_key(key))
         if isinstance(workload, Workload) and state.serving_count(workload) < min(expected, workload.desired_count):
-            diagnoses = [diagnose(state, pod) for pod in state.pods_of(workload) if not pod.terminating]
+            pods = [pod for pod in state.pods_of(workload) if not pod.terminating]
+            diagnoses = (diagnose(state, pod) for pod in pods if not pod.is_serving)
             faults = [diagnosis.explanation for diagnosis in diagnoses if diagnosis.is_fault]
             text = _("{object} has too few ready pods.").format(object=workload.ref.kind_and_name)
-            return _PendingWork(join_sentences(text, *faults[:1]), is_fault=len(diagnoses) - len(faults) < expected)
+            return _PendingWork(join_sentences(text, *faults[:1]), is_fault=len(pods) - len(faults) < expected)
     return None
 
 
@@ -95,6 +109,7 @@ def verify_cordoned(manager: K3sManager, condition: Postcondition, job: Job) -> 
     return _("Another user or a controller has changed the object in the meantime.")
 
 
+PRECONDITIONS = {"replaceable": require_replaceable}
 COMMAND_RUNNERS = {_EVICT: evict}
 TASK_WAITERS = {"drained": wait_until_drained}
 VERIFIERS = {"cordoned": verify_cordoned}

@@ -10,6 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.k3s.diagnosis import diagnose_pod
 from nasclustergui.subsystems.k3s.model import K3sState, Kind, KubeNode, ObjectRef, Pod, PodPhase
+from nasclustergui.subsystems.k3s.replacements import NOT_CHECKED, ReplacementCheck
 from nasclustergui.subsystems.k3s.scheduling import (
     SchedulerSimulation,
     describe_eviction_risk,
@@ -85,9 +86,11 @@ class PodDrainForecast(NamedTuple):
         )
 
 
-def forecast_drain(state: K3sState, node: KubeNode, options: DrainOptions) -> list[PodDrainForecast]:
+def forecast_drain(
+    state: K3sState, node: KubeNode, options: DrainOptions, replacements: ReplacementCheck = NOT_CHECKED
+) -> list[PodDrainForecast]:
     """Return the fates of the node's unfinished pods, the worst first."""
-    forecast = _DrainForecast(state, node, options)
+    forecast = _DrainForecast(state, node, options, replacements)
     fates = [forecast.fate_of(pod) for pod in state.pods_on(node.name) if not pod.is_finished]
     return sorted(fates, key=lambda entry: list(DrainOutcome).index(entry.outcome))
 
@@ -97,9 +100,10 @@ def is_starting_elsewhere(pod: Pod, node_name: str) -> bool:
 
 
 class _DrainForecast:
-    def __init__(self, state: K3sState, node: KubeNode, options: DrainOptions) -> None:
+    def __init__(self, state: K3sState, node: KubeNode, options: DrainOptions, replacements: ReplacementCheck) -> None:
         self._state = state
         self._options = options
+        self._replacements = replacements
         self._scheduler = SchedulerSimulation(state, offline_nodes=[node.name])
         self._starting = [pod for pod in state.pods if is_starting_elsewhere(pod, node.name)]
         self._spent_disruptions: Counter[ObjectRef] = Counter()  # by budget, for pods that do not come back
@@ -111,7 +115,12 @@ class _DrainForecast:
             )
         if pod.terminating:
             return PodDrainForecast(pod, DrainOutcome.IGNORED, _("The pod is already terminating."))
-        obstacle = pinned_to_node_reason(self._state, pod) or self._budget_obstacle(pod) or self._unconfirmed_loss(pod)
+        obstacle = (
+            pinned_to_node_reason(self._state, pod)
+            or self._replacement_obstacle(pod)
+            or self._budget_obstacle(pod)
+            or self._unconfirmed_loss(pod)
+        )
         if obstacle:
             return PodDrainForecast(
                 pod, DrainOutcome.STAYS_ON_NODE if self._options.only_movable else DrainOutcome.BLOCKS_DRAIN, obstacle
@@ -142,6 +151,9 @@ class _DrainForecast:
             budget.ref for budget in self._state.disruption_budgets if pod.ready and budget.covers(pod)
         )
         return stopped
+
+    def _replacement_obstacle(self, pod: Pod) -> str:
+        return self._replacements.obstacle_for(pod) if pod.is_serving else ""
 
     def _budget_obstacle(self, pod: Pod) -> str:
         budgets = [budget for budget in self._state.disruption_budgets if budget.covers(pod)]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
@@ -20,6 +21,7 @@ from nasclustergui.subsystems.k3s.drain.fates import (
     is_starting_elsewhere,
 )
 from nasclustergui.subsystems.k3s.model import K3sState, KubeNode, group_by
+from nasclustergui.subsystems.k3s.replacements import NOT_CHECKED, ReplacementCheck
 
 
 class DrainBlocked(InvalidInput):
@@ -63,10 +65,15 @@ def plan_uncordon(state: K3sState, key: str, cluster: str) -> Plan:
 
 
 @rebuildable_from_fresh_state
-def plan_drain(state: K3sState, key: str, options: DrainOptions, cluster: str) -> Plan:
-    """Cordon the node, evict its pods and wait for their replacements. Raises DrainBlocked if a pod blocks that."""
+def plan_drain(
+    state: K3sState, key: str, options: DrainOptions, cluster: str, replacements: ReplacementCheck = NOT_CHECKED
+) -> Plan:
+    """Cordon the node, evict its pods and wait for their replacements. Raises DrainBlocked if a pod blocks that.
+
+    Without `replacements`, the first step checks that the pods can be created again.
+    """
     node = require_node(state, key)
-    fates = forecast_drain(state, node, options)
+    fates = forecast_drain(state, node, options, replacements)
     if blocking := [
         f"{entry.pod.ref.full_name}: {entry.reason}" for entry in fates if entry.outcome is DrainOutcome.BLOCKS_DRAIN
     ]:
@@ -83,6 +90,9 @@ def plan_drain(state: K3sState, key: str, options: DrainOptions, cluster: str) -
         if left := [entry.pod.ref.full_name for entry in fates if entry.outcome is DrainOutcome.STAYS_ON_NODE]:
             text = join_sentences(text, _("Still on the node: {pods}.").format(pods=summarize_names(left)))
         raise AlreadyInEffect(text)
+    if evicted and node.name not in replacements.node_names:
+        args = {"node": node.name, "evicted": " ".join(entry.pod.uid for entry in evicted)}
+        steps[0] = replace(steps[0], precondition="replaceable", driver_args={**steps[0].driver_args, **args})
     steps.append(_wait_step(state, node, fates, options))
     return Plan(
         title=_("Drain {node}").format(node=node.display_name),

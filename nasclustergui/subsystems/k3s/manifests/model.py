@@ -129,6 +129,13 @@ class ObjectChange:
         return self.yaml_change.diff() if self.yaml_change else ()
 
 
+class CutOffService(NamedTuple):
+    """A service that selects ready pods now, and would select no pod afterwards."""
+
+    ref: ObjectRef
+    ready_pods: int
+
+
 @dataclass(frozen=True)
 class ApplyPreview:
     """The dry run of a request on the profile node `server`, in the order in which the objects are applied."""
@@ -136,6 +143,7 @@ class ApplyPreview:
     request: ApplyRequest
     server: str
     objects: tuple[ObjectChange, ...]
+    cut_off_services: tuple[CutOffService, ...] = ()
 
     @property
     def changes(self) -> tuple[ObjectChange, ...]:

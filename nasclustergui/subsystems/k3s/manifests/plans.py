@@ -95,6 +95,14 @@ def _apply_step(change: ObjectChange, server: str) -> Step:
 def _warnings(preview: ApplyPreview) -> Iterator[Consequence]:
     if any(change.deletes_claims for change in preview.changes):
         yield claim_deletion_warning()
+    for service, count in preview.cut_off_services:
+        title = _("{service} loses all its pods").format(service=service.kind_and_name)
+        text = ngettext(
+            "It selects {n} ready pod now, and none afterwards.",
+            "It selects {n} ready pods now, and none afterwards.",
+            count,
+        )
+        yield Consequence(Severity.WARN, title, text.format(n=count))
     for change in preview.changes:
         label = change.ref.kind_and_name
         if change.conflicts:

@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
 from nasclustergui.subsystems.k3s.manifests.api import ApplyApi, DryRun, UnknownKind
+from nasclustergui.subsystems.k3s.manifests.cut_off_services import read_cut_off_services
 from nasclustergui.subsystems.k3s.manifests.diff import redact_secret_values, yaml_diff
 from nasclustergui.subsystems.k3s.manifests.model import (
     CUSTOM_RESOURCE_DEFINITION,
@@ -45,7 +46,8 @@ def preview_apply(client: KubernetesClient, request: ApplyRequest, job: Job) -> 
             problems += error.problems
     if problems:
         raise InvalidManifests(sorted(problems))
-    return ApplyPreview(request, server=client.name, objects=tuple(previewer.objects))
+    cut_off = tuple(read_cut_off_services(client, previewer.dry_runs, job))
+    return ApplyPreview(request, server=client.name, objects=tuple(previewer.objects), cut_off_services=cut_off)
 
 
 def _apply_order(manifest: Manifest) -> int:
@@ -59,6 +61,7 @@ class _Previewer:
         self._namespace = namespace
         self._seen: set[tuple[str, ObjectRef]] = set()
         self.objects: list[ObjectChange] = []
+        self.dry_runs: list[DryRun] = []  # Of the objects that change
 
     def add(self, manifest: Manifest) -> None:
         try:
@@ -103,6 +106,8 @@ class _Previewer:
                 raise
             dry_run = self._api.dry_run(manifest.body, force=True)
         warnings = tuple(redact_secret_values(warning, manifest.body) for warning in dry_run.warnings)
+        if not dry_run.is_unchanged:
+            self.dry_runs.append(dry_run)
         if not dry_run.live_object:
             return replace(_creation(manifest), warnings=warnings)
         label = manifest.ref.kind_and_name

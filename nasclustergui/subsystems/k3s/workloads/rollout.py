@@ -52,7 +52,7 @@ def rollout_progress(state: K3sState, workload: Workload, raw: ApiObject) -> Rol
 def _first_fault(pods: list[Pod]) -> str:
     for pod in pods:
         diagnosis = diagnose_pod(pod)
-        if diagnosis.is_fault:
+        if diagnosis.is_fault and not pod.is_serving:
             return f"{pod.name}: {diagnosis.explanation}"
     return ""
 
