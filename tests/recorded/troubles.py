@@ -22,6 +22,7 @@ from nasclustergui.machines.details.model import (
 from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.docker.endpoints import ipvs_problem
 from nasclustergui.subsystems.etcd.model import Member, MemberAlarm
 from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskKind, TaskState, Volume, VolumeType
 from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngineStatus, ScalingState
@@ -78,6 +79,8 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
         yield description, having(cluster_scenes.healthy(), gluster=pool)
     for description, swarm in docker_troubles.TROUBLES.items():
         yield description, having(cluster_scenes.healthy(), docker=swarm)
+    no_ipvs = probe_states.probed_cluster(causes=(ipvs_problem(["node1"], ["web:8080"]),))
+    yield "the routing mesh has no IPVS", no_ipvs
     with_shares = replace(cluster_scenes.healthy(), profile=shares.PROFILE)
     for description, samba in shares.TROUBLES.items():
         yield description, having(with_shares, share=samba)

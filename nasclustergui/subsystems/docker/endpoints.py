@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from ipaddress import ip_address
@@ -82,10 +82,9 @@ def _service_endpoint(
     elif port.published and (service.running_tasks or any(item.severity is Severity.CRITICAL for item in problems)):
         binding = PortBinding(address="", published=port.published, target=port.target)
         advice = _("Check the service's log, and that UDP port 4789 is open between the nodes.")
-        probes = [
-            replace(_port_probe(endpoint, target, engine, binding), explained_by=(IPVS_PROBLEM_KEY,), advice=advice)
-            for engine in _routing_mesh_engines(state)
-        ]
+        for engine in _routing_mesh_engines(state):
+            probe = _port_probe(endpoint, target, engine, binding)
+            probes.append(replace(probe, is_lasting=True, explained_by=(IPVS_PROBLEM_KEY,), advice=advice))
     return replace(endpoint, probes=tuple(probes), unchecked_reason="" if probes else _("No task is running."))
 
 
@@ -144,14 +143,18 @@ def diagnose(
             for status in statuses
             if any(IPVS_PROBLEM_KEY in result.probe.explained_by for result in status.failed_results)
         )
-        text = _("The kernel has no IPVS, so clients cannot reach these ports: {ports}.")
-        yield Problem(
-            key=IPVS_PROBLEM_KEY,
-            severity=Severity.CRITICAL,
-            title=_("The swarm's routing mesh does not work on {nodes}").format(nodes=summarize_names(lacking)),
-            text=text.format(ports=summarize_names(affected)),
-            advice=(_("Load the kernel module ip_vs and restart Docker, or publish the ports with mode=host."),),
-            action=Action("terminal.open", lacking[0], _("Open terminal")),
-            subject=lacking[0],
-            urgency=Urgency.SERVICE_OUTAGE,
-        )
+        yield ipvs_problem(lacking, affected)
+
+
+def ipvs_problem(nodes: Sequence[str], ports: Iterable[str]) -> Problem:
+    text = _("The kernel has no IPVS, so clients cannot reach these ports: {ports}.")
+    return Problem(
+        key=IPVS_PROBLEM_KEY,
+        severity=Severity.CRITICAL,
+        title=_("The swarm's routing mesh does not work on {nodes}").format(nodes=summarize_names(nodes)),
+        text=text.format(ports=summarize_names(ports)),
+        advice=(_("Load the kernel module ip_vs and restart Docker, or publish the ports with mode=host."),),
+        action=Action("terminal.open", nodes[0], _("Open terminal")),
+        subject=nodes[0],
+        urgency=Urgency.SERVICE_OUTAGE,
+    )

@@ -55,12 +55,13 @@ def controller_probes(state: K3sState, controller: Controller) -> tuple[Probe, .
     servers = [server.profile_node for server in state.api_servers if not server.error]
     return tuple(
         Probe(
-            "kubernetes.controller_health",
+            "network.http",
             controller.label,
-            {"port": _HEALTH_PORTS[controller]},
+            {"host": "127.0.0.1", "port": _HEALTH_PORTS[controller], "path": "/healthz", "tls": True, "method": "GET"},
             site=ProbeSite.NODE,
             node=server,
             has_fallback=True,
+            may_be_unused=True,  # The controller or its port can be turned off.
             explained_by=(f"k3s/controller/{controller}", "k3s/read"),
             advice=restart_advice(),
         )

@@ -60,6 +60,7 @@ def _api_probes(state: K3sState) -> Iterator[Probe]:
                     node=node.profile_node if node else "",
                     service="k3s/api",
                     has_fallback=True,
+                    is_lasting=True,
                     explained_by=("k3s/read",),
                 )
 
@@ -124,7 +125,7 @@ def _external_endpoint(state: K3sState, service: KubeService) -> Iterator[Endpoi
     """Yield the service's node ports and load balancer addresses, if it has any and a pod is ready behind them.
 
     Whether they are meant to work from a given place depends on the service proxy, the traffic policy and network
-    policies. So the probes name no node, and a miss counts only from where that address has been reached before.
+    policies. So a miss counts only from where that address has been reached before.
     """
     pods = list(filter(None, map(state.serving_pod_of, state.backends_of(service.ref))))
     hosts = {pod.node_name for pod in pods}
@@ -138,13 +139,16 @@ def _external_endpoint(state: K3sState, service: KubeService) -> Iterator[Endpoi
             # A load balancer's node ports are rarely used directly.
             if port.node_port and not service.external_addresses:
                 targets += ((address, port.node_port, port) for address in node_addresses)
-    target = _("Service {service} at {address}, port {port},")
+    profile_nodes = {address: node.profile_node for node in nodes for address in node.addresses}
+    target = _("Port {port} of service {service} at {address}")
     probes = tuple(
         Probe(
             UNKNOWN_PROTOCOL_PROBE,
             target.format(service=service.ref.full_name, address=address, port=number),
             port_arguments(address, number, port.number),
+            node=profile_nodes.get(address, ""),
             has_fallback=len(service.tcp_ports) > 1,
+            may_be_unused=True,
             advice=_("If its pods respond, check the firewall, the service proxy and the pod network."),
         )
         for address, number, port in targets

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
-from nasclustergui.core.probes import Probe, ProbeOutcome
+from nasclustergui.core.probes import FailureKind, Probe
 from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
 from nasclustergui.remote.kubernetes.watch import parsing_response
 from nasclustergui.remote.node import Node
@@ -86,8 +86,9 @@ def _controller_fault(manager: K3sManager, state: K3sState, job: Job) -> str:
 
 def _failing_targets(server: Node, probes: Sequence[Probe], job: Job) -> set[str]:
     observations = probe_from_node(server, probes, CONTROLLER_TIMEOUT, job)
+    pairs = zip(probes, observations, strict=True)
     return {
-        probe.target for probe, seen in zip(probes, observations, strict=True) if seen.outcome is ProbeOutcome.FAILED
+        probe.target for probe, seen in pairs if seen.failure in (FailureKind.NO_RESPONSE, FailureKind.BAD_RESPONSE)
     }
 
 

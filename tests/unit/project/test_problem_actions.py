@@ -10,6 +10,7 @@ from nasclustergui.cluster.maintenance.status import RunningMaintenance, with_ma
 from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core.events import Problem
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.docker.endpoints import ipvs_problem
 from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
 from tests.recorded.troubles import troubles
 from tests.support.monitoring_states import no_monitoring
@@ -49,6 +50,7 @@ def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.Monke
     # These two are no faults and have no button: the running maintenance, and the banner of the Alerts page.
     with_maintenance((), RunningMaintenance("node3", "node3 is rebooting", "", started_at=None, may_be_down=True))
     notification_problem(no_monitoring(), None)
+    ipvs_problem(["node1"], ["web:8080"])  # Its sample cluster holds it ready-made.
     missing = []
     for path, name, call in calls():
         lines = range(call.lineno, (call.end_lineno or call.lineno) + 1)

@@ -5,14 +5,16 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 from itertools import combinations
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import pytest
 
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, minimal_sets
 from nasclustergui.core.job import Job
+from nasclustergui.subsystems.k3s import reboot
 from nasclustergui.subsystems.k3s.model import ApiServer, K3sState, Kind, KubeObject, NodeStatus, ObjectRef, PodPhase
+from nasclustergui.subsystems.k3s.replacements import NOT_CHECKED
 from nasclustergui.subsystems.k3s.selectors import Placement, Taint, Toleration
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from tests.support.k3s import budget, cluster, deployment, local_claim, node, office, pod, selector
@@ -123,7 +125,8 @@ def test_losing_more_is_never_milder_and_critical_sets_agree(seed: int) -> None:
     ],
 )
 def test_reboot_check_of_budgets_and_empty_dirs(objects: list[KubeObject], expected: list[tuple[Harm, bool]]) -> None:
-    effects = K3S.check_reboot(cluster(*objects), Mock(), Mock(), frozenset({"node2"}), Job("test"))
+    with patch.object(reboot, "check_replacements", return_value=NOT_CHECKED):
+        effects = list(K3S.check_reboot(cluster(*objects), Mock(), Mock(), frozenset({"node2"}), Job("test")))
     assert [(effect.harm, effect.temporary) for effect in effects] == expected
 
 
