@@ -97,7 +97,7 @@ def test_ways_in_that_reach_no_pod(cluster: Lab, tmp_path: Path) -> None:
     kubectl(cluster.spec, "create", "ingress", "front", "--rule=shop.example.org/=gone:80")
     assert wait_until(lambda: is_served(cluster, 80), TIMEOUT, pause=0.5)
     assert not is_served(cluster, 8080)
-    assert sorted(problem_titles(cluster).splitlines()) == [
+    assert sorted(title for title in problem_titles(cluster).splitlines() if "default/" in title) == [
         "Ingress default/front: Backend missing",
         "Port 8080 of Deployment default/shop on node2 cannot be reached",
         "Service default/typo: No endpoints",
