@@ -193,11 +193,13 @@ def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(cluster: Lab, ru
 def test_fault_of_one_node_is_named_and_forbids_the_reboot_of_another(
     cluster: Lab, inject: str, undo: str, title: str
 ) -> None:
+    # While smb.conf is invalid, CTDB checks the directories in its cached copy, which may name a deleted share.
+    cluster.exec(2, "ctdb", "event", "run", "60", "legacy", "monitor", timeout=90, check=False)
     with fault(cluster, 2, inject, undo=undo):
         assert wait_until(lambda: not works(smb(cluster, "team", f"{PUT} refused")), 60, pause=2)
         assert any(title in found for found in problem_titles(cluster))
         status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node1")
-        assert status != Exit.OK
+        assert status != Exit.OK, answer + cluster.sh(1, "ctdb status; ctdb ip all").stdout
         assert "node2" in answer
     wait_for_ctdb(cluster.spec)
 
