@@ -163,6 +163,8 @@ def test_growing_a_full_volume_hides_no_files(cluster: Lab, through_application:
     for node in (1, 2, 3):
         used = f"$(($(df --output=iused /srv/{name}2 | tail -1) + 1))"
         cluster.sh(node, f"mount -o remount,size=900m,nr_inodes={used} /srv/{name}2")
+        # With one inode left, a brick creates a file but cannot set its attributes, which hides the real one.
+        cluster.sh(node, f"touch /srv/{name}2/filler1 /srv/{name}2/filler2", check=False)
     if through_application:
         run(cluster, "gluster", "volume", "add-brick", name, *sets[2], "--rebalance", "--yes")
     else:
