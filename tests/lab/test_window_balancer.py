@@ -162,11 +162,14 @@ def test_statistics_chart_client_requests(app: App, cluster: Lab, output: Path) 
     assert shown.detail is not None
     series = next(iter(shown.detail.statistics.charts)).lines[0].series
     app.wait(lambda: len(series), "two readings")
+
+    def charted() -> int:
+        """Each reload has left a gap, since it resets the count of the probes' requests."""
+        return round(float(np.nansum(series.values[1:] * np.diff(series.times))))
+
+    before = charted()
     cluster.exec(3, "bash", "-c", SEND_REQUESTS)
-
-    def charted() -> float:
-        return float((series.values[1:] * np.diff(series.times)).sum())
-
-    app.wait(lambda: round(charted()) == 100, "the requests in the chart")
+    app.wait(lambda: charted() >= before + 100, "the requests in the chart")
+    assert charted() < before + 200  # The probes add a few.
     assert "connections" in shown.detail.hosts_card.values_by_name()["node1"]
     app.frame.grab().save(str(output / "balancer-lab-statistics.png"))
