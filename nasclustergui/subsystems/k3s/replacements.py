@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
@@ -24,7 +24,17 @@ from nasclustergui.subsystems.k3s.queries import get_if_exists
 from nasclustergui.subsystems.k3s.scheduling import movable_pods
 
 if TYPE_CHECKING:
-    from nasclustergui.subsystems.k3s.manager import K3sManager
+    from nasclustergui.subsystem import Cluster
+
+
+class K3sAccess(Protocol):
+    """The parts of the manager that the check needs."""
+
+    @property
+    def cluster(self) -> Cluster: ...
+
+    def find_ready_client(self, job: Job) -> KubernetesClient: ...
+
 
 CONTROLLER_TIMEOUT = 10.0
 ADMISSION_TIMEOUT = 45.0  # An admission webhook may take 30 s.
@@ -53,7 +63,7 @@ class ReplacementCheck:
 NOT_CHECKED = ReplacementCheck()
 
 
-def check_replacements(manager: K3sManager, state: K3sState, node_names: frozenset[str], job: Job) -> ReplacementCheck:
+def check_replacements(manager: K3sAccess, state: K3sState, node_names: frozenset[str], job: Job) -> ReplacementCheck:
     """Ask the controllers whether they work, and create one pod of each workload in a dry run. Raises NasError."""
     pods = {
         pod.owner: pod
@@ -70,7 +80,7 @@ def check_replacements(manager: K3sManager, state: K3sState, node_names: frozens
     return ReplacementCheck(node_names, {ObjectRef.from_key(key): text for key, text in obstacles.items() if text})
 
 
-def _controller_fault(manager: K3sManager, state: K3sState, job: Job) -> str:
+def _controller_fault(manager: K3sAccess, state: K3sState, job: Job) -> str:
     """Return why no pod would be replaced at all. One server with a working controller suffices."""
     for stalled in state.stalled_controllers:
         return join_sentences(stalled.title, stalled.evidence)
