@@ -2,9 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
 from nasclustergui.core.command import Command, Result, Secret
-from nasclustergui.core.errors import UnexpectedOutput
+from nasclustergui.core.errors import NotRecorded, UnexpectedOutput
 from nasclustergui.core.i18n import _
+
+if TYPE_CHECKING:
+    from nasclustergui.core.job import Job
+    from nasclustergui.remote.node import Node
 
 
 def shell(
@@ -12,6 +20,21 @@ def shell(
 ) -> Command:
     """Return a command that runs the script with `sh`, passing `args` as $1, $2 and so on."""
     return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin, stdin_secret=secret)
+
+
+def run_revised_script(node: Node, command: Command, job: Job, *, earlier_digests: Sequence[str]) -> Result:
+    """Run a `shell` command whose script has changed since a release.
+
+    A recording stores each result under the digest of its script. `earlier_digests` are those of the released scripts,
+    whose output the caller must still understand.
+    """
+    try:
+        return node.run(command, job)
+    except NotRecorded:
+        if not earlier_digests:
+            raise
+    argv = ("sh", "-c", f"<{earlier_digests[0]}>", *command.argv[3:])
+    return run_revised_script(node, replace(command, argv=argv), job, earlier_digests=earlier_digests[1:])
 
 
 def unexpected_output_error(node: str, result: Result, hint: str = "") -> UnexpectedOutput:

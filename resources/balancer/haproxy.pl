@@ -94,11 +94,11 @@ sub connect_to {
 }
 
 # Send a line to the first stats socket that accepts a connection. Return the reply, or "" after a timeout.
-my (@sockets, $socket_used, $has_timed_out);
+my (@sockets, $socket_used);
 sub send_command {
     my ($line) = @_;
     @sockets = (stats_sockets(haproxy->{text}), { address => "/run/haproxy/admin.sock", admin => 1 }) unless @sockets;
-    local $SIG{ALRM} = sub { $has_timed_out = 1; die };
+    local $SIG{ALRM} = sub { die };
     local $SIG{PIPE} = "IGNORE";
     alarm 3;
     my $answer = eval {

@@ -9,12 +9,13 @@ from functools import partial
 
 from nasclustergui.core.clock import collect_response_timestamps, wall_time
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import NasError, NotRecorded
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.details import parse, scripts
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.joining.read import measure_clock
+from nasclustergui.machines.scripts import run_revised_script
 from nasclustergui.remote.node import Node, Nodes
 
 UPDATES_MAX_AGE = 900.0  # seconds; apt uses seconds of CPU time, and its lists only change once a day
@@ -82,17 +83,11 @@ class MachineInspector:
 
 
 def _query_facts(node: Node, job: Job) -> Result:
-    try:
-        return node.run(scripts.FACTS, job)
-    except NotRecorded:
-        return node.run(scripts.LEGACY_FACTS_RECORDING_KEY, job)
+    return run_revised_script(node, scripts.FACTS, job, earlier_digests=scripts.EARLIER_FACTS_DIGESTS)
 
 
 def _query_updates(node: Node, job: Job) -> Result:
-    try:
-        return node.run(scripts.UPDATES, job)
-    except NotRecorded:
-        return node.run(scripts.LEGACY_UPDATES_RECORDING_KEY, job)
+    return run_revised_script(node, scripts.UPDATES, job, earlier_digests=scripts.EARLIER_UPDATES_DIGESTS)
 
 
 def _error_fields(part: str, message: str, hint: str) -> dict[str, str]:

@@ -7,7 +7,6 @@ that the command before it succeeded. It must be printed inside `guard`, which d
 
 from __future__ import annotations
 
-from nasclustergui.core.command import Command
 from nasclustergui.machines.scripts import shell
 
 _PREAMBLE = r"""LC_ALL=C; export LC_ALL
@@ -129,6 +128,5 @@ s end
 FACTS = shell(FACTS_SCRIPT, timeout=45.0)  # seconds; each section has its own shorter timeout
 SMART = shell(SMART_SCRIPT, timeout=240.0)  # an unresponsive disk takes 13 s
 UPDATES = shell(UPDATES_SCRIPT, timeout=75.0)
-# Older recordings store the outputs under the digests of the scripts that were used at the time.
-LEGACY_FACTS_RECORDING_KEY = Command(("sh", "-c", "<3ffdbcbe3bca3cbc>", "sh"))
-LEGACY_UPDATES_RECORDING_KEY = Command(("sh", "-c", "<b25f1b135acbab42>", "sh"))
+EARLIER_FACTS_DIGESTS = ("3ffdbcbe3bca3cbc",)
+EARLIER_UPDATES_DIGESTS = ("b25f1b135acbab42",)
