@@ -7,6 +7,7 @@ my ($previous_stamp, $fresh) = @ARGV;
 my $state_dir = "/var/lib/nascluster/haproxy";
 my $MAX_CERTIFICATES = 500;
 my $MAX_BASELINE_PATHS = 200;
+my $SOCKET_TIMEOUT = 3;    # seconds, as in send_command
 
 # keepalived dumps its state as JSON on signal 36, if it handles that signal.
 # This takes a moment and is logged, so a dump is reused for a minute.
@@ -23,7 +24,9 @@ if ($can_dump && ($fresh || !dumps_newer_than $keepalived_mtime > time - 60 ? $k
 }
 
 my $haproxy = haproxy;
+my $asked_at = time;
 my $statistics = send_command "show info;show stat -1 7 -1";
+my $has_timed_out = !$statistics && time - $asked_at >= $SOCKET_TIMEOUT;
 # Device, inode, size, mtime and ctime of each file.
 my @stats = map [ (stat)[ 0, 1, 7, 9, 10 ] ], @{ $haproxy->{files} };
 my $signature = 0;
