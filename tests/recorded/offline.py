@@ -55,6 +55,8 @@ PROFILE = Profile(
     etcd=EtcdProfile(("http://10.0.0.1:2379",)),
 )
 REAL = (Executor, PlanRun)  # Their methods take a job, but only call the drivers.
+# These take a job, but only combine the other readings.
+COMBINING = (Session.read_all, Session.read_all_with_details, Session.add_probe_results)
 NO_READERS = ("__init__", "__repr__", "wake_on_cancel")  # They may take a job, but read nothing.
 OPENED = session.open_session
 
@@ -192,8 +194,7 @@ def _command_line_modules() -> Iterator[str]:
 def _is_reader(function: FunctionType) -> bool:
     words = function.__module__.split(".")
     ours = words[0] == PACKAGE and not {"cli", "console"} & set(words)
-    whole = function in (Session.read_all, Session.read_all_with_details)  # These only combine the other readings.
-    return ours and not whole and "job" in inspect.signature(function).parameters
+    return ours and function not in COMBINING and "job" in inspect.signature(function).parameters
 
 
 def _is_generic(kind: Any) -> bool:

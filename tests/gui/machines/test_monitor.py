@@ -19,7 +19,7 @@ def test_a_seek_does_not_shorten_the_delay_after_a_node_comes_online() -> None:
     monitor.reset()
     assert monitor._delayed_poll.interval() == SEEK_DEBOUNCE_MS
     monitor._delayed_poll.stop()
-    monitor.set_state(Mock(nodes=Mock(nodes=[Mock(online=True)])))
+    monitor.set_state(Mock(nodes=Mock(nodes=[Mock(online=True)]), components_on=lambda _node: ()))
     assert monitor._delayed_poll.interval() == FIRST_POLL_DELAY_MS
     monitor.close()
 

@@ -79,7 +79,7 @@ def test_pages_are_listed_in_groups(all_services: Workspace) -> None:
         *("Client access", "Shares", "Load balancer"),
         *("Containers", "Docker Swarm", "K3s"),
         *("Configuration", "etcd", "Consul", "Service discovery", "Drift"),
-        *("Monitoring", "Metrics", "Alerts", "Logs", "Timeline", "Audit log"),
+        *("Monitoring", "Metrics", "Alerts", "Probes", "Logs", "Timeline", "Audit log"),
     ]
     assert not all_services.main_window.sidebar.add_service_button.isVisible()
 

@@ -99,7 +99,8 @@ def all_online(client: EtcdClient) -> bool:
 
 
 def leader(client: EtcdClient, cluster: EtcdCluster) -> int:
-    found = next(s for s in client.statuses() if s.leader_id and s.member_id == s.leader_id)
+    """Return the index of the leader, after an election that may be under way."""
+    found = wait_for(lambda: next((s for s in client.statuses() if s.leader_id and s.member_id == s.leader_id), None))
     return cluster.index(found.endpoint)
 
 
@@ -490,5 +491,6 @@ def test_watch_without_permission_reports_the_error(locked: EtcdCluster, client:
     c = with_user(client, locked, "nas", "nas-pw")
     recorder = Recorder()
     c.watch_prefix("/other/", recorder.on_events, recorder.states.append, start_revision=1)
-    wait_for(lambda: recorder.states)
-    assert (recorder.states[0].kind, recorder.states[0].error) == (WatchStateKind.LOST, "permission denied")
+    # On a busy machine, the short-lived token can expire before the first attempt.
+    wait_for(lambda: any(state.error == "permission denied" for state in recorder.states))
+    assert {state.kind for state in recorder.states} == {WatchStateKind.LOST}

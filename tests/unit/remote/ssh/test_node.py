@@ -272,8 +272,10 @@ class TestSudo:
     def test_cancel_kills_root_command_with_sudo(self, connect: Callable[..., SshNodes]) -> None:
         sshd = FakeSshd(sudo_password="geheim")
         node = connect(sshd, user="admin", sudo_password="geheim")["nas-1"]
-        with pytest.raises(CommandTimeout):
-            node.run(Command(("wait",), timeout=0.5))
+        job = Job("t")
+        threading.Thread(target=lambda: (wait_for(lambda: sshd.processes), job.cancel())).start()
+        with pytest.raises(Cancelled):
+            node.run(Command(("wait",), timeout=None), job)
         wait_for(lambda: sshd.ended)
         assert "sudo -k -S" in sshd.lines[-1]
         sshd.stop()

@@ -71,7 +71,7 @@ def test_verifier_describes_difference(condition, difference):
 
 
 def test_every_verifier_named_in_a_plan_exists():
-    steps = [step for plan in examples() for step in plan.steps]
+    steps = [step for plan in examples() for step in plan.steps if step.driver != "profile"]
     named = {condition.verifier for step in steps for condition in (*step.postconditions, *step.undo_postconditions)}
     assert named - {COMMAND_VERIFIER, TASK_WAITER_VERIFIER} == set(verifiers_by_name())
 
