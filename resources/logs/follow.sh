@@ -11,11 +11,13 @@
 LC_ALL=C; export LC_ALL
 journal=$1 rate=$2 cap=$3 piece=$4; shift 4
 case $(awk -W version 2>&1 </dev/null) in mawk*) w="-W interactive";; *) w=;; esac
-put='function put(t, s) { while (length(s) > '$piece') { print t "+" substr(s, 1, '$piece'); fflush();
-  s = substr(s, '$piece' + 1) } print t " " s; fflush() }'
+# Unbuffered, `print` writes the line break separately, and another writer's line could come in between.
+put='function emit(line) { printf "%s", line "\n"; fflush() }
+function put(t, s) { while (length(s) > '$piece') { emit(t "+" substr(s, 1, '$piece'));
+  s = substr(s, '$piece' + 1) } emit(t " " s) }'
 feed() {
   eval "$journal" 2>/dev/null </dev/null | awk $w -v r="$rate" "$put"'
-    function told() { if (out) { print "j!" out; fflush() } out = 0 }
+    function told() { if (out) { emit("j!" out) } out = 0 }
     { if (match($0, /"__REALTIME_TIMESTAMP":"[0-9]+/)) { q = substr($0, RSTART + 24, 10) }
       if (q != s) { told(); s = q; n = bad = 0 }
       if ($0 ~ /"PRIORITY":\[?"[0-3]"/ ? ++bad > r : ++n > r) { if (++out >= 100) told(); next }
