@@ -132,16 +132,6 @@ def _disk_cause(volume: Volume, brick: Brick) -> str:
     return causes.get(brick.disk_fault.kind, _("brick data missing on {nodes}"))
 
 
-def disk_fault_label(fault: DiskFault) -> str:
-    """Return the status of a brick with this fault, in a word or two."""
-    labels = {
-        BrickFault.DISK_ERRORS: _("Disk errors"),
-        BrickFault.NOT_MOUNTED: _("Not mounted"),
-        BrickFault.READ_ONLY: _("Read-only"),
-    }
-    return labels.get(fault.kind, _("Data missing"))
-
-
 def _disk_fault_advice(brick: Brick, fault: DiskFault) -> str:
     advice = {
         BrickFault.DISK_ERRORS: _("Replace the disk of {brick}. Restarting the brick does not help."),

@@ -10,11 +10,12 @@ from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.core.units import format_size_pair
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import NodeComponent
-from nasclustergui.subsystems.gluster.brick_health import disk_fault_label
+from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 HostedBrick = tuple[Volume, Brick]
 READING_GRACE_PERIOD = 5.0  # a status query that started before the node failed may finish this many seconds later
@@ -100,7 +101,7 @@ def _brick_component(node: str, volume: Volume, brick: Brick, indispensable: boo
         name=brick.path,
         icon="hard-drive",
         key=f"brick/{volume.name}/{brick.name}",
-        row_status=(*_brick_status(volume, brick, indispensable), ""),
+        row_status=_brick_status(volume, brick, indispensable),
         belongs_to=volume.name,
         path=brick.path,
         device=brick.device,
@@ -119,22 +120,13 @@ def _disk_error(brick: Brick) -> str:
     return brick.disk_fault.description if brick.disk_fault and brick.disk_fault.kind in faults else ""
 
 
-def _brick_status(volume: Volume, brick: Brick, indispensable: bool) -> tuple[str, str]:
-    if volume.status is not VolumeStatus.STARTED:
-        return "stopped", _("Stopped")
-    if brick.online is None:
-        return "unknown", _("Unknown")
-    if brick.disk_fault:
-        return "critical", disk_fault_label(brick.disk_fault)
-    if brick.hung:
-        return "critical", _("Not responding")
-    if brick.has_orphaned_process:
-        return "warn", _("Orphaned")
-    if not brick.online:
-        return "critical", _("Offline")
+def _brick_status(volume: Volume, brick: Brick, indispensable: bool) -> StatusBadge:
+    badge = brick_badge(brick, started=volume.status is VolumeStatus.STARTED)
+    if badge.state != "ok":
+        return badge
     if indispensable:
-        return "warn", _("No redundancy")
-    return ("busy", _("Healing")) if brick.heal_pending else ("ok", _("Online"))
+        return StatusBadge("warn", _("No redundancy"))
+    return StatusBadge("busy", _("Healing")) if brick.heal_pending else badge
 
 
 def _replacement_action(volume: Volume, brick: Brick) -> Action | None:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
-from nasclustergui.subsystems.gluster.brick_health import disk_fault_label, online_and_total_replicas
+from nasclustergui.subsystems.gluster.brick_health import online_and_total_replicas
 from nasclustergui.subsystems.gluster.full_bricks import full_bricks, sets_without_space
 from nasclustergui.subsystems.gluster.heal.model import has_redundancy
 from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
@@ -125,25 +125,6 @@ def brick_set_badge(volume: Volume, health: BrickSetHealth) -> StatusBadge:
     if health.heal_pending:
         return StatusBadge("busy", _("Healing"))
     return _unknown_backlog_badge(volume, [volume.brick_sets[health.number]]) or StatusBadge("ok", _("Healthy"))
-
-
-def brick_badge(brick: Brick, started: bool) -> StatusBadge:
-    """Return a brick's badge. Bricks of a stopped volume are shown as stopped rather than offline."""
-    if not started:
-        return StatusBadge("stopped", _("Stopped"))
-    if brick.online is None:
-        return StatusBadge("unknown", _("Unknown"))
-    if brick.disk_fault:
-        return StatusBadge("critical", disk_fault_label(brick.disk_fault))
-    if brick.hung:
-        return StatusBadge("critical", _("Not responding"))
-    if brick.has_orphaned_process:
-        return StatusBadge("warn", _("Orphaned"))
-    if not brick.online:
-        return StatusBadge("critical", _("Offline"))
-    if brick.split_brain_count:
-        return StatusBadge("critical", _("Split-brain"))
-    return StatusBadge("ok", _("Online"))
 
 
 def removal_badge(volume: Volume, brick: Brick) -> StatusBadge | None:

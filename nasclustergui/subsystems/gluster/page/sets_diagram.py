@@ -10,9 +10,9 @@ from PySide6.QtWidgets import QToolTip, QWidget
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_count
+from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.model import Brick, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.labels import (
-    brick_badge,
     brick_set_badge,
     brick_set_health,
     brick_set_outlook_text,

@@ -6,8 +6,9 @@ from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QBoxLayout
 
 from nasclustergui.subsystems.gluster.actions import VolumeAction, has_failed_disk, volume_actions
+from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.model import Brick, VolumeStatus
-from nasclustergui.subsystems.gluster.page import labels, volume_facts
+from nasclustergui.subsystems.gluster.page import volume_facts
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.page.volume_rows import displayed_volume_badge
 from nasclustergui.ui.pages.detail_page import DetailsPane
@@ -73,9 +74,7 @@ class VolumeDetailsPane(DetailsPane):
             ]
         else:
             is_stale = started and view.stale_label
-            badge = (
-                StatusBadge(DisplayState.STALE, view.stale_label) if is_stale else labels.brick_badge(brick, started)
-            )
+            badge = StatusBadge(DisplayState.STALE, view.stale_label) if is_stale else brick_badge(brick, started)
             columns = volume_facts.brick_fact_columns(brick)
         self.set_title(volume.name if brick is None else brick.name, badge.state, badge.label)
         self.banner.show_volume(view)

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, language, ngettext
 from nasclustergui.core.units import DASH, format_count, format_percent, format_size, format_size_pair, short_time
+from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page import labels
 from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled
@@ -193,7 +194,7 @@ def _brick_row(volume: Volume, brick: Brick, health: labels.BrickSetHealth | Non
         total = known.size
         free = known.free
         is_stale = True
-    badge = labels.brick_badge(brick, started)
+    badge = brick_badge(brick, started)
     if badge.state == "ok":
         badge = labels.removal_badge(volume, brick) or badge
     if context.stale_label and started:

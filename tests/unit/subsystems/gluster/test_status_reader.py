@@ -13,12 +13,12 @@ from nasclustergui.core.events import Action
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import status_reader
 from nasclustergui.subsystems.gluster.assemble import merge_status
+from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickSpace, parse_node_sample
 from nasclustergui.subsystems.gluster.commands.status import BrickProcesses
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.page.labels import brick_badge
 from nasclustergui.subsystems.gluster.status_reader import StatusReader, StatusReading
 from tests.recorded.fake_gluster import FOLDER, FakeNodes, make_response, ok, recorded
 

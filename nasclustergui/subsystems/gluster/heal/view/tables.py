@@ -13,6 +13,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_duration, short_time
+from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.heal.model import (
     BrickRole,
     CrawlStatistics,
@@ -29,7 +30,7 @@ from nasclustergui.subsystems.gluster.heal.read import read_crawl_statistics, re
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import brick_badge, brick_set_type_label
+from nasclustergui.subsystems.gluster.page.labels import brick_set_type_label
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
 from nasclustergui.subsystems.gluster.self_heal import is_heal_daemon_disabled
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
