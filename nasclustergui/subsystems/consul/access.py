@@ -7,8 +7,8 @@ from http import HTTPStatus
 from nasclustergui.core.job import Job
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.errors import ConsulError, is_missing_endpoint
+from nasclustergui.remote.consul.kv_format import translate_parse_errors
 from nasclustergui.subsystems.consul.model import AclResource, TokenAccess
-from nasclustergui.subsystems.consul.parse import translate_parse_errors
 
 AUTHORIZE_PATH = "/v1/internal/acl/authorize"  # Undocumented; Consul's web UI uses it.
 GLOBAL_MANAGEMENT_POLICY = "00000000-0000-0000-0000-000000000001"

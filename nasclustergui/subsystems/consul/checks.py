@@ -12,8 +12,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.stored import stored_as
 from nasclustergui.remote.consul.errors import AgentUnavailable
+from nasclustergui.remote.consul.kv_format import translate_parse_errors
 from nasclustergui.subsystems.consul.model import CheckStatus
-from nasclustergui.subsystems.consul.parse import translate_parse_errors
 from nasclustergui.subsystems.consul.planning import find_instance, require_leader
 from nasclustergui.subsystems.consul.read import read_agent_checks
 from nasclustergui.subsystems.consul.services.registration import instance_fingerprint

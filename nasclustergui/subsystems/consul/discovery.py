@@ -52,8 +52,8 @@ def find_gaps(state: ConsulState | None, inventory: DaemonInventory) -> Iterator
 def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     """Needs no token. Only servers are neighbours, since a datacenter's clients may be any machines."""
     from nasclustergui.remote.consul.connect import anonymous_client
+    from nasclustergui.remote.consul.kv_format import translate_parse_errors
     from nasclustergui.subsystems.consul.agent_config import connection_profile, read_agent_settings
-    from nasclustergui.subsystems.consul.parse import translate_parse_errors
 
     found = (read_agent_settings(node, daemon.pid, job) for daemon in scan.daemons_of(CONSUL.id))
     if (configured := next((settings for settings in found if settings is not None), None)) is None:

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
 from nasclustergui.core.ip_addresses import join_host_port
-from nasclustergui.remote.consul.agent import unexpected_response_error
 from nasclustergui.subsystems.consul.model import (
     DEFAULT_GOSSIP_PORT,
     NODE_MAINTENANCE_CHECK,
@@ -36,15 +34,6 @@ _URL_PARAMETER = re.compile(r"([?&][\w.-]+=)[^&\s\"]*[^&\s\":]")
 class Catalog(NamedTuple):
     nodes: tuple[ConsulNode, ...] = ()
     instances: tuple[ConsulInstance, ...] = ()
-
-
-@contextmanager
-def translate_parse_errors() -> Iterator[None]:
-    """Report a response of the wrong shape as UnexpectedOutput."""
-    try:
-        yield
-    except (LookupError, TypeError, ValueError, AttributeError) as error:
-        raise unexpected_response_error(error) from error
 
 
 def parse_check(entry: JsonObject, *, is_current: bool = True) -> ConsulCheck:

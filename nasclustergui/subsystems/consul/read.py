@@ -14,6 +14,7 @@ from nasclustergui.core.ip_addresses import host_of
 from nasclustergui.core.job import Job
 from nasclustergui.remote.consul.client import PROBE_TIMEOUT, ConsulClient, QueryParameters, combined_error
 from nasclustergui.remote.consul.errors import AgentUnavailable, ConsulError, NoLeader
+from nasclustergui.remote.consul.kv_format import translate_parse_errors
 from nasclustergui.subsystems.consul import parse
 from nasclustergui.subsystems.consul.access import read_token_access
 from nasclustergui.subsystems.consul.catalog import CatalogReader
@@ -39,7 +40,7 @@ class DatacenterReader:
 
     def read(self, job: Job) -> ConsulState:
         """Raises NasError or Cancelled. A datacenter without a leader still has a state."""
-        with parse.translate_parse_errors():
+        with translate_parse_errors():
             agent_name, leader = select_agent(self._client, job)
             try:
                 return self._read(agent_name, leader, job)
@@ -120,7 +121,7 @@ def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[
     query = {"dc": datacenter, "recurse": True, "stale": not client.read_leader_address(job)}
     response = client.request("GET", "/v1/kv/", job, query=query, allowed_statuses=(HTTPStatus.NOT_FOUND,))
     locks: dict[str, list[str]] = {}
-    with parse.translate_parse_errors():
+    with translate_parse_errors():
         for entry in response.json() if response.status == HTTPStatus.OK else ():
             if session_id := entry.get("Session"):
                 locks.setdefault(session_id, []).append(entry["Key"])
@@ -130,25 +131,25 @@ def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[
 def read_agent_checks(agent: ConsulClient, job: Job, *, only_failing: bool = False) -> list[ConsulCheck]:
     """Return an agent's own checks, whose output is newer than the catalog's."""
     query = {"filter": 'Status != "passing"'} if only_failing else None
-    with parse.translate_parse_errors():
+    with translate_parse_errors():
         entries = agent.request("GET", "/v1/agent/checks", job, query=query, timeout_seconds=PROBE_TIMEOUT).json()
         return [parse.parse_check(entry) for entry in entries.values()]
 
 
 def read_agent_service_ids(agent: ConsulClient, job: Job) -> set[str]:
-    with parse.translate_parse_errors():
+    with translate_parse_errors():
         return set(agent.request("GET", "/v1/agent/services", job, timeout_seconds=PROBE_TIMEOUT).json())
 
 
 def read_catalog_service_ids(agent: ConsulClient, node: str, job: Job) -> set[str]:
-    with parse.translate_parse_errors():
+    with translate_parse_errors():
         entry = agent.request("GET", f"/v1/catalog/node/{node}", job, timeout_seconds=PROBE_TIMEOUT).json()
         return set((entry or {}).get("Services") or ())
 
 
 def read_raft_indexes(client: ConsulClient, job: Job) -> dict[str, int]:
     """Return the index of the last entry that each server has stored, by its address. They can be 2 s old."""
-    with parse.translate_parse_errors():
+    with translate_parse_errors():
         return {server["Address"]: int(server["LastIndex"]) for server in _read_autopilot(client, job, {})}
 
 

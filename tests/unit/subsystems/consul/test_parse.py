@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from nasclustergui.core.errors import UnexpectedOutput
-from nasclustergui.subsystems.consul.parse import parse_catalog, translate_parse_errors
+from nasclustergui.remote.consul.kv_format import translate_parse_errors
+from nasclustergui.subsystems.consul.parse import parse_catalog
 
 NODE = {"Node": "node1", "Address": "10.0.0.1", "Services": [{"ID": "smb", "Service": "smb", "Tags": None}]}
 
