@@ -51,6 +51,7 @@ class RebuildTarget:
         unreachable: The names of the other nodes that do not respond.
         blank_disks: The devices of the machine that the user has given up to be formatted.
         is_resumed: Whether an earlier run has started and not finished.
+        pool_uuid: See `RebuildSteps.pool_uuid`.
     """
 
     former: NodeIdentity
@@ -59,6 +60,7 @@ class RebuildTarget:
     unreachable: tuple[str, ...] = ()
     blank_disks: tuple[str, ...] = ()
     is_resumed: bool = False
+    pool_uuid: str = ""
 
     @property
     def is_replacement(self) -> bool:
@@ -118,6 +120,7 @@ class RebuildSteps:
         used_disks: Those of the target's `blank_disks` that the steps format. Later subsystems are not offered them.
         is_preliminary: The packages and steps only make the machine's disks readable. They run as a plan of their own,
             and then everything is read again.
+        pool_uuid: The UUID that the machine will have in the GlusterFS pool. Later subsystems find it in the target.
     """
 
     stage: RebuildStage = RebuildStage.SERVICES
@@ -129,6 +132,7 @@ class RebuildSteps:
     left_out: tuple[Problem, ...] = ()
     used_disks: tuple[str, ...] = ()
     is_preliminary: bool = False
+    pool_uuid: str = ""
 
     @staticmethod
     def combine(stage: RebuildStage, parts: Sequence[RebuildSteps]) -> RebuildSteps:

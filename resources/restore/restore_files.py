@@ -38,7 +38,7 @@ class Entry(NamedTuple):
         kind = KINDS.get(stat.S_IFMT(status.st_mode), "special")
         size = status.st_size if kind == "file" else 0
         modified = status.st_mtime_ns // 10**9
-        return cls(path, kind, size, modified, stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid)
+        return cls(path, kind, size, modified, mode=stat.S_IMODE(status.st_mode), uid=status.st_uid, gid=status.st_gid)
 
     @property
     def is_restorable(self) -> bool:

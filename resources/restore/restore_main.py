@@ -15,6 +15,7 @@ from itertools import count, islice
 from pathlib import Path
 from typing import Any
 
+from nascluster_backup.isolation import SEARCH_PATH
 from restore_files import Entry, Failure, descriptor_path, find_entry, open_directory, read_directory
 from restore_mounts import RUN_DIRECTORY, mounted
 from restore_placing import Manifest, Placer, require_folders_above, staging_area
@@ -250,7 +251,7 @@ def terminate(number: int, _frame: object) -> None:
 def main() -> None:
     command = sys.argv[1]
     request = json.loads(sys.argv[2])
-    os.environ["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    os.environ["PATH"] = SEARCH_PATH
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, terminate)
     result = answer_restore(request) if command == "restore" else answer(command, request)

@@ -10,13 +10,13 @@ import subprocess
 import tempfile
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
-from datetime import datetime
 from itertools import islice
 from pathlib import Path
 from typing import IO, Any
 
+from nascluster_backup.isolation import child_process, last_output
+from nascluster_backup.restic_syntax import escape_pattern, parse_time
 from restore_files import Entry, Failure
-from restore_mounts import child_process, last_output
 
 RUNNER = "/usr/local/sbin/nascluster-backup"
 RESTIC_KINDS = {"dir": "folder", "file": "file", "symlink": "link", "socket": "socket"}
@@ -47,17 +47,9 @@ def damage_failure(cause: str, paths: set[str]) -> Failure:
     return Failure(cause, str(len(paths)), "\n".join(f"/{as_in_json(path)}" for path in sorted(paths)))
 
 
-def literal_pattern(path: str) -> str:
-    return re.sub(r"[\\*?\[\]]", r"\\\g<0>", path)
-
-
 def as_in_json(path: str) -> str:
     """Return a path as restic prints it in JSON, where each byte that is not valid UTF-8 is lost."""
     return re.sub("[\udc80-\udcff]", REPLACEMENT_CHARACTER, path)
-
-
-def parse_time(text: str) -> int:
-    return int(datetime.fromisoformat(re.sub(r"\.\d+", "", text).replace("Z", "+00:00")).timestamp())
 
 
 def entry_of_node(path: str, node: dict[str, Any]) -> Entry:
@@ -65,11 +57,11 @@ def entry_of_node(path: str, node: dict[str, Any]) -> Entry:
     go_mode = node.get("mode", 0)
     mode = go_mode & 0o777 | sum(bit for go_bit, bit in GO_MODE_BITS.items() if go_mode & go_bit)
     size = node.get("size", 0) if kind == "file" else 0
-    return Entry(path, kind, size, parse_time(node["mtime"]), mode, node["uid"], node["gid"])
+    return Entry(path, kind, size, modified=parse_time(node["mtime"]), mode=mode, uid=node["uid"], gid=node["gid"])
 
 
 class BackupSource:
-    def __init__(self, job: str, volume: str, snapshot: str = "", *, skips_damaged: bool = False) -> None:
+    def __init__(self, job: str, volume: str, snapshot: str, *, skips_damaged: bool) -> None:
         self._job = job
         self._top = f"/volumes/{volume}"
         self._snapshot = snapshot
@@ -111,7 +103,7 @@ class BackupSource:
     def versions(self, path: str) -> dict[str, tuple[Entry, int]]:
         """Return the entry at this path and its ctime in each snapshot that has one, by snapshot ID."""
         absolute = self._absolute(path)
-        output = b"".join(self._lines("find", "--no-lock", "--json", "--tag=good", literal_pattern(absolute)))
+        output = b"".join(self._lines("find", "--no-lock", "--json", "--tag=good", escape_pattern(absolute)))
         return {
             found["snapshot"]: (entry_of_node(path, node), parse_time(node["ctime"]))
             for found in json.loads(output)
@@ -144,8 +136,8 @@ class BackupSource:
 
     def _restore(self, paths: Sequence[str], target: str, report: Callable[[int], None]) -> None:
         arguments = ["restore", self._snapshot, "--quiet", f"--target={target}"]
-        arguments += [f"--include={literal_pattern(self._absolute(path))}" for path in paths]
-        arguments += [f"--include=!{literal_pattern(self._absolute(path))}" for path in self.damaged]
+        arguments += [f"--include={escape_pattern(self._absolute(path))}" for path in paths]
+        arguments += [f"--include=!{escape_pattern(self._absolute(path))}" for path in self.damaged]
         if "sparse-files" not in self.limitations():
             arguments.append("--sparse")
         try:
@@ -175,7 +167,10 @@ class BackupSource:
     @contextmanager
     def _restic(self, arguments: Sequence[str], stdout: int) -> Iterator["subprocess.Popen[bytes]"]:
         argv = [RUNNER, "restic", self._job, *arguments]
-        with tempfile.TemporaryFile() as errors, child_process(argv, stdout, errors, stop=signal.SIGINT) as process:
+        with (
+            tempfile.TemporaryFile() as errors,
+            child_process(argv, stdout=stdout, stderr=errors, stop=signal.SIGINT) as process,
+        ):
             yield process
             status = process.wait()
             failure = ResticFailure(errors)

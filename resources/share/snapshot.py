@@ -217,6 +217,24 @@ def directories(configuration):
     return {path: outcome for result in results for path, outcome in result.items()}
 
 
+def recycle_cleaner():
+    """Return whether the timer that empties recycle bins is off, and the error of its last run."""
+    units = run_all(
+        timer="systemctl show --property=ActiveState,UnitFileState nascluster-recycle.timer",
+        service="systemctl show --property=Result,InvocationID nascluster-recycle.service",
+    )
+    for result in units.values():
+        if result["status"]:
+            return {"error": result["stderr"].strip() or "systemctl failed"}
+    properties = dict(re.findall(r"(\w+)=(.*)", units["timer"]["stdout"] + units["service"]["stdout"]))
+    data = {"is_off": (properties.get("ActiveState"), properties.get("UnitFileState")) != ("active", "enabled")}
+    if properties.get("Result", "success") != "success":
+        log = run(f"journalctl --quiet --output=cat _SYSTEMD_INVOCATION_ID={properties.get('InvocationID')}")["stdout"]
+        errors = [line for line in log.splitlines() if not re.search(r"deleted \d+ files older than", line)]
+        data["error"] = errors[-1][:300] if errors else properties["Result"]
+    return data
+
+
 def config():
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
     data["versioned_volumes"] = volumes_with_previous_versions()
@@ -237,6 +255,8 @@ def config():
         data["rejected"] = rejected_line(effective["stderr"]) if effective["status"] > 0 else None
         data["modules"] = vfs_modules(data["samba"].pop("build")["stdout"])
         data["directories"] = directories(effective["stdout"])
+        if "nascluster:recycledays" in data["samba"]["registry"]["stdout"]:
+            data["recycle_cleaner"] = recycle_cleaner()
         accounts = data["samba"]["accounts"]
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))

@@ -9,6 +9,7 @@ from functools import partial
 from statistics import median
 
 from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
+from nasclustergui.cluster.restore.driver import register_restore_driver
 from nasclustergui.cluster.restore.model import BrowserPosition, FileRestoreSpec, RestoreLocation
 from nasclustergui.cluster.restore.read import RestoreReader
 from nasclustergui.core.job import Job
@@ -63,6 +64,7 @@ def run() -> Iterator[Figure]:
 
 
 def _restore(session: Session, backup: LabJob) -> Figure:
+    register_restore_driver(session)
     reader = RestoreReader(session)
     job = Job("restore")
     (point,) = reader.backups(LOCATION, *reader.backup_jobs(LOCATION, job), job)

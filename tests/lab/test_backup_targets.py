@@ -173,6 +173,23 @@ def test_failed_drill_holds_retention_until_one_passes(lab: Lab) -> None:
     assert job.succeeds()["removed"] == 2
 
 
+def test_failed_drill_holds_retention_even_if_its_tag_is_lost(lab: Lab) -> None:
+    job = LabJob(lab, disk_target(lab), "data/docs")
+    first = job.succeeds()["snapshot"]
+    job.succeeds()
+    empty_snapshot = f"{mount_repository(job)}/snapshots/{'5' * 64}"
+    lab.exec(1, "touch", empty_snapshot)
+    tagged = job.fails_with("repository-damaged", "drill")["snapshot"]
+    lab.exec(1, "rm", empty_snapshot)
+    job.restic("forget", tagged["id"])
+    job.edit(retention={"last": 1})
+    assert job.fails_with("saved-after-failed-drill")["snapshot"]["suspect"]
+    lab.exec(1, "rm", f"/var/lib/nascluster-backup/{job.name}/damage.json")  # as on another node
+    job.fails_with("saved-after-failed-drill")
+    assert job.call("retention")["paused"]
+    assert first in job.good()
+
+
 def test_damaged_lock_is_named_and_not_waited_for(lab: Lab) -> None:
     job = LabJob(lab, disk_target(lab), "data/docs")
     lab.exec(1, "truncate", "--size=100", f"{mount_repository(job)}/locks/{'4' * 64}")

@@ -10,10 +10,17 @@ from tests.lab import inside
 from tests.lab.app import App
 from tests.lab.backup_runner import disk_target
 from tests.lab.cluster import Lab
-from tests.lab.file_restore import create_awkward_files, create_folders, damage_and_restore, describe_in_volume
+from tests.lab.file_restore import (
+    WAIT_SECONDS,
+    create_awkward_files,
+    create_folders,
+    damage_and_restore,
+    describe_in_volume,
+    over_smb,
+)
 from tests.lab.restic import copy_program, debian13_program
 from tests.lab.roots import NodeOS
-from tests.lab.services.shares import MOUNT_POINT, SHARE, VOLUME
+from tests.lab.services.shares import MOUNT_POINT, SHARE, SMB_USER, VOLUME
 from tests.lab.smb_cluster import run_app
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -38,10 +45,10 @@ def disk(cluster: Lab, password_file: Path) -> dict:
     return disk
 
 
-def add_job(lab: Lab, disk: dict, password_file: Path, *words: str) -> None:
+def add_job(lab: Lab, disk: dict, password_file: Path, *words: str, folder: str = "repository") -> None:
     if lab.spec.system is not NodeOS.HOST:
         copy_program(lab, 1, debian13_program("restic"))
-    target = ("--target", f"disk:{disk['uuid']}/repository", "--node", "node1")
+    target = ("--target", f"disk:{disk['uuid']}/{folder}", "--node", "node1")
     run_app(lab, "backup", *words, *target, "--password-file", str(password_file), "--yes")
 
 
@@ -64,6 +71,31 @@ def test_command_line_finds_and_restores_one_file(cluster: Lab, disk: dict) -> N
     assert "does not contain" in restore("files", "odd/a*", "--yes", status=2)
     assert "Restored 1 file" in restore("files", "odd/bad\udcff", "--from", point["name"], "--yes")
     assert cluster.sh(1, f"cat {MOUNT_POINT}/{SHARE}/odd/bad*\\(*").stdout == ascii("bad\udcff")
+
+
+def test_job_of_a_share_saves_only_its_folder(cluster: Lab, disk: dict, password_file: Path) -> None:
+    cluster.sh(1, f"echo text > {MOUNT_POINT}/outside")
+    add_job(cluster, disk, password_file, "create", "part", "--share", SHARE, folder="part")
+    for command in ("run", "drill"):
+        run_app(cluster, "backup", command, "part", "--yes")
+    items = json.loads(run_app(cluster, "backup", "protection", "--json"))
+    levels = {item["name"]: (item["job"], item["level"]) for item in items}
+    assert (levels[SHARE], levels[VOLUME][0]) == (("part", "proven"), "usb")
+    listing = json.loads(run_app(cluster, "restore", "list", "--volume", VOLUME, "--from=part", "--json"))
+    assert [entry["path"] for entry in listing["entries"]] == [SHARE]
+    before = describe_in_volume(cluster, VOLUME, f"{SHARE}/deleted")
+    over_smb(cluster, SHARE, "deltree deleted")
+    run_app(cluster, "restore", "files", "deleted", "--share", SHARE, "--from=part", "--yes")
+    assert describe_in_volume(cluster, VOLUME, f"{SHARE}/deleted") == before
+
+
+def test_smb_passwords_come_back_as_the_manual_says(cluster: Lab, disk: dict) -> None:
+    script = f"""nascluster-backup restic usb restore latest --tag good --include /configuration --target /root/restored
+        yes temporary | smbpasswd -s {SMB_USER}
+        sed -i /^nascluster-probe:/d /root/restored/configuration/smbpasswd
+        pdbedit --import smbpasswd:/root/restored/configuration/smbpasswd"""
+    cluster.exec(1, "sh", "-ec", script, timeout=WAIT_SECONDS)
+    assert "report.txt" in over_smb(cluster, SHARE, "ls overwritten/*")
 
 
 def test_everything_comes_back_on_a_new_cluster(cluster: Lab, disk: dict, password_file: Path) -> None:

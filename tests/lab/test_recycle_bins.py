@@ -1,10 +1,13 @@
 """Recycle bins are emptied by the time of the deletion, with real Samba on GlusterFS."""
 
+import json
+
 import pytest
 
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 from tests.lab.services.shares import MOUNT_POINT
+from tests.lab.smb_cluster import leader, run_app
 from tests.lab.test_shares import PUT, smb, works
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -35,3 +38,23 @@ def test_only_files_that_were_deleted_long_ago_go(cluster: Lab) -> None:
         "kept/d/late",
         "kept/d/live",
     ]
+
+
+def recycle_problems(lab: Lab) -> dict[str, str]:
+    problems = json.loads(run_app(lab, "status", "--json"))["problems"]
+    return {problem["key"]: problem["text"] for problem in problems if "recycle-bins" in problem["key"]}
+
+
+def test_failure_and_stopped_timer_reach_the_status(cluster: Lab) -> None:
+    CommandLine(cluster)("share create broken files --recycle-bin --recycle-days 7 --yes")
+    assert recycle_problems(cluster) == {}
+    n = leader(cluster)
+    folder = f"{MOUNT_POINT}/broken"
+    cluster.sh(n, f"mkdir {folder}/.recycle-alice && mount --bind -o ro {folder} {folder}")
+    cluster.sh(n, f"systemctl start nascluster-recycle; umount --lazy {folder}", timeout=120)
+    cluster.sh(n, "systemctl disable nascluster-recycle.timer", timeout=120)
+    problems = recycle_problems(cluster)
+    assert "Read-only file system" in problems[f"share/recycle-bins/failed/node{n}"]
+    assert f"node{n}" in problems["share/recycle-bins/timer"]
+    cluster.sh(n, "systemctl enable --now nascluster-recycle.timer && systemctl start nascluster-recycle", timeout=120)
+    assert recycle_problems(cluster) == {}

@@ -10,6 +10,7 @@ from nasclustergui.subsystems.gluster.model import (
     QuotaEnforcement,
     ReachedQuota,
     ScrubFindings,
+    StoppedSchedule,
 )
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolMode, ThinStorage
 from tests.recorded.pools import peer, state, volume, with_bricks
@@ -32,6 +33,8 @@ TROUBLES = {
         replace(DATA, quota=QuotaEnforcement((ReachedQuota("/", 1024), ReachedQuota("/home", 9, True)), ("node2",)))
     ),
     "a file is corrupted": state(replace(DATA, scrub=ScrubFindings(1, 0, (DATA.bricks[0].name,)))),
+    "a snapshot timer is off": state(replace(DATA, stopped_schedules=(StoppedSchedule("daily", ("node1",)),))),
+    "schedules cannot be read": state(replace(DATA, schedule_errors={"node1": "Timed out"})),
     "a schedule failed": state(replace(DATA, failed_schedules=(FailedSchedule("daily", "node1", "No quorum"),))),
     "a thin pool is nearly full": state(thin_volume(data_percent=92)),
     "a thin pool is full": state(thin_volume(mode=ThinPoolMode.OUT_OF_SPACE)),

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.share.model import (
     OpenFile,
     PoolVolume,
     PublicAddress,
+    RecycleCleaner,
     RejectedSetting,
     SambaAccount,
     ShareDirectory,
@@ -180,6 +181,12 @@ TROUBLES = {
     "Samba on node2 cannot load its configuration": TYPING_ERROR,
     "Samba on node2 is not configured for the cluster": with_nodes(
         replace(OFFICE, shares=(replace(share("team"), nodes=("node1", "node3")),)), "node2", is_clustered=False
+    ),
+    "Emptying the recycle bins failed on node2": with_nodes(
+        OFFICE, "node2", recycle_cleaner=RecycleCleaner(error="Read-only file system")
+    ),
+    "The timer that empties recycle bins is off": with_nodes(
+        OFFICE, "node2", recycle_cleaner=RecycleCleaner(is_off=True)
     ),
     "winbind is stopped on node2": with_nodes(DOMAIN_MEMBERS, "node2", is_winbind_stopped=True),
     "CTDB nodes cannot reach each other: node2 ↔ node3": with_nodes(

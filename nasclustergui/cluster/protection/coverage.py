@@ -8,11 +8,11 @@ from pathlib import PurePosixPath
 
 from nasclustergui.cluster.protection.model import Protection, ProtectionLevel
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.subsystems.backup.health import DAMAGE_CAUSES, labelled_problems
+from nasclustergui.subsystems.backup.health import DAMAGE_CAUSES, job_problems
 from nasclustergui.subsystems.backup.model import BackupSource, BackupState, JobStatus, RunKind
 from nasclustergui.subsystems.backup.texts import sources_text
 
-_LOST_CAUSES = (*DAMAGE_CAUSES, "repository-missing")
+_LOST_CAUSES = (*DAMAGE_CAUSES, "repository-missing", "saved-after-failed-drill")
 _LEVELS = tuple(ProtectionLevel)
 
 
@@ -56,7 +56,7 @@ def _with_job(item: Protection, source: BackupSource, backups: BackupState, stat
             last_proven_restore=last_drill,
             seconds_at_risk=None if _is_lost(status) else max(0.0, backups.read_at - last_backup),
         )
-    for _label, problem in labelled_problems(backups, status):
+    if problem := next(job_problems(backups, status), None):
         return replace(item, level=ProtectionLevel.JOB_PROBLEM, details=join_sentences(problem.title, problem.text))
     return item
 

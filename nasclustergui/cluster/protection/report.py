@@ -127,9 +127,8 @@ def _container_volumes(state: ClusterState) -> Iterator[Protection]:
     if docker := state.state_of(DOCKER):
         stale = DOCKER.id in state.read_errors
         for volume in docker.objects:
-            if (
-                volume.kind == "volume" and volume.driver == "local" and not volume.mount_type
-            ):  # Others only mount data.
+            stores_data = volume.driver == "local" and not volume.mount_type
+            if volume.kind == "volume" and stores_data:
                 name = f"{volume.node}/{volume.name}"
                 yield Protection(DataKind.DOCKER_VOLUME, name, redundancy=_("No redundancy"), stale=stale)
     if k3s := state.state_of(K3S):

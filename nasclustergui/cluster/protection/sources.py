@@ -17,12 +17,12 @@ def share_sources(shares: ShareState) -> list[BackupSource]:
     """Return the SMB shares and NFS exports. Those that are on no volume have none."""
     smb = (share for share in shares.shares if not share.is_local_homes)
     return [
-        *(BackupSource(share.volume, _fixed_part(share.directory), share.name) for share in smb),
+        *(BackupSource(share.volume, fixed_directory(share.directory), share.name) for share in smb),
         *(BackupSource(export.volume, export.directory, export.path) for export in shares.nfs.exports),
     ]
 
 
-def _fixed_part(directory: str) -> str:
+def fixed_directory(directory: str) -> str:
     """Return the folder above the first of Samba's variables, such as %U."""
     return "/".join(takewhile(lambda part: "%" not in part, PurePosixPath(directory.strip("/")).parts))
 

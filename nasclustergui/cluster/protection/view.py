@@ -61,7 +61,8 @@ class ProtectionTable(ActionTable):
 
     def _restore(self, item: Protection) -> None:
         assert item.source is not None
-        subject = f"share/{item.name}" if item.kind is DataKind.SMB_SHARE else item.source.volume
+        subjects = {DataKind.SMB_SHARE: f"share/{item.name}", DataKind.NFS_EXPORT: f"export/{item.name.lstrip('/')}"}
+        subject = subjects.get(item.kind, item.source.volume)
         self.command_requested.emit(f"restore.files:{subject}")
 
 

@@ -6,6 +6,7 @@ from argparse import Namespace
 from functools import partial
 
 from nasclustergui.cluster.restore import texts
+from nasclustergui.cluster.restore.driver import register_restore_driver
 from nasclustergui.cluster.restore.model import (
     EntryKind,
     FileEntry,
@@ -93,6 +94,7 @@ def restore_files(session: Session, options: Namespace) -> Exit:
     if options.yes and not options.json:  # The plan is not shown.
         for consequence in plan.consequences:
             print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
+    register_restore_driver(session)
     return run_plan_command(session, plan, options)
 
 
@@ -164,6 +166,7 @@ def _point_data(point: RestorePoint) -> dict[str, object]:
         "readable": point.is_readable,
         "unusual": point.is_unusual,
         "drill_failed": point.has_failed_drill,
+        "in_doubt": point.is_in_doubt,
     }
 
 

@@ -8,6 +8,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
+from nasclustergui.cluster.restore.plans import DRIVER
 from nasclustergui.cluster.restore.program import parse_answer, progress_command, wait_for_exit_command
 from nasclustergui.cluster.restore.texts import amount_text
 from nasclustergui.core.command import Command, Result
@@ -17,8 +18,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.execution.checks import BaseDriver, CheckTable
 from nasclustergui.remote.node import Nodes, run_checked
+from nasclustergui.session.session import Session
 
 PROGRESS_SECONDS = 1.0
+
+
+def register_restore_driver(session: Session) -> None:
+    session.drivers.builtin[DRIVER] = FileRestoreDriver(session.nodes)
 
 
 class FileRestoreDriver(BaseDriver):

@@ -6,6 +6,7 @@ from functools import partial
 
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.cluster.restore.driver import register_restore_driver
 from nasclustergui.cluster.restore.model import BrowserPosition, LocationKind, RestoreLocation
 from nasclustergui.cluster.restore.read import RestoreReader, share_locations
 from nasclustergui.core.i18n import _
@@ -31,6 +32,7 @@ class FileRestoreFlow(Flow):
 
     def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
+        register_restore_driver(session)
         self._session = session
         self._reader = BackgroundReader(jobs, partial(RestoreReader, session))
         self._window = window

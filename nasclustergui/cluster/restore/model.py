@@ -78,6 +78,7 @@ class RestorePoint:
         id: The snapshot's name, or restic's ID.
         node: A node that can read it.
         folders: The folders of the volume that it contains.
+        is_in_doubt: Whether it has failed a drill, or was saved after a failed one and has not passed one itself.
     """
 
     id: str
@@ -89,6 +90,7 @@ class RestorePoint:
     folders: tuple[str, ...] = ("",)
     is_unusual: bool = False
     has_failed_drill: bool = False
+    is_in_doubt: bool = False
 
     @property
     def name(self) -> str:

@@ -65,6 +65,8 @@ def _warnings(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Conseq
         yield Consequence(Severity.WARN, _("The backup contains only these folders"), saved)
     if spec.point.has_failed_drill:
         yield Consequence(Severity.WARN, _("The last drill of this backup failed"))
+    elif spec.point.is_in_doubt:
+        yield Consequence(Severity.WARN, _("This backup was saved after a failed drill"))
     if spec.point.is_unusual:
         text = _("If that was ransomware or a mistake, choose an earlier time.")
         yield Consequence(Severity.WARN, _("Unusually many files had changed before this backup"), text)

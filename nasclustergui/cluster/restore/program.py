@@ -18,13 +18,19 @@ from nasclustergui.subsystems.backup.causes import fault_error
 from nasclustergui.subsystems.backup.model import RunFault
 
 T = TypeVar("T")
+RUNNER_MODULES = ("isolation", "restic_syntax", "client_graph", "volume_mount")  # Shared with the backup runner
 MODULES = ("restore_files", "restore_mounts", "restore_snapshot", "restore_restic", "restore_placing", "restore_main")
 MAX_REQUEST_BYTES = 64_000  # Linux limits the command line, which includes the program, to 128 KiB.
 
 
 @cache
 def program_text() -> str:
-    loads = (f"load(\"{name}\", r'''{resource_text('restore', f'{name}.py')}''')" for name in MODULES)
+    sources = {
+        f"nascluster_backup.{name}": resource_text("backup", "nascluster_backup", f"{name}.py")
+        for name in RUNNER_MODULES
+    }
+    sources |= {name: resource_text("restore", f"{name}.py") for name in MODULES}
+    loads = (f"load(\"{name}\", r'''{source}''')" for name, source in sources.items())
     return "\n".join((resource_text("restore", "restore_loader.py"), *loads, 'sys.modules["restore_main"].main()'))
 
 
@@ -39,6 +45,11 @@ def program_command(verb: str, point: RestorePoint, **arguments: object) -> Comm
         raise InvalidInput(_("Too many files are selected."), hint=_("Select fewer files, or their folder."))
     argv = ("python3", "-I", "-X", "utf8", "-c", program_text(), verb, request)
     return Command(argv, timeout=None, include_in_recording=False)
+
+
+def playback_command(command: Command) -> Command:
+    """Leave the program out of a `program_command`, so that the demo's answers stay valid when it changes."""
+    return Command(("nascluster-restore", *command.argv[-2:]))
 
 
 def progress_command(volume: str) -> Command:

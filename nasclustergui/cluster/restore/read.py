@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any, TypeVar
 
-from nasclustergui.cluster.restore.driver import FileRestoreDriver
+from nasclustergui.cluster.protection.sources import fixed_directory
 from nasclustergui.cluster.restore.model import (
     CurrentState,
     EntryKind,
@@ -21,8 +21,8 @@ from nasclustergui.cluster.restore.model import (
     VersionHistory,
     newest_first,
 )
-from nasclustergui.cluster.restore.plans import DRIVER, plan_restore_files
-from nasclustergui.cluster.restore.program import parse_answer, program_command
+from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.restore.program import parse_answer, playback_command, program_command
 from nasclustergui.core.errors import CommandFailed, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -44,7 +44,10 @@ T = TypeVar("T")
 
 def share_locations(state: ShareState) -> list[RestoreLocation]:
     """Return the shares and exports that are on a volume."""
-    shares = [RestoreLocation(LocationKind.SHARE, share.name, share.volume, share.directory) for share in state.shares]
+    shares = [
+        RestoreLocation(LocationKind.SHARE, share.name, share.volume, fixed_directory(share.directory))
+        for share in state.shares
+    ]
     exports = [
         RestoreLocation(LocationKind.EXPORT, export.name, export.volume, export.directory)
         for export in state.nfs.exports
@@ -68,7 +71,9 @@ class RestoreReader:
             raise
         node = pick_command_node(pool.read_volumes_and_peers(job))
         return [
-            RestorePoint(snapshot.name, location.volume, snapshot.created_at or 0.0, node, snapshot=snapshot)
+            RestorePoint(
+                id=snapshot.name, volume=location.volume, time=snapshot.created_at or 0.0, node=node, snapshot=snapshot
+            )
             for snapshot in inventory.of_volume(location.volume)
             if snapshot.name and not snapshot.name.startswith(TEMPORARY_SNAPSHOT_PREFIX)
         ]
@@ -80,6 +85,7 @@ class RestoreReader:
             status
             for status in (manager.read(job).jobs if manager else ())
             if not status.job.sources
+            or location.volume in status.repository.volumes
             or any(source.volume == location.volume for source in (*status.job.sources, *status.repository.sources))
         ]
 
@@ -121,7 +127,7 @@ class RestoreReader:
         return VersionHistory(tuple(versions), tuple(unread))
 
     def plan(self, spec: FileRestoreSpec, job: Job) -> Plan:
-        """Compare the chosen files with the volume, and return a plan that the session can run."""
+        """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
         preview = self._ask(
             "preview",
             spec.point,
@@ -133,7 +139,6 @@ class RestoreReader:
             directory=spec.location.directory,
             label=time.strftime("%Y-%m-%d %H.%M", time.localtime(spec.point.time)),  # Windows allows no colon.
         )
-        self._session.drivers.builtin[DRIVER] = FileRestoreDriver(self._session.nodes)
         return plan_restore_files(spec, preview, self._session.profile.name)
 
     def activation_plan(self, snapshot: Snapshot, job: Job) -> Plan:
@@ -141,7 +146,10 @@ class RestoreReader:
         return plan_activate(snapshot, state, self._session.profile.name)
 
     def _ask(self, verb: str, point: RestorePoint, parse: Callable[[Any], T], job: Job, **arguments: object) -> T:
-        result = self._session.nodes[point.node].run(program_command(verb, point, **arguments), job)
+        command = program_command(verb, point, **arguments)
+        result = self._session.nodes[point.node].run(
+            playback_command(command) if self._session.playback else command, job
+        )
         return parse_answer(point.node, result, parse)
 
 
@@ -154,7 +162,8 @@ def _backup_point(backup: StoredBackup, volume: str, job_name: str, node: str) -
         job=job_name,
         folders=tuple(source.path for source in backup.sources if source.volume == volume),
         is_unusual=backup.unusual,
-        has_failed_drill=backup.drill_failed > backup.drill_passed,
+        has_failed_drill=backup.has_failed_drill,
+        is_in_doubt=backup.is_in_doubt,
     )
 
 

@@ -18,6 +18,8 @@ def point_source(point: RestorePoint) -> str:
 def point_remark(point: RestorePoint) -> str:
     if point.has_failed_drill:
         return _("Drill failed")
+    if point.is_in_doubt:
+        return _("May be damaged")
     if point.is_unusual:
         return _("Unusual changes")
     return "" if point.is_readable else _("Inactive")

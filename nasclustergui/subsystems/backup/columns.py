@@ -61,7 +61,13 @@ def job_columns(state: BackupState) -> list[Column[JobStatus]]:
         Column(_("Sources"), lambda status: sources_text(status.job.sources) or None, width=150),
         Column(_("Last backup"), lambda status: status.last_success(RunKind.BACKUP), ColumnKind.TIME, 130),
         Column(_("Last proven restore"), lambda status: status.last_success(RunKind.DRILL), ColumnKind.TIME, 150),
-        Column(_("Target"), lambda status: target_address(status.job.target), ColumnKind.ELIDED, STRETCH, 900),
+        Column(
+            _("Target"),
+            lambda status: target_address(status.job.target),
+            ColumnKind.ELIDED,
+            width=STRETCH,
+            hide_below_width=900,
+        ),
     ]
 
 
@@ -106,7 +112,13 @@ def run_columns() -> list[Column[RunRow]]:
         Column(_("Type"), lambda row: kinds[row.result.kind], width=80),
         Column(_("Result"), lambda row: _result_badge(row.result), ColumnKind.STATE, 130, tip=_result_details),
         Column(_("Node"), lambda row: row.result.node, width=80, hide_below_width=900),
-        Column(_("Duration"), lambda row: row.result.finished - row.result.started, ColumnKind.DURATION, 90, 900),
+        Column(
+            _("Duration"),
+            lambda row: row.result.finished - row.result.started,
+            ColumnKind.DURATION,
+            width=90,
+            hide_below_width=900,
+        ),
         Column(_("Details"), lambda row: result_text(row.result), width=STRETCH, tip=_result_details),
     ]
 
@@ -124,8 +136,10 @@ def preview_rows(preview: RetentionPreview) -> list[StoredBackup]:
 def _backup_badge(backup: StoredBackup) -> tuple[str, str]:
     if not backup.good:
         return DisplayState.WARNING, _("Incomplete")
-    if backup.drill_failed > backup.drill_passed:
+    if backup.has_failed_drill:
         return DisplayState.CRITICAL, _("Drill failed")
+    if backup.is_in_doubt:
+        return DisplayState.WARNING, _("May be damaged")
     if backup.unusual:
         return DisplayState.WARNING, _("Unusual changes")
     return DisplayState.OK, _("Restore proven") if backup.drill_passed else _("Good")

@@ -27,8 +27,12 @@ DAMAGE_CAUSES = ("repository-damaged", "restore-mismatch")
 
 
 def problems(state: BackupState, unreachable: Collection[str]) -> tuple[Problem, ...]:
-    of_jobs = (problem for status in state.jobs for _label, problem in labelled_problems(state, status))
+    of_jobs = (problem for status in state.jobs for problem in job_problems(state, status))
     return (*of_jobs, *_node_problems(state))
+
+
+def job_problems(state: BackupState, status: JobStatus) -> Iterator[Problem]:
+    return (problem for _label, problem in labelled_problems(state, status))
 
 
 def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[str, Problem]]:
@@ -72,7 +76,7 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         title = _("The restore drill of {name} is overdue")
         text = _("It is not known whether the recent backups can be restored.")
         yield _("Drill overdue"), problem("drill-overdue", title, text, _("Run a drill."))
-    if differing := [node.name for node in state.readable_nodes if not is_in_line(node, status.job)]:
+    if differing := [node.name for node in state.readable_nodes if not matches_job(node, status.job)]:
         title = _("Backup job {name} needs repair")
         text = _("Its settings, timers or programs are missing or outdated on {nodes}.")
         advice = _("Use “Repair…” on the Backup jobs tab, or “nasclustergui backup repair”.")
@@ -85,7 +89,7 @@ def _last_backup_text(status: JobStatus) -> str:
     return _("No good backup is known.")
 
 
-def is_in_line(node: BackupNode, job: BackupJob) -> bool:
+def matches_job(node: BackupNode, job: BackupJob) -> bool:
     """Return whether the node has everything for a job that names it, or nothing of one that does not."""
     if node.name not in job.node_names:
         return node.report(job.name) is None
@@ -111,10 +115,10 @@ def _node_problems(state: BackupState) -> Iterator[Problem]:
             action = Action(INSTALL_ACTION, "", _("Reinstall…"))
         title = _("The backup jobs on {node} cannot be read").format(node=node.name)
         yield Problem(
-            f"backup/node:{node.name}",
-            Severity.WARN,
-            title,
-            text,
+            key=f"backup/node:{node.name}",
+            severity=Severity.WARN,
+            title=title,
+            text=text,
             action=action,
             subject=node.name,
             hidden_by_outage_of=node.name,
@@ -129,7 +133,13 @@ def events(before: BackupState, state: BackupState) -> tuple[Event, ...]:
         RunKind.DRILL: _("The restore drill of {name} passed"),
     }
     return tuple(
-        Event(run.finished, Severity.OK, titles[run.kind].format(name=status.name), result_text(run), status.name)
+        Event(
+            run.finished,
+            Severity.OK,
+            title=titles[run.kind].format(name=status.name),
+            text=result_text(run),
+            subject=status.name,
+        )
         for status in state.jobs
         if (earlier := before.find_job(status.name))
         for run in status.results

@@ -11,31 +11,47 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.backup import steps
 from nasclustergui.subsystems.backup.manager import BackupManager
-from nasclustergui.subsystems.backup.model import BackupState
+from nasclustergui.subsystems.backup.model import BackupNode, BackupState
+from nasclustergui.subsystems.backup.texts import new_nodes_text
 
 
 def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
-    return leave_steps(BackupManager(cluster).read(job), node) if event is LifecycleEvent.LEAVE else LifecycleSteps()
+    if event is LifecycleEvent.JOIN:
+        return join_steps(BackupManager(cluster).read(job), node)
+    if event is LifecycleEvent.LEAVE:
+        return leave_steps(BackupManager(cluster).read(job), node)
+    return LifecycleSteps()
+
+
+def join_steps(state: BackupState, joining: str) -> LifecycleSteps:
+    """Note the jobs that too few nodes know. Only the user decides which nodes get a job's credentials."""
+    if state.node(joining) is None:  # It is checked before it is in the profile.
+        state = replace(state, nodes=(*state.nodes, BackupNode(joining)))
+    notes = (step for status in state.jobs for step in steps.note_steps(state, status.job))
+    return LifecycleSteps(tuple(step for step in notes if step.node == joining))
 
 
 def leave_steps(state: BackupState, leaving: str) -> LifecycleSteps:
     changes: list[Step] = []
     consequences = []
     rest = replace(state, nodes=tuple(node for node in state.nodes if node.name != leaving))
+    departing = replace(state, nodes=tuple(node for node in state.nodes if node.name == leaving))
     for status in state.jobs:
+        changes += steps.note_removal_steps(departing, status.name)
         if leaving not in status.job.node_names:
+            changes += steps.note_steps(rest, status.job)
             continue
         remaining = [node for node in rest.nodes if node.name in status.ready_nodes]
         if not remaining:  # It keeps the job, because it may have the only copy of the password.
             title = _("Backup job {name} cannot run without {node}").format(name=status.name, node=leaving)
             consequences.append(Consequence(Severity.WARN, title, _("Edit the job, and select another node.")))
+            changes += steps.note_steps(rest, status.job)
             continue
         members = tuple(member for member in status.job.nodes if member.name != leaving)
         job = replace(status.job, nodes=members, revision=status.job.revision + 1)
         changes += (steps.job_file_step(node.name, job) for node in remaining)
         changes += steps.other_node_steps(rest, job)
-        if any(node.name == leaving for node in state.readable_nodes):
+        if departing.readable_nodes:
             changes.append(steps.removal_step(leaving, job.name))
-        title = _("Backup job {name} continues on {nodes}").format(name=job.name, nodes=", ".join(job.node_names))
-        consequences.append(Consequence(Severity.INFO, title))
+        consequences.append(Consequence(Severity.INFO, new_nodes_text(job)))
     return LifecycleSteps(tuple(changes), tuple(consequences))

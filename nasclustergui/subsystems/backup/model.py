@@ -157,7 +157,12 @@ class BackupJob:
 
 @dataclass(frozen=True)
 class StoredBackup:
-    """A restic snapshot. `reasons` names the retention rules that keep it, in a preview."""
+    """A restic snapshot.
+
+    Attributes:
+        reasons: The retention rules that keep it, in a preview.
+        suspect: Whether it was saved after a failed drill.
+    """
 
     id: str
     time: float
@@ -173,6 +178,15 @@ class StoredBackup:
     drill_passed: float = 0
     drill_failed: float = 0
     reasons: tuple[str, ...] = ()
+    suspect: bool = False
+
+    @property
+    def has_failed_drill(self) -> bool:
+        return self.drill_failed > self.drill_passed
+
+    @property
+    def is_in_doubt(self) -> bool:
+        return self.has_failed_drill or (self.suspect and not self.drill_passed)
 
 
 @dataclass(frozen=True)
@@ -243,13 +257,14 @@ class SavedSource(BackupSource):
 
 @dataclass(frozen=True)
 class RepositorySummary:
-    """What the repository held when a node last opened it, at `time`."""
+    """What the repository held when a node last opened it, at `time`. `volumes` include former sources."""
 
     time: float = 0
     good_count: int = 0
     retention_paused: bool = False
     last_good: StoredBackup | None = None
     sources: tuple[SavedSource, ...] = ()
+    volumes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -274,7 +289,7 @@ class BackupNode:
         error: Why the node could not be read. The other fields are then from an earlier reading, if any.
         has_runner_failed: Whether that is the fault of the runner, not of the connection.
         uuid: Its UUID in the GlusterFS pool, or "".
-        noted_jobs: Jobs that only one other node runs. They are noted here so that the loss of that node is noticed.
+        noted_jobs: Jobs that only a few other nodes run. They are noted here so that they cannot vanish with those.
     """
 
     name: str
@@ -335,7 +350,7 @@ class JobStatus:
         if failed := self.failure(RunKind.DRILL):
             return failed.fault
         backup = self.repository.last_good
-        return RunFault("drill-failed") if backup and backup.drill_failed > backup.drill_passed else None
+        return RunFault("drill-failed") if backup and backup.is_in_doubt else None
 
     def last_success(self, kind: RunKind) -> float | None:
         """Return the time of the last good backup, or of the last passed drill, that the repository still records."""

@@ -1,39 +1,88 @@
-"""Give a rebuilt node its backup jobs again."""
+"""Give a rebuilt node its backup jobs again, and a replacement those of the former node."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from functools import partial
 
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
+from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystems.backup import steps
-from nasclustergui.subsystems.backup.health import is_in_line
-from nasclustergui.subsystems.backup.model import BackupState
+from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
+from nasclustergui.subsystems.backup.health import matches_job
+from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState, JobNode
 from nasclustergui.subsystems.backup.read import read_credentials, read_node
+from nasclustergui.subsystems.backup.texts import new_nodes_text
 
 
 def read_rebuild_steps(cluster: Cluster, target: RebuildTarget, job: Job) -> RebuildSteps:
-    """A replacement is left out: the jobs name its UUID in the pool, which it does not have yet."""
     nodes = gather_or_raise({name: partial(read_node, cluster.nodes[name]) for name in target.addresses}, job)
-    machine = nodes[target.machine.name]
-    parts = []
-    for status in BackupState(tuple(nodes.values())).jobs:
-        if target.former.name not in status.job.node_names:
-            continue
-        title = _("Backup job {name} is not set up on {node}.").format(name=status.name, node=machine.name)
-        if target.is_replacement or not status.ready_nodes:
-            advice = _("Edit the job: select the node, and enter the credentials from the recovery sheet if asked.")
-            parts.append(RebuildSteps(left_out=(rebuild_obstacle("backup", title, advice),)))
-        elif not is_in_line(machine, status.job):
-            setup = (
-                *steps.settings_steps(machine, status.job, read_credentials(cluster.nodes, status, job)),
-                *steps.timer_steps(machine, status.job),
-                steps.commit_step(machine.name, status.name),
-            )
-            parts.append(RebuildSteps(packages=steps.missing_packages(machine, status.job), steps=setup))
-    if any(part.steps for part in parts):
-        parts.insert(0, RebuildSteps(steps=tuple(steps.runner_steps(machine.name))))
-    return RebuildSteps.combine(RebuildStage.MONITORING, parts)
+    state = BackupState(tuple(nodes.values()))
+    own = (status for status in state.jobs if _is_own_job(status.job, target))
+    return rebuild_steps(state, target, {status.name: read_credentials(cluster.nodes, status, job) for status in own})
+
+
+def rebuild_steps(state: BackupState, target: RebuildTarget, credentials: Mapping[str, JobCredentials]) -> RebuildSteps:
+    """Return what is missing. The state has the survivors and the machine, and `credentials` are by job name."""
+    machine = state.node(target.machine.name)
+    assert machine is not None
+    setups = []
+    updates: list[Step] = []
+    for status in state.jobs:
+        job = _with_replacement(status.job, target)
+        if _is_own_job(job, target):
+            setups.append(_machine_steps(machine, job, target, credentials[job.name]))
+            updates += _survivor_steps(state, job, target)
+        updates += steps.note_steps(state, job)
+    if any(setup.steps for setup in setups):
+        setups.insert(0, RebuildSteps(steps=tuple(steps.runner_steps(machine.name))))
+    # The machine comes first: after an interruption, the newest copy of a job must be one with credentials.
+    return RebuildSteps.combine(RebuildStage.MONITORING, [*setups, RebuildSteps(steps=tuple(updates))])
+
+
+def _is_own_job(job: BackupJob, target: RebuildTarget) -> bool:
+    return target.former.name in job.node_names or target.machine.name in job.node_names
+
+
+def _with_replacement(job: BackupJob, target: RebuildTarget) -> BackupJob:
+    """Give the machine the former node's place in the order of takeover."""
+    if not (target.is_replacement and target.pool_uuid and target.former.name in job.node_names):
+        return job
+    successor = JobNode(target.machine.name, target.pool_uuid)
+    members = (successor if node.name in (target.former.name, successor.name) else node for node in job.nodes)
+    return replace(job, nodes=tuple(dict.fromkeys(members)), revision=job.revision + 1)
+
+
+def _machine_steps(
+    machine: BackupNode, job: BackupJob, target: RebuildTarget, credentials: JobCredentials
+) -> RebuildSteps:
+    if machine.name not in job.node_names or CredentialFile.PASSWORD not in credentials:
+        title = _("Backup job {name} is not set up on {node}.").format(name=job.name, node=machine.name)
+        advice = _("Edit the job: select the node, and enter the credentials from the recovery sheet if asked.")
+        return RebuildSteps(left_out=(rebuild_obstacle("backup", title, advice),))
+    if matches_job(machine, job):
+        return RebuildSteps()
+    advice = _("If the target admits only certain addresses, add that of {node}.").format(node=machine.name)
+    return RebuildSteps(
+        packages=steps.missing_packages(machine, job),
+        steps=(
+            *steps.settings_steps(machine, job, credentials),
+            *steps.timer_steps(machine, job),
+            steps.commit_step(machine.name, job.name),
+        ),
+        consequences=(Consequence(Severity.INFO, new_nodes_text(job), advice),) if target.is_replacement else (),
+    )
+
+
+def _survivor_steps(state: BackupState, job: BackupJob, target: RebuildTarget) -> Iterator[Step]:
+    """Update the copies that lack only the replacement. Older ones need a repair."""
+    for node in state.readable_nodes:
+        stored = node.stored_job(job.name)
+        if node.name in target.survivor_names and stored and stored != job and _with_replacement(stored, target) == job:
+            yield steps.job_file_step(node.name, job)

@@ -66,6 +66,7 @@ def recovery_sheet(cluster: str, job: BackupJob, credentials: JobCredentials) ->
         _comment(_("The files are then in these folders. If one is missing, it was empty: use an older backup.")),
         *(_comment(f"  restored/volumes/{source.location}") for source in job.sources),
         _comment("  restored/configuration"),
+        _comment(_("The configuration includes the hashes of the SMB passwords and the contents of etcd.")),
         "",
         _comment(_("To restore with the application instead, attach the repository to a cluster:")),
         _comment(f"  {join(_attach_command(job, used))}"),

@@ -9,7 +9,7 @@ from nasclustergui.console.terminal import print_line
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.subsystems.backup.columns import job_columns
-from nasclustergui.subsystems.backup.health import labelled_problems
+from nasclustergui.subsystems.backup.health import job_problems
 from nasclustergui.subsystems.backup.model import BackupState, JobStatus, RunKind
 from nasclustergui.subsystems.backup.targets import target_address
 from nasclustergui.ui.tables.columns import build_text_rows
@@ -20,7 +20,7 @@ def job_data(state: BackupState, status: JobStatus) -> dict[str, Any]:
     return {
         "name": status.name,
         "target": target_address(status.job.target),
-        "problems": [problem.key.rpartition("/")[2] for _label, problem in labelled_problems(state, status)],
+        "problems": [problem.key.rpartition("/")[2] for problem in job_problems(state, status)],
         "last_backup": status.last_success(RunKind.BACKUP),
         "last_proven_restore": status.last_success(RunKind.DRILL),
         "backup_failure": to_json_data(failed.fault) if failed else None,

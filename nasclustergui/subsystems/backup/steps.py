@@ -19,7 +19,7 @@ from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupS
 from nasclustergui.subsystems.backup.validation import credential_files
 
 DRIVER = "backup"
-_NOTE_COUNT = 2
+_MINIMUM_COPIES = 3  # Of a job's settings, on its own nodes or as notes
 
 
 def missing_packages(node: BackupNode, job: BackupJob) -> tuple[str, ...]:
@@ -105,10 +105,18 @@ def removal_step(node: str, name: str) -> Step:
 
 
 def other_node_steps(state: BackupState, job: BackupJob) -> Iterator[Step]:
-    """Remove the job from the nodes that no longer run it, and update the notes (see `BackupNode.noted_jobs`)."""
+    """Remove the job from the nodes that no longer run it, and update the notes."""
     others = [node for node in state.readable_nodes if node.name not in job.node_names]
     yield from (removal_step(node.name, job.name) for node in others if node.report(job.name))
-    keepers = others[:_NOTE_COUNT] if len(job.nodes) == 1 else []
+    yield from note_steps(state, job)
+
+
+def note_steps(state: BackupState, job: BackupJob) -> Iterator[Step]:
+    """Keep enough notes of the job on other nodes (see `BackupNode.noted_jobs`)."""
+    others = [node for node in state.readable_nodes if node.name not in job.node_names]
+    others.sort(key=lambda node: node.noted_job(job.name) is None)
+    own_count = len(state.readable_nodes) - len(others)
+    keepers = others[: max(0, _MINIMUM_COPIES - own_count)]
     path = commands.note_file(job.name)
     for node in keepers:
         if node.noted_job(job.name) != job:

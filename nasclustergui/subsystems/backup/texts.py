@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.subsystems.backup.causes import cause_text, warning_text
 from nasclustergui.subsystems.backup.model import (
+    BackupJob,
     BackupSource,
     BackupState,
     DrillSettings,
@@ -23,6 +24,10 @@ from nasclustergui.subsystems.backup.model import (
 
 def sources_text(sources: Iterable[BackupSource]) -> str:
     return summarize_names(source.share or source.location for source in sources)
+
+
+def new_nodes_text(job: BackupJob) -> str:
+    return _("Backup job {name} continues on {nodes}").format(name=job.name, nodes=", ".join(job.node_names))
 
 
 def retention_labels() -> dict[str, str]:

@@ -43,7 +43,8 @@ def cluster_time_zone(state: BackupState) -> str:
 
 def default_job(state: BackupState, name: str, target: BackupTarget) -> BackupJob:
     zone = cluster_time_zone(state)
-    peers = [node for node in state.readable_nodes if node.volumes] or [n for n in state.readable_nodes if n.uuid]
+    nodes = state.readable_nodes
+    peers = [node for node in nodes if node.volumes] or [node for node in nodes if node.uuid]
     return BackupJob(
         name,
         target,

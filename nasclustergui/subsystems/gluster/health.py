@@ -38,7 +38,7 @@ from nasclustergui.subsystems.gluster.options.health import write_restriction_no
 from nasclustergui.subsystems.gluster.quota.health import quota_problems
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
 from nasclustergui.subsystems.gluster.snapshot_devices import is_snapshot_device
-from nasclustergui.subsystems.gluster.snapshots.health import schedule_problems
+from nasclustergui.subsystems.gluster.snapshots.health import schedule_problems, unread_schedule_problems
 from nasclustergui.subsystems.gluster.space_health import space_problem
 from nasclustergui.subsystems.gluster.thin_pools.health import thin_pool_problems
 from nasclustergui.subsystems.gluster.versions import format_versions, group_by_version, major_versions, upgrade_advice
@@ -67,6 +67,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             detected += schedule_problems(volume)
             detected += write_restriction_notices(volume)
     detected += thin_pool_problems(state)
+    detected += unread_schedule_problems(state)
     detected += peer_connection_problems(state)
     detected += heal_daemon_problems(state)
     detected += blocked_port_problems(state)

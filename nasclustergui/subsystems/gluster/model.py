@@ -263,6 +263,15 @@ class FailedSchedule:
 
 
 @dataclass(frozen=True)
+class StoppedSchedule:
+    """A snapshot schedule whose timer is stopped or disabled on `nodes`."""
+
+    period: str
+    nodes: tuple[str, ...]
+    runs_elsewhere: bool = False
+
+
+@dataclass(frozen=True)
 class ScrubFindings:
     """The files of a volume that the scrubber has marked as corrupted.
 
@@ -374,6 +383,8 @@ class Volume:
     scrub: ScrubFindings = ScrubFindings()
     thin_storage: ThinStorage = field(default_factory=ThinStorage)
     failed_schedules: tuple[FailedSchedule, ...] = ()
+    stopped_schedules: tuple[StoppedSchedule, ...] = ()
+    schedule_errors: Mapping[str, str] = field(default_factory=dict)  # By node whose schedules cannot be read
 
     @property
     def set_size(self) -> int:

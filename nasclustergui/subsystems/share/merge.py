@@ -77,6 +77,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         has_directory_service=config.has_directory_service,
         has_probe_account=config.has_probe_account,
         probe_shares=config.probe_shares,
+        recycle_cleaner=config.recycle_cleaner,
     )
 
 

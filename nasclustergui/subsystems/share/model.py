@@ -51,6 +51,14 @@ class ShareDirectory:
 
 
 @dataclass(frozen=True)
+class RecycleCleaner:
+    """A node's timer that empties recycle bins, and the error of its last run. Read only if a share sets an age."""
+
+    is_off: bool = False
+    error: str = ""
+
+
+@dataclass(frozen=True)
 class RejectedSetting:
     """Why Samba cannot load its configuration. `file` is "" if the line was not found."""
 
@@ -239,6 +247,7 @@ class ShareNode:
     probe_shares: tuple[str, ...] = ()
     accounts_error: str = ""
     has_passdb_failed: bool = False
+    recycle_cleaner: RecycleCleaner = RecycleCleaner()
 
     @property
     def refuses_logins(self) -> bool:

@@ -11,20 +11,23 @@ from nascluster_backup import gluster, system
 from nascluster_backup.changes import Changes, count_changes, is_unusual
 from nascluster_backup.configuration import collect_configuration
 from nascluster_backup.errors import BackupError, Cause
+from nascluster_backup.isolation import enter_private_namespace
 from nascluster_backup.job import Job, Source
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
 from nascluster_backup.retention import reasons_to_keep
-from nascluster_backup.snapshots import GOOD, HOST, UNUSUAL, Snapshot, unusual_snapshots
+from nascluster_backup.snapshots import GOOD, HOST, SUSPECT, UNUSUAL, Snapshot
 from nascluster_backup.sources import exclude_options, has_files
-from nascluster_backup.volume_mount import mount_volume
+from nascluster_backup.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
+
+_SNAPSHOT_START_SECONDS = 30
 
 
 def run_backup(repository: Repository, report: Report) -> None:
     job = repository.job
     if not job.sources:
         raise BackupError(Cause.BAD_JOB, "The job has no sources.")
-    system.enter_private_namespace()
+    enter_private_namespace(system.PRIVATE)
     try:
         saved = _save_sources(repository, report)
     except BackupError as error:
@@ -76,19 +79,37 @@ def _complete_volume(job: Job, volume: str, report: Report) -> Iterator[None]:
         snapshot = None
         if job.use_snapshots:
             snapshot = stack.enter_context(gluster.temporary_snapshot(job, volume, report.warn))
-        mount = stack.enter_context(mount_volume(volume, snapshot))
+        mount = stack.enter_context(_mount_source(volume, snapshot))
         if mount.graph.disconnected:
             report.warn(BackupError(Cause.SOURCE_DEGRADED, ", ".join(sorted(mount.graph.disconnected)), subject=volume))
         try:
             yield
         except BackupError:
-            mount.confirm_complete()  # A lost brick explains a missing folder or an unreadable file.
+            mount.require_uninterrupted()  # A lost brick explains a missing folder or an unreadable file.
             raise
-        mount.confirm_complete()
+        mount.require_uninterrupted()
     if snapshot:
         report.result.from_snapshot.append(volume)
     elif any(migrations.values()) or gluster.migrations(volume).keys() - migrations.keys():
         raise BackupError(Cause.SOURCE_REBALANCING, subject=volume)  # A listing can miss a file that is being moved.
+
+
+@contextmanager
+def _mount_source(volume: str, snapshot: str | None) -> Iterator[VolumeMount]:
+    try:
+        with mount_volume(
+            volume,
+            snapshot,
+            directory=Source(volume).directory,
+            log=system.PRIVATE / f"{volume}.log",
+            snapshot_start_seconds=_SNAPSHOT_START_SECONDS,
+            wait_for_all_bricks=True,
+        ) as mount:
+            yield mount
+    except MountFailed as error:
+        raise BackupError(Cause.SOURCE_UNAVAILABLE, str(error), subject=volume) from error
+    except IncompleteMount as error:
+        raise BackupError(Cause.SOURCE_INCOMPLETE, str(error), subject=volume) from error
 
 
 def _run_restic(repository: Repository, report: Report, sources: Sequence[Source]) -> dict[str, Any]:
@@ -126,6 +147,8 @@ def _mark_good(repository: Repository, report: Report, saved: Snapshot) -> Snaps
         changes = count_changes(repository.restic, repository.job, old_id=earlier[-1].id, new_id=saved.id)
     tags = [GOOD, f"files={report.result.files}", f"bytes={report.result.bytes}"]
     tags += [f"changed={changes.changed}", f"deleted={changes.deleted}"]
+    if repository.has_failed_drill:
+        tags.append(SUSPECT)
     if is_unusual(changes, earlier):
         tags.append(UNUSUAL)
         detail = f"Of {earlier[-1].files} files, {changes.changed} were changed and {changes.deleted} deleted."
@@ -136,7 +159,7 @@ def _mark_good(repository: Repository, report: Report, saved: Snapshot) -> Snaps
 def _apply_retention(repository: Repository, report: Report) -> None:
     reasons = reasons_to_keep(repository.job, repository.snapshots, time.time())
     expired = {snapshot.id for snapshot, kept_by in reasons.items() if not kept_by}
-    if not expired or repository.has_failed_drill or unusual_snapshots(repository.job, repository.snapshots):
+    if not expired or repository.is_retention_paused:
         return
     report.progress("retention")
     repository.run_exclusive("forget", "--prune", *sorted(expired))

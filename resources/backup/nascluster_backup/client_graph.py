@@ -1,13 +1,20 @@
-"""Whether a GlusterFS client sees all files. It hides those of a lost brick without any error."""
+"""Whether a GlusterFS client sees all files. It hides those of a lost brick without any error.
+
+Also part of the restore program.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import cache
 from pathlib import Path
 
-_BRICK_FAULT = re.compile(r"disconnected from|not connected|Input/output error|Structure needs cleaning")
+_BRICK_FAULT = re.compile(
+    r"disconnected from|not connected|Input/output error|Structure needs cleaning"
+    r"|readdirp?_cbk(?!.*(No such file|Stale file))"  # A directory may be deleted while it is listed.
+)
 _LISTING_FAULT = re.compile(r"Failing (READDIR|OPENDIR)|no subvolumes up|Client-quorum is not met")
 _LOG_ORIGIN = re.compile(r"\] \d+-(\S+): ")
 
@@ -42,17 +49,27 @@ class ClientGraph:
 
 
 def read_graph(mount_point: Path) -> ClientGraph:
+    graph = (mount_point / ".meta/graphs/active").resolve()
     translators = {}
-    for directory in (mount_point / ".meta/graphs/active").iterdir():
+    for name, translator in _read_layout(graph).items():
+        has_state = translator.kind != "cluster/distribute"
+        dump = (graph / name / "private").read_text("utf-8", "replace") if has_state else ""
+        translators[name] = replace(translator, state=dict(re.findall(r"^(\S+) = (.*)$", dump, re.MULTILINE)))
+    return ClientGraph(translators)
+
+
+@cache
+def _read_layout(graph: Path) -> dict[str, Translator]:
+    """Return the translators without their state. After a change of the layout, another graph is active."""
+    translators = {}
+    for directory in graph.iterdir():
         # The client of the .snaps directory serves no files of the volume.
         if not re.search(r"-(client-\d+|ta-\d+|replicate-\d+|disperse-\d+|dht)$", directory.name):
             continue
         kind = (directory / "type").read_text("utf-8").strip()
         children = tuple(link.readlink().name for link in (directory / "subvolumes").iterdir())
-        dump = "" if kind == "cluster/distribute" else (directory / "private").read_text("utf-8", "replace")
-        state = dict(re.findall(r"^(\S+) = (.*)$", dump, re.MULTILINE))
-        translators[directory.name] = Translator(kind, children, state)
-    return ClientGraph(translators)
+        translators[directory.name] = Translator(kind, children, state={})
+    return translators
 
 
 def find_fault(log: Iterable[str], bricks: Collection[str]) -> str | None:

@@ -81,7 +81,7 @@ def preview_retention(arguments: Namespace) -> dict[str, Any]:
         job = replace(job, retention=parse_retention(dict(json.loads(arguments.policy))))
     reasons = reasons_to_keep(job, repository.snapshots, time.time())
     return {
-        "paused": bool(unusual_snapshots(job, repository.snapshots)),
+        "paused": repository.is_retention_paused,
         "keep": [{**asdict(snapshot), "reasons": kept_by} for snapshot, kept_by in reasons.items() if kept_by],
         "remove": [asdict(snapshot) for snapshot, kept_by in reasons.items() if not kept_by],
     }

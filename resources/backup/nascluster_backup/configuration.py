@@ -1,13 +1,18 @@
-"""Copy the cluster's configuration, as this node has it, next to the volumes."""
+"""Copy the cluster's configuration, as this node has it, next to the volumes.
+
+The copy has secrets. It exists only in the private tmpfs of the run, and in the encrypted repository.
+"""
 
 from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
+from nascluster_backup.etcd_snapshot import save_etcd_snapshot
 from nascluster_backup.job import Job
 
 DIRECTORY = system.SOURCE_ROOT / "configuration"
@@ -27,6 +32,7 @@ _PATHS = (
 _LISTINGS = {
     "volumes.txt": ("gluster", "--mode=script", "volume", "info"),
     "shares.txt": ("net", "conf", "list"),
+    "smbpasswd": ("pdbedit", "--list", "--smbpasswd-style"),
     "users.txt": ("getent", "passwd"),
     "groups.txt": ("getent", "group"),
 }
@@ -38,17 +44,25 @@ def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list
     DIRECTORY.mkdir(mode=0o700, parents=True)
     (DIRECTORY / "files").mkdir()
     shutil.copy(job.directory / "job.json", DIRECTORY)
-
-    def output_of(*argv: str) -> str:
-        try:
-            return system.run_program(*argv, cause=Cause.CONFIGURATION_INCOMPLETE, subject=argv[0], timeout=60)
-        except BackupError as error:
-            warn(error)
-            return ""
-
     paths = sorted(filter(os.path.exists, {*_PATHS, *job.configuration_paths}))
-    output_of("cp", "--archive", "--parents", f"--target-directory={DIRECTORY}/files", "--", *paths)
+    with _optional_part("cp", warn):
+        system.run_program(
+            "cp", "--archive", "--parents", f"--target-directory={DIRECTORY}/files", "--", *paths, timeout=60
+        )
     for name, argv in _LISTINGS.items():
         if shutil.which(argv[0], path=system.ENVIRONMENT["PATH"]):
-            (DIRECTORY / name).write_text(output_of(*argv), "utf-8")
+            with _optional_part(argv[0], warn):
+                system.replace_file(DIRECTORY / name, system.run_program(*argv, timeout=60, prints_secrets=True))
+    with _optional_part("etcd", warn):
+        save_etcd_snapshot(DIRECTORY / "etcd.db")
     return [path.stat().st_size for path in DIRECTORY.rglob("*") if not path.is_symlink() and path.is_file()]
+
+
+@contextmanager
+def _optional_part(subject: str, warn: Callable[[BackupError], None]) -> Iterator[None]:
+    """Turn a failure into a warning, so that the volumes are still saved."""
+    try:
+        yield
+    except (BackupError, OSError) as error:
+        detail = error.detail if isinstance(error, BackupError) else str(error)
+        warn(BackupError(Cause.CONFIGURATION_INCOMPLETE, detail, subject=subject))

@@ -14,7 +14,8 @@ from typing import Any, NamedTuple
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
-from nascluster_backup.restic import Restic, escape_pattern
+from nascluster_backup.restic import Restic
+from nascluster_backup.restic_syntax import escape_pattern
 from nascluster_backup.snapshots import DRILL_FAILED, DRILL_PASSED, Snapshot
 
 _SCRATCH_BYTES = 1 << 30
@@ -51,14 +52,17 @@ def run_drill(repository: Repository, report: Report) -> None:
             raise BackupError(Cause.NO_GOOD_BACKUP)
         _restore_sample(repository, report, snapshot)
     except BackupError as error:
-        if snapshot and error.cause in (Cause.REPOSITORY_DAMAGED, Cause.RESTORE_MISMATCH):
-            with suppress(BackupError):
-                report.result.snapshot = _record(repository, snapshot, DRILL_FAILED)
+        if error.cause in (Cause.REPOSITORY_DAMAGED, Cause.RESTORE_MISMATCH):
+            with suppress(OSError):
+                repository.remember_damage()
+            if snapshot:
+                with suppress(BackupError):
+                    report.result.snapshot = _tag_verdict(repository, snapshot, DRILL_FAILED)
         raise
-    report.result.snapshot = _record(repository, snapshot, DRILL_PASSED)
+    report.result.snapshot = _tag_verdict(repository, snapshot, DRILL_PASSED)
 
 
-def _record(repository: Repository, snapshot: Snapshot, verdict: str) -> Snapshot:
+def _tag_verdict(repository: Repository, snapshot: Snapshot, verdict: str) -> Snapshot:
     earlier = (f"{DRILL_PASSED}={snapshot.drill_passed}", f"{DRILL_FAILED}={snapshot.drill_failed}")
     return repository.tag(snapshot, add=[f"{verdict}={int(time.time())}"], remove=earlier)
 

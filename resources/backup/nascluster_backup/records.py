@@ -52,6 +52,12 @@ class Records:
     def save_repository(self, summary: dict[str, Any]) -> None:
         self._write("repository", summary)
 
+    def save_damage(self, damage: dict[str, Any]) -> None:
+        self._write("damage", damage)
+
+    def damage(self) -> dict[str, Any] | None:
+        return self._read("damage")
+
     def _read_results(self) -> tuple[dict[str, Any], dict[str, Any] | None]:
         """Return the results, including that of a run that died, and the progress of one that is alive."""
         running = self._read("running")

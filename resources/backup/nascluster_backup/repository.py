@@ -11,7 +11,8 @@ from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Job
 from nascluster_backup.records import Records
 from nascluster_backup.restic import Restic
-from nascluster_backup.snapshots import Snapshot, good_snapshots, list_snapshots, parse_time, summarize
+from nascluster_backup.restic_syntax import parse_time
+from nascluster_backup.snapshots import Snapshot, good_snapshots, list_snapshots, summarize, unusual_snapshots
 
 _LOCK_WAIT_SECONDS = 12 * 3600
 
@@ -29,6 +30,7 @@ class Repository:
     def __init__(self, job: Job) -> None:
         self.job = job
         self.restic = Restic(job)
+        self._records = Records(job.name)
         self.snapshots: list[Snapshot] = []  # as of the last refresh
 
     @property
@@ -37,14 +39,29 @@ class Repository:
 
     @property
     def has_failed_drill(self) -> bool:
-        """Whether the last drill found damage."""
-        drilled = [snapshot for snapshot in self.good if snapshot.drilled]
-        return bool(drilled and drilled[-1].drill_failed)
+        """Whether a drill has found damage, and none has passed since."""
+        damage = self._records.damage()
+        if damage and damage["target"] == self.job.target and self._passed_drills.issubset(damage["passed_drills"]):
+            return True
+        judged = [snapshot for snapshot in self.good if snapshot.drilled or snapshot.suspect]
+        return bool(judged) and judged[-1].is_in_doubt
+
+    @property
+    def is_retention_paused(self) -> bool:
+        return self.has_failed_drill or bool(unusual_snapshots(self.job, self.snapshots))
+
+    @property
+    def _passed_drills(self) -> set[int]:
+        return {snapshot.drill_passed for snapshot in self.good if snapshot.drill_passed}
+
+    def remember_damage(self) -> None:
+        """Record a failed drill on this node, because a damaged repository may refuse or lose the tag."""
+        self._records.save_damage({"target": self.job.target, "passed_drills": sorted(self._passed_drills)})
 
     def refresh(self) -> None:
         now = int(time.time())
         self.snapshots = list_snapshots(self.restic)
-        Records(self.job.name).save_repository(summarize(self.job, self.snapshots, now))
+        self._records.save_repository(summarize(self.job, self.snapshots, now))
 
     def create_if_missing(self) -> bool:
         try:

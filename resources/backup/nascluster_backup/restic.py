@@ -31,11 +31,6 @@ _QUERY_RETRIES = 3
 _PERMANENT_CAUSES = (Cause.TARGET_FULL, Cause.TARGET_DENIED, Cause.TARGET_UNTRUSTED)
 
 
-def escape_pattern(path: str) -> str:
-    """Return the pattern that matches only this path."""
-    return re.sub(r"[\\*?\[\]]", r"\\\g<0>", path)
-
-
 def parse_message(line: bytes) -> dict[str, Any]:
     """Return the JSON object in a line, or an empty one for other text."""
     try:

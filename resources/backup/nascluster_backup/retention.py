@@ -19,7 +19,8 @@ def reasons_to_keep(job: Job, snapshots: Sequence[Snapshot], now: float) -> dict
     if not job.retention or not good:
         return {snapshot: ["all"] for snapshot in own}
     reasons: dict[Snapshot, list[str]] = {snapshot: [] for snapshot in own}
-    for snapshot, reason in _kept_good_snapshots(job, good):
+    trusted = [snapshot for snapshot in good if not snapshot.is_in_doubt]  # The others must not displace these.
+    for snapshot, reason in dict.fromkeys((*_kept_good_snapshots(job, good), *_kept_good_snapshots(job, trusted))):
         reasons[snapshot].append(reason)
     for snapshot in set(own) - set(good):
         if snapshot.time > good[-1].time - _INCOMPLETE_KEEP_SECONDS:

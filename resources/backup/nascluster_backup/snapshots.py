@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
-from datetime import datetime
 from typing import Any
 
 from nascluster_backup.job import Job, Source
 from nascluster_backup.restic import Restic
+from nascluster_backup.restic_syntax import parse_time
 from nascluster_backup.system import SOURCE_ROOT
 
 HOST = "nascluster"
 GOOD = "good"
 UNUSUAL = "unusual"
+SUSPECT = "suspect"
 DRILL_PASSED = "drill-passed"
 DRILL_FAILED = "drill-failed"
 CLOCK_TOLERANCE = 60
@@ -30,6 +30,7 @@ class Snapshot:
     node: str = ""
     good: bool = False
     unusual: bool = False
+    suspect: bool = False  # Saved after a failed drill, so it may refer to damaged data
     sources: tuple[Source, ...] = ()
     files: int = 0
     bytes: int = 0
@@ -42,12 +43,12 @@ class Snapshot:
     def drilled(self) -> int:
         return max(self.drill_passed, self.drill_failed)
 
+    @property
+    def is_in_doubt(self) -> bool:
+        return bool(self.drill_failed) or (self.suspect and not self.drill_passed)
+
     def covers(self, source: Source) -> bool:
         return any(own.contains(source.tree_path) for own in self.sources)
-
-
-def parse_time(text: str) -> int:
-    return int(datetime.fromisoformat(re.sub(r"\.\d+", "", text).replace("Z", "+00:00")).timestamp())
 
 
 def parse_snapshot(data: dict[str, Any]) -> Snapshot:
@@ -64,6 +65,7 @@ def parse_snapshot(data: dict[str, Any]) -> Snapshot:
         node=values.get("node", ""),
         good=GOOD in tags,
         unusual=UNUSUAL in tags,
+        suspect=SUSPECT in tags,
         sources=tuple(Source(*name.split("/", 1)) for name in names),
         files=numbers.get("files", 0),
         bytes=numbers.get("bytes", 0),
@@ -116,4 +118,5 @@ def summarize(job: Job, snapshots: Sequence[Snapshot], now: int) -> dict[str, An
         "retention_paused": bool(unusual_snapshots(job, snapshots)),
         "last_good": asdict(good[-1]) if good else None,
         "sources": sources,
+        "volumes": sorted({source.volume for snapshot in snapshots if snapshot.good for source in snapshot.sources}),
     }

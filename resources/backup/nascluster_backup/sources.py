@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Source
-from nascluster_backup.restic import escape_pattern
+from nascluster_backup.restic_syntax import escape_pattern
 
 _OWN_FILES = ("/.nascluster-restore",)
 

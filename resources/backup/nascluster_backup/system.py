@@ -1,27 +1,27 @@
-"""This node's directories, programs and mounts."""
+"""This node's directories and programs."""
 
 from __future__ import annotations
 
-import ctypes
 import json
 import os
 import subprocess
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 from nascluster_backup.errors import BackupError, Cause
+from nascluster_backup.isolation import SEARCH_PATH
 
 JOBS = Path("/etc/nasclustergui/backup")
 STATE = Path("/var/lib/nascluster-backup")
 CACHE = Path("/var/cache/nascluster-backup")
 PRIVATE = Path("/run/nascluster-backup/private")
 SOURCE_ROOT = PRIVATE / "source"
-ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C", "HOME": "/root"}
-_CLONE_NEWNS = 0x20000
+ENVIRONMENT = {"PATH": SEARCH_PATH, "LC_ALL": "C", "HOME": "/root"}
 
 
-def run_program(*argv: str | Path, cause: Cause = Cause.ERROR, subject: str = "", timeout: float = 330) -> str:
+def run_program(
+    *argv: str | Path, cause: Cause = Cause.ERROR, timeout: float = 330, prints_secrets: bool = False
+) -> str:
     """Return the program's output, or raise a BackupError with `cause`."""
     try:
         result = subprocess.run(
@@ -35,20 +35,10 @@ def run_program(*argv: str | Path, cause: Cause = Cause.ERROR, subject: str = ""
             cwd="/",  # Elsewhere, `cp --archive --parents` of coreutils 9.1 fails.
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise BackupError(cause, str(error), subject=subject) from error
+        raise BackupError(cause, str(error)) from error
     if result.returncode:
-        raise BackupError(cause, result.stdout + result.stderr, subject=subject)
+        raise BackupError(cause, result.stderr if prints_secrets else result.stdout + result.stderr)
     return result.stdout
-
-
-@cache
-def enter_private_namespace() -> None:
-    """Give this process its own mounts, which end with it, and a tmpfs at PRIVATE."""
-    PRIVATE.mkdir(parents=True, exist_ok=True)
-    if ctypes.CDLL(None, use_errno=True).unshare(_CLONE_NEWNS):
-        raise BackupError(Cause.ERROR, f"unshare: {os.strerror(ctypes.get_errno())}")
-    run_program("mount", "--make-rslave", "/")
-    run_program("mount", "-t", "tmpfs", "-o", "mode=700", "tmpfs", PRIVATE)
 
 
 def read_json(path: Path) -> dict[str, Any] | None:

@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
+from nascluster_backup.isolation import enter_private_namespace
 from nascluster_backup.job import Job, relative_path
 
 _SYSTEM_DIRECTORIES = ("/", "/boot", "/usr", "/var")
@@ -48,7 +49,7 @@ def _mount_disk(job: Job) -> Target:
         device = Path(system.run_program("findfs", f"UUID={uuid}", cause=Cause.TARGET_ABSENT).strip())
     if any(uuid == _file_system_uuid(directory) for directory in _SYSTEM_DIRECTORIES if Path(directory).is_dir()):
         raise BackupError(Cause.TARGET_IS_SYSTEM_DISK, str(device))
-    system.enter_private_namespace()
+    enter_private_namespace(system.PRIVATE)
     mount_point = system.PRIVATE / "disk"
     mount_point.mkdir()
     # --internal-only: the daemon of a FUSE helper such as ntfs-3g would outlive the run and keep the disk in use.

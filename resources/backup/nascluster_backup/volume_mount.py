@@ -1,95 +1,113 @@
-"""A run's own read-only mount of a volume or of its snapshot."""
+"""Mount a volume or its snapshot, and notice if files are hidden. Also part of the restore program."""
 
 from __future__ import annotations
 
+import signal
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from nascluster_backup import system
 from nascluster_backup.client_graph import find_fault, read_graph
-from nascluster_backup.errors import BackupError, Cause
-from nascluster_backup.job import Source
+from nascluster_backup.isolation import SEARCH_PATH, child_process, detach_mount, last_output
 
 _MOUNT_SECONDS = 120
-_SNAPSHOT_START_SECONDS = 30
+
+
+class MountFailed(Exception):
+    """The client did not start."""
+
+
+class IncompleteMount(Exception):
+    """The mount hides files, or may have hidden some."""
+
+
+class UnreadableMount(IncompleteMount):
+    """Not even the top directory can be read."""
 
 
 class VolumeMount:
-    """A mount that was complete when this object was created."""
+    """A mount that was complete when this object was created. `graph` is from the last check."""
 
-    def __init__(self, volume: str, log: Path) -> None:
-        self.volume = volume
+    def __init__(self, directory: Path, log: Path) -> None:
+        self.directory = directory
         self._log = log
-        self._directory = Source(volume).directory
-        with self._as_incomplete():
-            self._directory.stat()  # waits until the client has tried all bricks
-            self._log_offset = log.stat().st_size
-            self.graph = read_graph(self._directory)
-        if not self.graph.is_complete:
-            raise self._incomplete(f"Not connected: {', '.join(sorted(self.graph.disconnected))}")
+        self.require_complete()
 
-    def confirm_complete(self) -> None:
-        """Raise BackupError unless the mount has been complete all the time."""
-        with self._as_incomplete():
-            lost = self.graph.connected - read_graph(self._directory).connected
-        if lost:
-            raise self._incomplete(f"No longer connected: {', '.join(sorted(lost))}")
-        with self._log.open(encoding="utf-8", errors="replace") as log:
-            log.seek(self._log_offset)
-            if fault := find_fault(log, self.graph.connected):
-                raise self._incomplete(fault)
-
-    def _incomplete(self, detail: str) -> BackupError:
-        return BackupError(Cause.SOURCE_INCOMPLETE, detail, subject=self.volume)
-
-    @contextmanager
-    def _as_incomplete(self) -> Iterator[None]:
+    def require_complete(self) -> None:
+        """Raise IncompleteMount unless enough bricks are connected now."""
         try:
-            yield
+            self.directory.stat()  # waits until the client has tried all bricks
+            self._log_offset = self._log.stat().st_size
+            self.graph = read_graph(self.directory)
         except OSError as error:
-            raise self._incomplete(str(error)) from error
+            with self._log.open("rb") as log:
+                raise UnreadableMount(f"{last_output(log)}\n{error}") from error
+        if not self.graph.is_complete:
+            raise IncompleteMount("Not connected: " + ", ".join(sorted(self.graph.disconnected)))
+
+    def require_uninterrupted(self) -> None:
+        """Raise IncompleteMount also if a listing may have been cut short since the last check."""
+        bricks = self.graph.connected
+        log_offset = self._log_offset
+        self.require_complete()
+        if lost := bricks - self.graph.connected:
+            raise IncompleteMount("No longer connected: " + ", ".join(sorted(lost)))
+        with self._log.open(encoding="utf-8", errors="replace") as log:
+            log.seek(log_offset)
+            if fault := find_fault(log, bricks):
+                raise IncompleteMount(fault)
 
 
 @contextmanager
-def mount_volume(volume: str, snapshot: str | None) -> Iterator[VolumeMount]:
-    # The bricks of a snapshot that was just activated may still be starting.
-    deadline = time.monotonic() + (_SNAPSHOT_START_SECONDS if snapshot else 0)
+def mount_volume(
+    volume: str,
+    snapshot: str | None,
+    *,
+    directory: Path,
+    log: Path,
+    snapshot_start_seconds: float,
+    wait_for_all_bricks: bool = False,
+    writable: bool = False,
+) -> Iterator[VolumeMount]:
+    """Yield a complete mount. The bricks of a snapshot that was just activated get some time to start."""
+    options = [f"--volfile-id=/snaps/{snapshot}/{volume}" if snapshot else f"--volfile-id=/{volume}"]
+    # INFO logs disconnections, but also every rename.
+    options += ["--log-level=ERROR"] if writable else ["--log-level=INFO", "--read-only"]
+    deadline = time.monotonic() + (snapshot_start_seconds if snapshot else 0)
     while True:
-        with _run_client(volume, f"/snaps/{snapshot}/{volume}" if snapshot else volume) as log:
+        with _run_client(options, directory, log):
             is_last_attempt = time.monotonic() >= deadline
             try:
-                mount = VolumeMount(volume, log)
-            except BackupError:
+                mount = VolumeMount(directory, log)
+            except IncompleteMount:
                 if is_last_attempt:
                     raise
             else:
-                if is_last_attempt or not mount.graph.disconnected:
+                if is_last_attempt or not (wait_for_all_bricks and mount.graph.disconnected):
                     yield mount
                     return
         time.sleep(1)
 
 
 @contextmanager
-def _run_client(volume: str, volfile_id: str) -> Iterator[Path]:
-    """Mount the volume, and yield the client's log."""
-    directory = Source(volume).directory
+def _run_client(options: list[str], directory: Path, log: Path) -> Iterator[None]:
     directory.mkdir(parents=True, exist_ok=True)
-    log = system.PRIVATE / f"{volume}.log"
     log.write_bytes(b"")
-    argv = ["glusterfs", "--no-daemon", "--read-only", "--acl", "--volfile-server=localhost"]
-    argv += [f"--volfile-id={volfile_id}", f"--log-file={log}", "--log-level=INFO", str(directory)]
-    with subprocess.Popen(argv, env=system.ENVIRONMENT, stdout=subprocess.DEVNULL, start_new_session=True) as client:
-        try:
-            deadline = time.monotonic() + _MOUNT_SECONDS
-            while f" {directory} ".encode() not in Path("/proc/self/mounts").read_bytes():
-                if client.poll() is not None or time.monotonic() > deadline:
-                    raise BackupError(Cause.SOURCE_UNAVAILABLE, log.read_text("utf-8", "replace"), subject=volume)
-                time.sleep(0.02)
-            yield log
-        finally:
-            client.kill()
-            with suppress(BackupError):
-                system.run_program("umount", "--lazy", "--no-canonicalize", directory)
+    argv = ["glusterfs", "--no-daemon", "--acl", f"--log-file={log}", *options]
+    argv += ["--volfile-server=/run/glusterd.socket", "--volfile-server-transport=unix", str(directory)]
+    with ExitStack() as stack:
+        errors = stack.enter_context(log.open("a+b"))
+        stack.callback(detach_mount, directory)
+        client = stack.enter_context(
+            child_process(
+                argv, stdout=subprocess.DEVNULL, stderr=errors, stop=signal.SIGKILL, env={"PATH": SEARCH_PATH}
+            )
+        )
+        deadline = time.monotonic() + _MOUNT_SECONDS
+        while f" {directory} ".encode() not in Path("/proc/self/mounts").read_bytes():
+            if client.poll() is not None or time.monotonic() > deadline:
+                raise MountFailed(last_output(errors))
+            time.sleep(0.02)
+        yield

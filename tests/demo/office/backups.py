@@ -12,7 +12,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.recording.answers import command_key, dump_masked, serialize_result
 from nasclustergui.recording.file import RecordedAnswer
 from nasclustergui.recording.states import ERROR, STATE_REQUEST
-from nasclustergui.subsystems.backup.commands import retention_command, timer_unit
+from nasclustergui.subsystems.backup.commands import retention_command, runner_command, timer_unit
 from nasclustergui.subsystems.backup.model import (
     BackupJob,
     BackupNode,
@@ -30,6 +30,7 @@ from nasclustergui.subsystems.backup.model import (
 )
 from nasclustergui.subsystems.backup.targets import parse_target
 from nasclustergui.subsystems.backup.validation import default_job
+from tests.demo.office.backup_files import file_answers
 
 HOUR = 3600
 DAY = 24 * HOUR
@@ -67,11 +68,15 @@ def backup_answers(start: float, end: float) -> Iterator[RecordedAnswer]:
         )
         for node in job.nodes
     )
-    preview = Result(0, json.dumps(to_json_data(RetentionPreview(keep=backups))))
+    outputs = [
+        (retention_command(job.name, job.retention), to_json_data(RetentionPreview(keep=backups))),
+        (runner_command("snapshots", job.name), {"snapshots": to_json_data(backups)}),
+        *(answer for source in job.sources for answer in file_answers(backups, source.volume)),
+    ]
     for source, request, body in (
         ("backup", STATE_REQUEST, dump_masked(BackupState(nodes, read_at=start))),
         ("backup", ERROR, dump_masked({})),
-        ("nas1", command_key(retention_command(job.name, job.retention)), serialize_result(preview)),
+        *(("nas1", command_key(command), serialize_result(Result(0, json.dumps(data)))) for command, data in outputs),
     ):
         yield RecordedAnswer(source=source, request=request, since=start, until=end, body=body)
 
@@ -82,6 +87,7 @@ def _backup(job: BackupJob, time: float, age: int, last_drill: float) -> StoredB
         time,
         job.name,
         good=True,
+        sources=job.sources,
         files=1480 - 19 * age,
         bytes=(310 - 4 * age) * 2**20,
         drill_passed=last_drill if 0 < last_drill - time < DAY else 0,

@@ -12,6 +12,8 @@ from unittest.mock import patch
 import pytest
 
 from nasclustergui.cluster.drift.report import read_drift
+from nasclustergui.cluster.restore.model import RestoreLocation
+from nasclustergui.cluster.restore.read import RestoreReader
 from nasclustergui.core import clock
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.job import Job
@@ -194,3 +196,12 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     session.nodes_manager.inspector.read_all(["nas1"], Job("read"))
     machine = session.nodes_manager.inspector.cached_details("nas1")
     assert {disk.health for disk in machine.smart} == {DiskHealth.GOOD}
+
+
+def test_backups_can_be_browsed(session: Session) -> None:
+    reader = RestoreReader(session)
+    location = RestoreLocation.of_volume("projects")
+    job = Job("browse")
+    points = reader.backups(location, *reader.backup_jobs(location, job), job)
+    changed_daily = reader.listing(points[0], "town-hall", job).entries[0]
+    assert len(reader.versions(points, changed_daily.path, job).versions) == len(points) == 7

@@ -13,9 +13,10 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
     patch.setattr(sys, "dont_write_bytecode", True)
-    from nascluster_backup import gluster
+    from nascluster_backup import etcd_snapshot, gluster, system
     from nascluster_backup.changes import Changes, is_unusual
     from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
+    from nascluster_backup.errors import BackupError
     from nascluster_backup.file_errors import has_vanished
     from nascluster_backup.job import RETENTION_RULES, Source, parse_job
     from nascluster_backup.repository import Lock
@@ -48,6 +49,42 @@ def test_only_good_backups_count_towards_retention() -> None:
 def test_retention_spares_other_jobs_and_the_last_drills() -> None:
     drilled = [snapshot(4, drill_passed=1), snapshot(3, drill_passed=2), snapshot(2, drill_failed=3)]
     assert removed([snapshot(5, job="other"), *drilled, snapshot(1)], last=1) == ["4"]
+
+
+@pytest.mark.parametrize("rule", RETENTION_RULES)
+def test_backups_in_doubt_never_displace_the_last_good_one(rule: str) -> None:
+    snapshots = [snapshot(5), snapshot(4), snapshot(3, drill_failed=1), snapshot(2, suspect=True)]
+    assert removed(snapshots, **{rule: 1}) == ["5"]
+    of_other_source = snapshot(1, sources=(Source("media"),), suspect=True, drill_passed=2)
+    assert removed([*snapshots, of_other_source], **{rule: 1}) == ["5", "3"]
+
+
+def test_summary_names_volumes_that_have_left_the_job() -> None:
+    assert summarize(JOB, [snapshot(2, sources=(Source("old"),)), snapshot(1)], NOW)["volumes"] == ["data", "old"]
+
+
+def test_failed_listing_does_not_reveal_its_output() -> None:
+    with pytest.raises(BackupError) as raised:
+        system.run_program("sh", "-c", "echo hash; echo failed >&2; false", prints_secrets=True)
+    assert raised.value.detail == "failed"
+
+
+def test_etcd_database_is_read_again_after_a_commit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    database = tmp_path / "db"
+    database.write_bytes(b"old")
+
+    def commit(*_arguments: int) -> bytes:
+        database.write_bytes(b"new")
+        return b"new"
+
+    monkeypatch.setattr(etcd_snapshot.os, "pread", commit)
+    assert etcd_snapshot.read_between_commits(database) == b"new"
+
+
+@pytest.mark.parametrize(("error", "is_fault"), [("Bad message", True), ("Stale file handle", False)])
+def test_failed_listing_spoils_a_run_unless_the_folder_was_deleted(error: str, is_fault: bool) -> None:
+    line = f"W [client4_0_readdirp_cbk] 0-d-client-0: remote operation failed. [{{error={error}}}]"
+    assert bool(find_fault([line], {"d-client-0"})) is is_fault
 
 
 def test_backup_from_the_future_does_not_replace_the_latest() -> None:

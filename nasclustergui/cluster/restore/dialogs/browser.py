@@ -155,10 +155,10 @@ class RestoreBrowser(DialogFrame):
             text = _("Preparing the plan…")
         elif choice is None:
             text = ""
-        elif choice[1] == (self.files.folder,):
+        elif choice.paths == (self.files.folder,):
             text = _("Without a selection, the whole folder is restored.")
         else:
-            text = summarize_names(map(self.files.location.display_path, choice[1]), limit=2)
+            text = summarize_names(map(self.files.location.display_path, choice.paths), limit=2)
         self.status_label.set_text(text)
         self._panes.setEnabled(not self._planning.is_busy)
         for button in (self.overwrite_button, self.restore_button):
@@ -166,7 +166,7 @@ class RestoreBrowser(DialogFrame):
 
     def _restore(self, *, overwrite: bool) -> None:
         if choice := self.files.choice():
-            spec = FileRestoreSpec(self.files.location, *choice, overwrite=overwrite)
+            spec = FileRestoreSpec(self.files.location, choice.point, choice.paths, overwrite=overwrite)
             self._plan(lambda reader, job: reader.plan(spec, job))
 
     def _activate(self) -> None:

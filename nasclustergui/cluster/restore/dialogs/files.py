@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from PySide6.QtCore import Signal
 from PySide6.QtGui import QKeySequence
@@ -35,6 +36,11 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 MAX_ROWS = 2000
+
+
+class FileChoice(NamedTuple):
+    point: RestorePoint
+    paths: tuple[str, ...]
 
 
 class FilesPane(QWidget):
@@ -85,12 +91,12 @@ class FilesPane(QWidget):
         self.stack.show_empty(icon, title, text, [self.activate_button])
         self.activate_button.setVisible(offers_activation)
 
-    def choice(self) -> tuple[RestorePoint, tuple[str, ...]] | None:
+    def choice(self) -> FileChoice | None:
         """Return what to restore: the selected rows, or else the folder that is shown."""
         if selected := self._selected():
-            return selected[0].points[0], tuple(version.entry.path for version in selected)
+            return FileChoice(selected[0].points[0], tuple(version.entry.path for version in selected))
         shows_folder = self.stack.current_view_name() == "content" and not self._search and not self._versions_path
-        return (self.point, (self.folder,)) if self.point and shows_folder else None
+        return FileChoice(self.point, (self.folder,)) if self.point and shows_folder else None
 
     def _selected(self) -> list[FileVersion]:
         tree = self.versions_tree if self._versions_path else self.tree

@@ -80,7 +80,9 @@ def _with_settings(
         upload_limit_kib=_given(options.limit_upload, job.upload_limit_kib),
         retention=retention_from_options(job.retention, options),
         schedule=job.schedule if options.schedule is None else with_rule(job.schedule, options.schedule, zone),
-        drill=drill if options.drill_schedule is None else with_rule(drill, options.drill_schedule, zone, "drill"),
+        drill=drill
+        if options.drill_schedule is None
+        else with_rule(drill, options.drill_schedule, zone, field="drill"),
     )
 
 

@@ -36,11 +36,14 @@ def plan_create_job(state: BackupState, job: BackupJob, credentials: JobCredenti
             _("Retention: {rules}").format(rules=retention_text(job.retention)),
             _("It also applies to backups that a job of this name has left on the target."),
         ),
+        _secrets_notice(),
         *_limitations(job),
     ]
     title = _("Create backup job {name}").format(name=job.name)
     deployment = _deployment_steps(state, job, credentials, may_create=True)
-    return _job_plan(title, cluster, job.name, deployment, consequences, undo=_("Delete the job."))
+    return _job_plan(
+        title, cluster, job.name, job_steps=deployment, consequences=consequences, undo=_("Delete the job.")
+    )
 
 
 @rebuildable_from_fresh_state
@@ -54,7 +57,9 @@ def plan_attach_repository(state: BackupState, job: BackupJob, credentials: JobC
     )
     title = _("Attach repository {name}").format(name=job.name)
     deployment = _deployment_steps(state, job, credentials)
-    return _job_plan(title, cluster, job.name, deployment, [consequence], undo=_("Delete the job."))
+    return _job_plan(
+        title, cluster, job.name, job_steps=deployment, consequences=[consequence], undo=_("Delete the job.")
+    )
 
 
 def _new_job(state: BackupState, job: BackupJob, credentials: JobCredentials) -> BackupJob:
@@ -98,7 +103,9 @@ def plan_edit_job(
     if _keeps_fewer(before.retention, job.retention):
         deployment[0] = replace(deployment[0], risk=Risk.CAUTION)
     title = _("Edit backup job {name}").format(name=job.name)
-    return _job_plan(title, cluster, job.name, deployment, consequences, undo=_("Edit the job again."))
+    return _job_plan(
+        title, cluster, job.name, job_steps=deployment, consequences=consequences, undo=_("Edit the job again.")
+    )
 
 
 @rebuildable_from_fresh_state
@@ -111,7 +118,8 @@ def plan_repair_job(state: BackupState, job: BackupJob, credentials: JobCredenti
         raise InvalidInput(_("No node has the job's credentials."), hint=_("Edit the job, and enter them again."))
     job = replace(validated_job(state, job, credentials), revision=job.revision + 1)
     title = _("Repair backup job {name}").format(name=job.name)
-    return _job_plan(title, cluster, job.name, _deployment_steps(state, job, credentials), consequences=(), undo="")
+    deployment = _deployment_steps(state, job, credentials)
+    return _job_plan(title, cluster, job.name, job_steps=deployment, consequences=(), undo="")
 
 
 def _require_same_revision(job: BackupJob, current: BackupJob) -> None:
@@ -133,7 +141,14 @@ def plan_install_runner(state: BackupState, cluster: str) -> Plan:
     if not installation:
         raise AlreadyInEffect(_("The backup runner is up to date."))
     title = _("Install the backup runner")
-    return Plan(title, cluster, tuple(installation), locked_resources=("backup",), icon="download")
+    return Plan(
+        title,
+        cluster,
+        tuple(installation),
+        consequences=(_secrets_notice(),),
+        locked_resources=("backup",),
+        icon="download",
+    )
 
 
 @rebuildable_from_fresh_state
@@ -187,7 +202,7 @@ def _deployment_steps(
 
 
 def _job_plan(
-    title: str, cluster: str, name: str, job_steps: Iterable[Step], consequences: Iterable[Consequence], undo: str
+    title: str, cluster: str, name: str, *, job_steps: Iterable[Step], consequences: Iterable[Consequence], undo: str
 ) -> Plan:
     return Plan(
         title=title,
@@ -200,6 +215,11 @@ def _job_plan(
         icon="shield",
         rollback_on_failure=True,
     )
+
+
+def _secrets_notice() -> Consequence:
+    text = _("The configuration includes the hashes of the SMB passwords and the contents of etcd.")
+    return Consequence(Severity.INFO, _("Each backup has an encrypted copy of the cluster's configuration"), text)
 
 
 def _keeps_fewer(before: Retention, after: Retention) -> bool:

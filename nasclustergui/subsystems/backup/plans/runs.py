@@ -128,4 +128,11 @@ def plan_resume_retention(state: BackupState, name: str, cluster: str) -> Plan:
 
 def _repository_plan(step: Step, name: str, cluster: str, consequence: Consequence) -> Plan:
     resources = (resource_path("backup", name),)
-    return Plan(step.title, cluster, (step,), (consequence,), confirmation_name=name, locked_resources=resources)
+    return Plan(
+        step.title,
+        cluster,
+        steps=(step,),
+        consequences=(consequence,),
+        confirmation_name=name,
+        locked_resources=resources,
+    )

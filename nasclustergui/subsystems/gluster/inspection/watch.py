@@ -15,10 +15,13 @@ from nasclustergui.subsystems.gluster.bitrot.read import is_enabled as is_bitrot
 from nasclustergui.subsystems.gluster.inspection.corruption import read_scrub_findings
 from nasclustergui.subsystems.gluster.inspection.disks import bricks_to_examine, read_disk_faults, with_disk_faults
 from nasclustergui.subsystems.gluster.inspection.quotas import read_quota_enforcement
-from nasclustergui.subsystems.gluster.inspection.schedules import possibly_scheduled_volumes, read_failed_schedules
+from nasclustergui.subsystems.gluster.inspection.schedules import (
+    ScheduleFindings,
+    possibly_scheduled_volumes,
+    read_schedule_findings,
+)
 from nasclustergui.subsystems.gluster.model import (
     DiskFault,
-    FailedSchedule,
     QuotaEnforcement,
     ScrubFindings,
     Volume,
@@ -105,7 +108,7 @@ class BrickInspectionWatch:
         self._quotas = RepeatedReading[str, QuotaEnforcement]("quotas", QUOTA_INTERVAL)
         self._scrubs = RepeatedReading[str, ScrubFindings]("scrubs", SCRUB_INTERVAL)
         self._thin_pools = RepeatedReading[str, ThinStorage]("thin-pools", THIN_POOL_INTERVAL)
-        self._schedules = RepeatedReading[str, list[FailedSchedule]]("schedules", SCHEDULE_INTERVAL)
+        self._schedules = RepeatedReading[str, ScheduleFindings]("schedules", SCHEDULE_INTERVAL)
         self._readings = (self._disks, self._quotas, self._scrubs, self._thin_pools, self._schedules)
 
     def start_if_due(self, volumes: Sequence[Volume], working_disks: Collection[tuple[str, str]]) -> None:
@@ -123,7 +126,8 @@ class BrickInspectionWatch:
             {(brick.name, brick.device) for brick in possibly_thin_bricks(started)},
             partial(read_thin_storage, self._pool, started),
         )
-        self._schedules.start_if_due(possibly_scheduled_volumes(started), partial(read_failed_schedules, self._pool))
+        scheduled = possibly_scheduled_volumes(started)
+        self._schedules.start_if_due(scheduled, partial(read_schedule_findings, self._pool, scheduled))
 
     def apply(self, volume: Volume) -> Volume:
         """Return the volume with the latest findings."""
@@ -135,8 +139,13 @@ class BrickInspectionWatch:
             volume = replace(volume, scrub=scrub)
         if thin_storage := self._thin_pools.result.get(volume.uuid):
             volume = replace(volume, thin_storage=thin_storage)
-        if failed_schedules := self._schedules.result.get(volume.name):
-            volume = replace(volume, failed_schedules=tuple(failed_schedules))
+        if schedules := self._schedules.result.get(volume.name):
+            volume = replace(
+                volume,
+                failed_schedules=schedules.failed,
+                stopped_schedules=schedules.stopped,
+                schedule_errors=schedules.node_errors,
+            )
         return with_disk_faults(volume, self._disks.result)
 
     @property

@@ -74,6 +74,7 @@ def read_peer_steps(manager: GlusterManager, cluster: Cluster, target: RebuildTa
         facts = PeerRebuildFacts(target, state, former, machine, uuid, members, survey, schedules=schedules)
         facts = _with_bricks(facts, cluster, job)
         steps = peer_rebuild_steps(replace(facts, outdated_paths=frozenset(_find_outdated_paths(facts, manager, job))))
+        steps = replace(steps, pool_uuid=uuid)
     return replace(steps, left_out=(*steps.left_out, *_thin_arbiter_problems(state, target)))
 
 

@@ -220,6 +220,14 @@ def _parse_schedule(volume: str, period: SchedulePeriod, argv: Sequence[str], ca
 
 def read_schedules(pool: Pool, nodes: Sequence[str], job: Job) -> tuple[ScheduleStatus, ...]:
     """Read all schedules from the given nodes in parallel, recording the nodes that cannot be read."""
+    statuses, _errors = read_schedules_and_errors(pool, nodes, job)
+    return statuses
+
+
+def read_schedules_and_errors(
+    pool: Pool, nodes: Sequence[str], job: Job
+) -> tuple[tuple[ScheduleStatus, ...], dict[str, str]]:
+    """Also return the errors by node, which no status carries if no schedule was found."""
     command = shell_command(LIST_SCRIPT, timeout=15.0)
     by_node, errors = query_in_parallel(nodes, lambda node: parse_schedules(node, pool.run_on_node(node, command, job)))
     by_schedule = group_by_key(
@@ -239,4 +247,4 @@ def read_schedules(pool: Pool, nodes: Sequence[str], job: Job) -> tuple[Schedule
                 node_errors=tuple(errors.items()),
             )
         )
-    return tuple(statuses)
+    return tuple(statuses), errors

@@ -130,7 +130,14 @@ def read_pool_space(pool: Pool, thin_pool: ThinPool, job: Job) -> ThinPoolSpace:
     except (KeyError, ValueError) as error:
         raise _unexpected_output(thin_pool.node, str(tags)) from error
     enlarged = {path: count * extent_size for path, count in unused_extents.items() if count > 1}
-    return ThinPoolSpace(thin_pool, data_size, metadata_size, group_free, extent_size, enlarged)
+    return ThinPoolSpace(
+        thin_pool,
+        data_size=data_size,
+        metadata_size=metadata_size,
+        group_free=group_free,
+        extent_size=extent_size,
+        enlarged_disks=enlarged,
+    )
 
 
 def read_disk_contents(pool: Pool, brick: Brick, job: Job) -> BrickDiskContents:

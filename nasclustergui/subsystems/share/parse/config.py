@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.model import (
     LocalGroup,
     LocalUser,
     PoolVolume,
+    RecycleCleaner,
     RejectedSetting,
     SambaAccount,
     ShareDirectory,
@@ -80,6 +81,7 @@ class NodeConfig:
     probe_shares: tuple[str, ...] = ()
     accounts_error: str = ""
     has_passdb_failed: bool = False
+    recycle_cleaner: RecycleCleaner = field(default_factory=RecycleCleaner)
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
@@ -118,6 +120,7 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         error="",
         is_clustered=parse_smb_bool(settings.get("clustering", "")),
         global_parameters=settings,
+        recycle_cleaner=RecycleCleaner(**data.get("recycle_cleaner", {})),
         shares=tuple(_served_shares(effective, registry if loads_registry else {}, settings)),
         unloaded_registry_shares=()
         if loads_registry

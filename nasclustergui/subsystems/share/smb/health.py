@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.availability import (
     is_share_disabled,
     is_volume_stopped,
@@ -18,6 +19,7 @@ from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
 from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER, share_spec
+from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
 
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
@@ -31,6 +33,7 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
     yield from _admission_problems(state)
     yield from _restriction_problems(state)
     yield from _registry_problems(state)
+    yield from _recycle_problems(state)
     clustered = {node.name for node in state.clustered_nodes if node.global_parameters}
     for share in shares:
         differing = (clustered - set(share.nodes)) | clustered.intersection(share.differing_nodes)
@@ -46,6 +49,35 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
                 action=_show_action(share),
                 subject=share.name,
             )
+
+
+def _recycle_problems(state: ShareState) -> Iterator[Problem]:
+    nodes = [node for node in state.clustered_nodes if not node.error]
+    for node in nodes:
+        if node.recycle_cleaner.error:
+            advice = _("Remove the cause. Then wait for the next run, or run “systemctl start {unit}” on {node}.")
+            yield Problem(
+                key=f"share/recycle-bins/failed/{node.name}",
+                severity=Severity.WARN,
+                title=_("Emptying the recycle bins failed on {node}").format(node=node.name),
+                text=printable(node.recycle_cleaner.error),
+                advice=(advice.format(unit=CLEANER_UNIT, node=node.name),),
+                action=show_nodes_action(),
+                subject=node.name,
+            )
+    if stopped := [node.name for node in nodes if node.recycle_cleaner.is_off]:
+        timer = f"{CLEANER_UNIT}.timer"
+        advice = _(
+            "Run “systemctl enable --now {unit}” there. If it is missing, change a share's days in the recycle bin."
+        )
+        yield Problem(
+            key="share/recycle-bins/timer",
+            severity=Severity.WARN,
+            title=_("The timer that empties recycle bins is off"),
+            text=_("{unit} is stopped or disabled on {nodes}.").format(unit=timer, nodes=summarize_names(stopped)),
+            advice=(advice.format(unit=timer),),
+            action=show_nodes_action(),
+        )
 
 
 def _fault_problems(state: ShareState) -> Iterator[Problem]:

@@ -22,17 +22,20 @@ class LocalNode:
         self.saved = saved
         self.volume = folder / "volume"
         self.volume.mkdir()
-        self.status_file = folder / "status"
-        self.status_file.write_text("subvolume_status[0] = 1\n")
+        self.status_file = folder / ".meta/graphs/active/data-client-1/private"
+        self.status_file.with_name("subvolumes").mkdir(parents=True)
+        self.status_file.with_name("type").write_text("protocol/client")
+        self.status_file.write_text("connected = 1\n")
         self.log_file = folder / "log"
         self.log_file.touch()
         self.job = job
+        self._client = import_module("nascluster_backup.volume_mount").VolumeMount(folder, self.log_file)
 
     @contextmanager
     def mounted(self, volume, snapshot="", *, writable=False):
         top = os.open(self.saved if snapshot else self.volume, os.O_RDONLY)
         try:
-            yield import_module("restore_mounts").Mount(top, volume, str(self.status_file), str(self.log_file))
+            yield import_module("restore_mounts").Mount(top, volume, self._client)
         finally:
             os.close(top)
 
@@ -87,6 +90,7 @@ def back_up(saved: Path) -> Path:
 @pytest.fixture
 def node(request, saved, tmp_path, monkeypatch) -> LocalNode:
     monkeypatch.syspath_prepend(bundled_path("restore"))
+    monkeypatch.syspath_prepend(bundled_path("backup"))
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     local = LocalNode(saved, tmp_path, job="job" if getattr(request, "param", "") == "backup" else "")
     monkeypatch.setattr("restore_main.mounted", local.mounted)
@@ -204,13 +208,13 @@ def test_incomplete_copy_replaces_nothing(node, monkeypatch):
 
 
 def test_lost_brick_stops_the_restore(node):
-    lost = "subvolume_status[0] = 1\nsubvolume_status[1] = 0\n"
+    lost = "connected = 0\n"
     assert node.restore("team", meanwhile=lambda: node.status_file.write_text(lost))["cause"] == "bricks-offline"
 
 
 def test_listing_that_a_lost_replica_cut_short_is_repeated(node, monkeypatch):
     def cut_short(*_arguments, **_options):
-        node.log_file.write_text("0-data-client-1: disconnected from client")
+        node.log_file.write_text("I [client_rpc_notify] 0-data-client-1: disconnected from client")
         monkeypatch.setattr("restore_mounts.read_directory", import_module("restore_files").read_directory)
         return []
 

@@ -11,15 +11,25 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import plan_data
 from nasclustergui.core.undo import undo_plan
+from nasclustergui.subsystem.rebuild import NodeIdentity, RebuildTarget
 from nasclustergui.subsystems.backup.commands import RUNNER, job_file, note_file
-from nasclustergui.subsystems.backup.lifecycle import leave_steps
-from nasclustergui.subsystems.backup.model import BackupSource, JobNode, Retention, RunSchedule
+from nasclustergui.subsystems.backup.lifecycle import join_steps, leave_steps
+from nasclustergui.subsystems.backup.model import BackupSource, JobNode, JobReport, Retention, RunSchedule
 from nasclustergui.subsystems.backup.plans import jobs, runs
+from nasclustergui.subsystems.backup.rebuild import rebuild_steps
 from nasclustergui.subsystems.backup.schedule import with_rule
 from nasclustergui.subsystems.backup.targets import parse_target, target_address
 from tests.support.backup_jobs import JOB, NO_JOBS, PROGRESS, credentials, state, with_node
 
 JOB_FILE = job_file(JOB.name)
+NOTE_FILE = note_file(JOB.name)
+SOLE_JOB = replace(JOB, nodes=JOB.nodes[:1])
+REPLACEMENT = RebuildTarget(
+    former=NodeIdentity("node1", ()),
+    machine=NodeIdentity("node3", ()),
+    survivors=(NodeIdentity("node2", ()),),
+    pool_uuid="uuid3",
+)
 
 
 def runner_calls(plan: Plan) -> list[tuple[str, str]]:
@@ -28,6 +38,16 @@ def runner_calls(plan: Plan) -> list[tuple[str, str]]:
 
 def written(plan, path=JOB_FILE):
     return {step.node: json.loads(step.command.stdin) for step in plan.steps if step.command.argv[-1] == path}
+
+
+def with_notes(base, job, *nodes):
+    for node in nodes:
+        base = with_node(base, node, noted_jobs=(job,))
+    return base
+
+
+def replacement_steps(base, stored):
+    return rebuild_steps(replace(base, nodes=base.nodes[1:]), REPLACEMENT, {JOB.name: stored})
 
 
 def edit(base=None, entered=None, **changes) -> Plan:
@@ -135,5 +155,33 @@ def test_a_run_uses_the_first_node_that_responds():
 
 def test_a_leaving_node_gives_up_its_jobs_unless_it_has_the_only_password():
     assert written(leave_steps(state(), "node1"))["node2"]["nodes"] == [{"name": "node2", "uuid": "uuid2"}]
-    alone = leave_steps(state(replace(JOB, nodes=JOB.nodes[:1])), "node1")
+    alone = leave_steps(with_notes(state(SOLE_JOB), SOLE_JOB, "node2", "node3"), "node1")
     assert (alone.steps, len(alone.consequences)) == ((), 1)
+
+
+def test_a_job_stays_known_as_nodes_come_and_go():
+    assert list(written(jobs.plan_create_job(NO_JOBS, JOB, credentials(), "lab"), NOTE_FILE)) == ["node3"]
+    assert list(written(join_steps(state(SOLE_JOB), "node3"), NOTE_FILE)) == ["node3"]
+    assert list(written(leave_steps(state(SOLE_JOB), "node2"), NOTE_FILE)) == ["node3"]
+    assert list(written(leave_steps(with_node(state(), "node2", error="down"), "node1"), NOTE_FILE)) == ["node3"]
+
+
+def test_a_replacement_takes_the_former_nodes_place():
+    part = replacement_steps(state(), credentials())
+    copies = written(part)
+    assert (list(copies), part.left_out) == (["node3", "node2"], ())
+    assert copies["node2"] == copies["node3"]
+    assert [node["uuid"] for node in copies["node2"]["nodes"]] == ["uuid3", "uuid2"]
+
+
+def test_an_interrupted_replacement_updates_the_remaining_nodes():
+    complete = state(replace(JOB, nodes=(JobNode("node3", "uuid3"), JOB.nodes[1]), revision=1))
+    interrupted = with_node(complete, "node2", reports=(JobReport(JOB.name, JOB),))
+    assert list(written(replacement_steps(interrupted, credentials()))) == ["node2"]
+    assert replacement_steps(complete, credentials()).steps == ()
+
+
+def test_the_replacement_of_a_jobs_only_node_asks_for_the_credentials():
+    part = replacement_steps(with_notes(NO_JOBS, SOLE_JOB, "node2"), stored={})
+    assert (written(part), len(part.left_out)) == ({}, 1)
+    assert written(part, NOTE_FILE)["node2"]["nodes"] == [{"name": "node3", "uuid": "uuid3"}]
