@@ -65,6 +65,34 @@ def can_enter(deadline: Deadline, path: str, user: list[int]) -> None:
         raise ProbeFailure(DENIED, f"User {user[0]} cannot enter {path} ({permissions(path)})")
 
 
+def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]]) -> None:
+    """Check that each user who can delete files can use a recycle bin. Otherwise Samba deletes them without an error.
+
+    Args:
+        bins: For the name of each bin, its user's ID and then the group IDs.
+    """
+
+    def can_write(user: list[int], directory: str) -> bool:
+        deadline.remaining()
+        os.chdir(directory)
+        return user_has_access(user, ".", write=True)
+
+    unusable = []
+    try:
+        for name, user in bins.items():
+            folder = os.path.join(path, name)
+            target = folder if os.path.lexists(folder) else path
+            if os.path.isdir(target) and can_write(user, target):
+                continue
+            if any(can_write(user, directory) for directory in (path, *subdirectories(path))):
+                unusable.append(name)
+    except OSError as error:  # Faults of the directory are left to `access`.
+        raise ProbeFailure(CANNOT_RUN, error.strerror or "") from None
+    if unusable:
+        detail = f"Deleted files are lost, because their user cannot create or write to {', '.join(unusable)}"
+        raise ProbeFailure(PERMISSION, detail)
+
+
 def require_space(usage: os.statvfs_result) -> None:
     if usage.f_flag & os.ST_RDONLY:
         raise ProbeFailure(READ_ONLY)

@@ -14,6 +14,19 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "etcd": False, "shares": True}
 
 
+def test_bin_that_its_user_cannot_create_is_reported(cluster: Lab) -> None:
+    run = CommandLine(cluster)
+    folder = f"{MOUNT_POINT}/media"
+    cluster.sh(1, f"mkdir -m 755 {folder} && install -d -o alice {folder}/films")
+    run("share create media files --recycle-bin --yes")
+    assert "cannot create or write to .recycle-alice" in run("status")
+
+    cluster.sh(1, f"install -d -o alice {folder}/.recycle-alice")
+    assert works(smb(cluster, "media", f"{PUT} films/old; del films/old"))
+    cluster.sh(1, f"test -f {folder}/.recycle-alice/films/old")
+    assert "The recycle bin of" not in run("status")
+
+
 def test_only_files_that_were_deleted_long_ago_go(cluster: Lab) -> None:
     run = CommandLine(cluster)
     run("share create aged files --recycle-bin --recycle-days 7 --yes")

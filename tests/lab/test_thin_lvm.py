@@ -95,3 +95,22 @@ def test_restored_snapshot_has_the_earlier_data(cluster: Lab) -> None:
 
     change(cluster, "gluster", "snapshot", "restore", "before", confirm="data")
     assert in_volume(cluster, "md5sum *") == checksums
+
+
+def test_snapshot_that_was_deleted_while_in_use_is_reported(cluster: Lab) -> None:
+    def devices() -> set[str]:
+        return {volume["lv_dm_path"] for volume in logical_volumes(cluster)}
+
+    def status() -> str:
+        return cluster.hub(*command_line(cluster.profile_path, "status"), check=False, timeout=WAIT_SECONDS).stdout
+
+    snapshot = "gluster --mode=script snapshot"
+    cluster.sh(1, f"{snapshot} create kept data no-timestamp", timeout=WAIT_SECONDS)
+    needed = devices()
+    cluster.sh(1, f"{snapshot} create busy data no-timestamp && {snapshot} activate busy", timeout=WAIT_SECONDS)
+    (orphan,) = devices() - needed
+    cluster.sh(1, f'cd "$(findmnt -n -o TARGET {orphan})" && {snapshot} delete busy', timeout=WAIT_SECONDS)
+    assert wait_until(lambda: f"no longer knows {orphan}." in status(), WAIT_SECONDS, pause=5)
+
+    cluster.sh(1, f"umount {orphan} && lvremove --yes {orphan}", timeout=WAIT_SECONDS)
+    assert "orphaned" not in status()

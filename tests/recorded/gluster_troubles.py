@@ -39,6 +39,7 @@ TROUBLES = {
     "a thin pool is nearly full": state(thin_volume(data_percent=92)),
     "a thin pool is full": state(thin_volume(mode=ThinPoolMode.OUT_OF_SPACE)),
     "a thin pool needs repair": state(thin_volume(mode=ThinPoolMode.NEEDS_REPAIR)),
+    "a snapshot is orphaned": state(thin_volume(orphaned_snapshots=(f"/dev/mapper/vg-{'a' * 32}_0",))),
     "thin pools cannot be read": state(replace(DATA, thin_storage=ThinStorage(node_errors={"node1": "Timed out."}))),
     "a plain brick ends snapshots": state(
         with_bricks(replace(thin_volume(), snapshot_count=1), {}, {"device": "/dev/sdb"})

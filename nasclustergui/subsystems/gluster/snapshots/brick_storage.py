@@ -13,6 +13,7 @@ from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.snapshots.model import BrickSnapshotSupport
+from nasclustergui.subsystems.gluster.thin_pools.model import AUTOMOUNT_DEVICE
 
 FIRST_RELEASE_WITH_ZFS = 11
 
@@ -33,6 +34,8 @@ def _classify(brick: Brick, kind: str, device: str, filesystem: str, pool: str) 
     match kind:
         case "nopath":
             return BrickSnapshotSupport(brick.name, supports_snapshots=None, reason=_("its directory does not exist"))
+        case _ if device == AUTOMOUNT_DEVICE:
+            reason = _("a systemd automount hides its device from GlusterFS")
         case "zfs" | "nozfs" if not pool.isdigit() or int(pool) < FIRST_RELEASE_WITH_ZFS:
             reason = _("{device} is ZFS, which GlusterFS can only snapshot from release {release} on")
         case "zfs":

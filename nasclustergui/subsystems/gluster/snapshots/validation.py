@@ -13,6 +13,7 @@ from nasclustergui.subsystems.gluster.snapshots.model import (
     supports_snapshots,
 )
 from nasclustergui.subsystems.gluster.snapshots.schedule import SCHEDULED_PREFIX
+from nasclustergui.subsystems.gluster.thin_pools.model import AUTOMOUNT_DEVICE
 
 MAX_NAME_LENGTH = 128  # gluster allows 254, but the name becomes part of paths
 MAX_DESCRIPTION_BYTES = 1000  # from 1,025 bytes on, gluster truncates it and has trouble deleting the snapshot
@@ -86,6 +87,13 @@ def check_brick_storage(volume: str, storages: tuple[BrickSnapshotSupport, ...])
     """Raise InvalidInput, naming the bricks, if their storage does not support snapshots."""
     if supports_snapshots(storages) is not False:
         return
+    if automounted := [storage.brick for storage in storages if storage.device == AUTOMOUNT_DEVICE]:
+        text = _("GlusterFS cannot take snapshots of bricks below a systemd automount: {bricks}.")
+        hint = _(
+            "Mount them at boot instead: remove “x-systemd.automount” and “noauto” from /etc/fstab, or enable the "
+            "mount unit in place of the automount unit. Then reboot one node at a time."
+        )
+        raise InvalidInput(text.format(bricks=", ".join(automounted)), hint=hint)
     lines = [f"{storage.brick}: {storage.reason}" for storage in storages if storage.supports_snapshots is False]
     text = _("Snapshots of {volume} are not possible: its bricks are not on thin LVM or ZFS.").format(volume=volume)
     hint = _(

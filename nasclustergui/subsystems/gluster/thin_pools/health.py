@@ -35,6 +35,7 @@ def repair_advice(pool: ThinPool) -> str:
 
 def thin_pool_problems(state: GlusterState) -> Iterator[Problem]:
     yield from filter(None, map(pool_problem, state.thin_pools))
+    yield from (_orphan_problem(pool) for pool in state.thin_pools if pool.orphaned_snapshots)
     yield from filter(None, map(_plain_brick_problem, state.volumes))
     errors = {node: error for volume in state.volumes for node, error in volume.thin_storage.node_errors.items()}
     for node, error in errors.items():
@@ -74,6 +75,22 @@ def pool_problem(pool: ThinPool) -> Problem | None:
         title=title.format(pool=pool.label),
         text=join_sentences(usage_text(pool), text.format(bricks=summarize_names(pool.bricks))),
         advice=tuple(advice),
+        action=Action("gluster.snapshots", pool.label, _("Show thin pool")),
+        subject=pool.node,
+        hidden_by_outage_of=pool.node,
+    )
+
+
+def _orphan_problem(pool: ThinPool) -> Problem:
+    """Gluster reports a snapshot as deleted even if it could not remove the logical volume."""
+    text = _("GlusterFS no longer knows {devices}. They use more space as the volume changes.")
+    advice = _("If you need no files from them, stop what uses them (“fuser -vm”), and run “umount” and “lvremove”.")
+    return Problem(
+        key=f"gluster/orphaned-snapshots/{pool.label}",
+        severity=Severity.WARN,
+        title=_("Thin pool {pool} holds orphaned snapshots").format(pool=pool.label),
+        text=text.format(devices=summarize_names(pool.orphaned_snapshots)),
+        advice=(advice,),
         action=Action("gluster.snapshots", pool.label, _("Show thin pool")),
         subject=pool.node,
         hidden_by_outage_of=pool.node,

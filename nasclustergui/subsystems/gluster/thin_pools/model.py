@@ -9,6 +9,7 @@ from enum import StrEnum
 from nasclustergui.core.disks import THIN_DATA_WARN_PERCENT, THIN_METADATA_WARN_PERCENT
 
 MAPPED_DEVICES = ("/dev/mapper/", "/dev/dm-")
+AUTOMOUNT_DEVICE = "systemd-1"  # GlusterFS reports this in place of the device that is mounted over it.
 
 
 class ThinPoolMode(StrEnum):
@@ -28,6 +29,7 @@ class ThinPool:
         size: The space for data, in bytes.
         data_percent, metadata_percent: Rounded down. None if the pool has failed.
         bricks: The names of the bricks on it, of all volumes.
+        orphaned_snapshots: The devices of snapshots that glusterd no longer knows.
     """
 
     node: str
@@ -37,6 +39,7 @@ class ThinPool:
     data_percent: int | None = None
     metadata_percent: int | None = None
     bricks: tuple[str, ...] = ()
+    orphaned_snapshots: tuple[str, ...] = ()
 
     @property
     def label(self) -> str:

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 from nasclustergui.subsystems.gluster.thin_pools.model import (
+    AUTOMOUNT_DEVICE,
     MAPPED_DEVICES,
     BrickDiskContents,
     ThinPool,
@@ -32,6 +33,7 @@ _STATUS = re.compile(
     r"(?P<device>(?P<group>(?:[^-\s]|--)+)-(?P<pool>\S+)-tpool) 0 (?P<sectors>\d+) thin-pool "
     r"(?:Fail|Error|\d+ (?P<metadata>\d+/[1-9]\d*) (?P<data>\d+/[1-9]\d*) (?P<flags>.*))"
 )
+_SNAPSHOT_DEVICE = re.compile(r".*[^-]-(?P<id>[0-9a-f]{32})_\d+")
 _FIND_OTHER_FILE = 'other=$(other_files "$1" "$2") && printf "@other %s\\n@end\\n" "$other"'
 
 
@@ -41,7 +43,7 @@ def possibly_thin_bricks(volumes: Sequence[Volume]) -> list[Brick]:
         brick
         for volume in volumes
         for brick in volume.bricks
-        if brick.device.startswith(MAPPED_DEVICES) or (volume.snapshot_count and not brick.online)
+        if brick.device.startswith((*MAPPED_DEVICES, AUTOMOUNT_DEVICE)) or (volume.snapshot_count and not brick.online)
     ]
 
 
@@ -75,7 +77,17 @@ def parse_thin_pools(node: str, bricks: Sequence[Brick], tags: Mapping[str, list
             raise _unexpected_output(node, line)
         users = tags.get(f"on-{status['device']}", ())
         if names := tuple(name for name, device in devices.items() if device in users):
-            yield replace(_thin_pool(node, status), bricks=names)
+            orphans = _orphaned_snapshots(set(users) - set(devices.values()), tags)
+            yield replace(_thin_pool(node, status), bricks=names, orphaned_snapshots=orphans)
+
+
+def _orphaned_snapshots(devices: set[str], tags: Mapping[str, list[str]]) -> tuple[str, ...]:
+    """Return the snapshot devices that no brick of a snapshot, a clone or a restored volume refers to."""
+    stored = "\n".join(tags.get("stored", ()))
+    if not stored or "stored-incomplete" in tags:
+        return ()
+    snapshots = filter(None, map(_SNAPSHOT_DEVICE.fullmatch, sorted(devices)))
+    return tuple(snapshot.string for snapshot in snapshots if snapshot["id"] not in stored)
 
 
 def _device_of(brick: Brick, mounts: Mapping[str, str]) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from itertools import cycle
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
@@ -87,13 +88,27 @@ def file_access(node: ShareNode, share: SmbShare) -> FileAccess:
     users = admitted_users(node, share)
     if not users:
         return FileAccess((), is_writable=not is_read_only)
-    writers = set(_listed_users(node, users, _entries(share, "write list")))
-    if not is_read_only:
-        writers |= set(users) - set(_listed_users(node, users, _entries(share, "read list")))
+    writers = _writers(node, share, users)
     users = [user for user in users if user in writers] or users
     if _listed_users(node, users, _entries(share, "admin users")):
         return FileAccess((ROOT_IDENTITY,), is_writable=bool(writers))
     return FileAccess(_identities(node, share, users), is_writable=bool(writers))
+
+
+def writer_identities(node: ShareNode, share: SmbShare) -> dict[str, Identity]:
+    """Return the known identities of the users who may write and do not act as root, by user name."""
+    users = admitted_users(node, share) or []
+    writers = _writers(node, share, users) - set(_listed_users(node, users, _entries(share, "admin users")))
+    users = [user for user in users if user in writers]
+    identities = cycle(_identities(node, share, users))  # With `force user`, all have the same one.
+    return {user.name: identity for user, identity in zip(users, identities, strict=False)}
+
+
+def _writers(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> set[LocalUser]:
+    writers = set(_listed_users(node, users, _entries(share, "write list")))
+    if not parse_smb_bool(share.parameter_value("read only", "yes")):
+        writers |= set(users) - set(_listed_users(node, users, _entries(share, "read list")))
+    return writers
 
 
 def _identities(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> tuple[Identity, ...]:

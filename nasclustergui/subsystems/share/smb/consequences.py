@@ -34,6 +34,10 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
     elif spec.recycle_bin and not current.recycle_bin:
         text = _("The recycle bin is the hidden folder .recycle-USER in the share.")
         yield Consequence(Severity.INFO, _("Deleted files use space until their user empties the recycle bin"), text)
+    if spec.recycle_bin and not current.recycle_bin:
+        title = _("A recycle bin needs write access to the top folder of the share")
+        text = _("For other users, create .recycle-USER there. Otherwise their files are deleted permanently.")
+        yield Consequence(Severity.INFO, title, text)
     if spec.previous_versions and not current.previous_versions:
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
         text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")

@@ -27,9 +27,10 @@ from nasclustergui.subsystems.share.smb.access import (
     decisive_windows_names,
     file_access,
     unknown_forced_names,
+    writer_identities,
 )
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
-from nasclustergui.subsystems.share.smb.parameters import parse_list
+from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle, volume_root
 
 SMB_PORT = 445
@@ -102,6 +103,8 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
         yield _names_probe(node, share, parameter, [name])
     if path := _local_path(node, share):
         yield _access_probe(state, node, share, path)
+        if "recycle" in share.vfs_modules and has_standard_recycle_bin(share):
+            yield from _recycle_bin_probes(node, share)
         if _has_foreign_modules(share) and not share.uses_libgfapi:
             yield _vfs_probe(node, share)
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
@@ -178,6 +181,20 @@ def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str
         explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
         advice=_("Check the owner, the mode, the mount and the free space of {path}.").format(path=path),
     )
+
+
+def _recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+    if writers := list(writer_identities(node, share).items())[:_MAX_IDENTITIES]:
+        advice = _("Create the folder .recycle-USER in {path} for each of these users, and make the user its owner.")
+        yield _program_probe(
+            "shares.recycle_bins",
+            _("The recycle bin of SMB share {name}").format(name=share.name),
+            {"path": share.path, "bins": {f".recycle-{name.lower()}": list(identity) for name, identity in writers}},
+            node=node.name,
+            is_advisory=True,
+            explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
+            advice=advice.format(path=share.path),
+        )
 
 
 def _unmounted_directory_probe(node: ShareNode, share: SmbShare) -> Probe:

@@ -58,6 +58,32 @@ def test_status_of_a_pool(status: str, severities: list[Severity]) -> None:
     assert [problem.severity for problem in problems] == severities
 
 
+@pytest.mark.parametrize(
+    ("stored", "is_orphaned"),
+    [
+        ({"stored": ["path=/bricks/d1/data"]}, True),
+        ({"stored": [f"device_path=/dev/vg/{'a' * 32}_0"]}, False),
+        ({"stored": [f"path=/run/gluster/snaps/{'a' * 32}/brick1/data"]}, False),
+        ({"stored": ["path=/bricks/d1/data"], "stored-incomplete": ["yes"]}, False),
+        ({}, False),
+    ],
+)
+def test_snapshot_is_orphaned_only_if_glusterd_has_forgotten_it(stored: dict, is_orphaned: bool) -> None:
+    snapshot = f"/dev/mapper/vg-{'a' * 32}_0"
+    tags = {
+        "pool": ["vg-pool-tpool 0 409600 thin-pool 1 1/1024 1/3200 - rw"],
+        "on-vg-pool-tpool": ["/dev/mapper/vg-brick", "/dev/mapper/vg-home", snapshot],
+        "mount": ["/dev/mapper/vg-brick /bricks/d1 xfs"],
+    }
+    (pool,) = parse_thin_pools("node1", [BRICK], tags | stored)
+    assert pool.orphaned_snapshots == ((snapshot,) if is_orphaned else ())
+    assert bool(find_problems(state(replace(PLAIN, thin_storage=ThinStorage((pool,)))))) is is_orphaned
+
+
+def test_pool_below_an_automount_is_queried() -> None:
+    assert possibly_thin_bricks([with_bricks(PLAIN, {"device": "systemd-1"})])
+
+
 def test_unknown_status_is_an_error() -> None:
     with pytest.raises(UnexpectedOutput):
         parse("1 0/0")

@@ -104,6 +104,12 @@ def test_access_is_checked_as_the_users_who_may_write(parameters: dict[str, str]
     assert (arguments["users"], arguments["write"]) == (users, write)
 
 
+def test_recycle_bin_is_checked_for_each_user_who_may_write() -> None:
+    assert not probes(OFFICE, "smb/team", "shares.recycle_bins")
+    state = with_team(vfs_objects="recycle", read_only="yes", write_list="bob", **{"recycle:repository": ".recycle-%U"})
+    assert probes(state, "smb/team", "shares.recycle_bins")[0].arguments["bins"] == {".recycle-bob": [2002, 100, 2002]}
+
+
 def test_quota_of_the_directory_explains_a_failure() -> None:
     causes = probes(OFFICE, "smb/team", "shares.access")[0].explained_by
     assert {"gluster/files/writes/", "gluster/files/quota/team"} <= set(causes)

@@ -129,6 +129,14 @@ def test_zfs_supports_snapshots_from_release_11(told: str, able: bool, why: str)
     assert why in found.reason
 
 
+def test_automount_is_not_taken_for_an_unsuitable_disk() -> None:
+    found = parse_brick_storage("node1", volume().bricks[:1], Result(0, "found\tsystemd-1\txfs\t\n"))
+    assert "automount" in found[0].reason
+    with pytest.raises(InvalidInput, match="automount") as caught:
+        check_brick_storage("data", found)
+    assert "Replace" not in caught.value.hint
+
+
 # ---- Plans
 
 
