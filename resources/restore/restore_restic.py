@@ -103,7 +103,7 @@ class BackupSource:
     def versions(self, path: str) -> dict[str, tuple[Entry, int]]:
         """Return the entry at this path and its ctime in each snapshot that has one, by snapshot ID."""
         absolute = self._absolute(path)
-        output = b"".join(self._lines("find", "--no-lock", "--json", "--tag=good", escape_pattern(absolute)))
+        output = b"".join(self._lines("find", "--no-lock", "--json", escape_pattern(absolute)))
         return {
             found["snapshot"]: (entry_of_node(path, node), parse_time(node["ctime"]))
             for found in json.loads(output)

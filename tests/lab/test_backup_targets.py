@@ -141,7 +141,7 @@ def test_append_only_server(lab: Lab) -> None:
     assert len(job.call("snapshots")["snapshots"]) == 1
     job.edit(retention={"last": 1})
     job.succeeds()
-    assert job.fails_with("target-denied")["snapshot"]["good"]
+    assert job.fails_with("retention-denied")["snapshot"]["good"]
 
 
 def test_corrupted_repository_fails_the_drill(lab: Lab) -> None:

@@ -14,6 +14,7 @@ from nasclustergui.cluster.restore.model import (
     LocationKind,
     RestoreLocation,
     RestorePoint,
+    default_point,
     newest_first,
 )
 from nasclustergui.cluster.restore.read import RestoreReader, share_locations
@@ -150,9 +151,15 @@ def _chosen_point(session: Session, location: RestoreLocation, options: Namespac
     if not found:
         text = _("{name} has no such snapshot or backup.").format(name=location.name)
         raise NotFound(text, hint=_("“nasclustergui restore points” lists them."), field="from")
+    point = found[0] if options.point in (found[0].id, found[0].name) else default_point(found)
+    if point is None:
+        text = _("The backups of {name} are not confirmed as complete.").format(name=location.name)
+        raise NotFound(
+            text, hint=_("To use the newest anyway, pass “--from {id}”.").format(id=found[0].name), field="from"
+        )
     if not options.json:
-        print_stderr(f"{texts.point_source(found[0])}, {exact_time(found[0].time)}")
-    return found[0]
+        print_stderr(f"{texts.point_source(point)}, {exact_time(point.time)}")
+    return point
 
 
 def _point_data(point: RestorePoint) -> dict[str, object]:
@@ -164,6 +171,7 @@ def _point_data(point: RestorePoint) -> dict[str, object]:
         "volume": point.volume,
         "folders": point.folders,
         "readable": point.is_readable,
+        "confirmed": point.is_confirmed,
         "unusual": point.is_unusual,
         "drill_failed": point.has_failed_drill,
         "in_doubt": point.is_in_doubt,

@@ -72,13 +72,14 @@ class RestoreLocation:
 
 @dataclass(frozen=True)
 class RestorePoint:
-    """A GlusterFS `snapshot`, or a good backup of a `job`.
+    """A GlusterFS `snapshot`, or a backup of a `job`.
 
     Attributes:
         id: The snapshot's name, or restic's ID.
         node: A node that can read it.
         folders: The folders of the volume that it contains.
-        is_in_doubt: Whether it has failed a drill, or was saved after a failed one and has not passed one itself.
+        is_in_doubt: Whether it has failed a drill, or was saved to a damaged repository and has not passed one.
+        is_confirmed: Whether it is known to be complete. A prune on an append-only server can drop that record.
     """
 
     id: str
@@ -91,6 +92,7 @@ class RestorePoint:
     is_unusual: bool = False
     has_failed_drill: bool = False
     is_in_doubt: bool = False
+    is_confirmed: bool = True
 
     @property
     def name(self) -> str:
@@ -110,6 +112,11 @@ class RestorePoint:
 
 def newest_first(points: Iterable[RestorePoint]) -> list[RestorePoint]:
     return sorted(points, key=lambda point: point.time, reverse=True)
+
+
+def default_point(points: Iterable[RestorePoint]) -> RestorePoint | None:
+    """Return the newest restore point that is known to be complete."""
+    return next((point for point in newest_first(points) if point.is_confirmed), None)
 
 
 class FileEntry(NamedTuple):

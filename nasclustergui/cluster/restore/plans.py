@@ -63,10 +63,12 @@ def _warnings(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Conseq
     if not all(map(spec.point.covers, spec.chosen_paths)):
         saved = summarize_names(map(spec.location.display_path, spec.paths))
         yield Consequence(Severity.WARN, _("The backup contains only these folders"), saved)
+    if not spec.point.is_confirmed:
+        yield Consequence(Severity.WARN, _("This backup is not confirmed as complete, and may lack files"))
     if spec.point.has_failed_drill:
         yield Consequence(Severity.WARN, _("The last drill of this backup failed"))
     elif spec.point.is_in_doubt:
-        yield Consequence(Severity.WARN, _("This backup was saved after a failed drill"))
+        yield Consequence(Severity.WARN, _("This backup was saved to a damaged repository"))
     if spec.point.is_unusual:
         text = _("If that was ransomware or a mistake, choose an earlier time.")
         yield Consequence(Severity.WARN, _("Unusually many files had changed before this backup"), text)

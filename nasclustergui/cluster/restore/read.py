@@ -90,7 +90,7 @@ class RestoreReader:
         ]
 
     def backups(self, location: RestoreLocation, status: JobStatus, job: Job) -> list[RestorePoint]:
-        """Return the job's good backups of the location, as seen by the first node that reaches the repository."""
+        """Return the job's backups of the location, as seen by the first node that reaches the repository."""
         errors = []
         for node in status.ready_nodes:
             try:
@@ -98,7 +98,7 @@ class RestoreReader:
             except NasError as error:
                 errors.append(error)
                 continue
-            points = (_backup_point(backup, location.volume, status.name, node) for backup in backups if backup.good)
+            points = (_backup_point(backup, location.volume, status.name, node) for backup in backups)
             return [point for point in points if point.parts_of(location.directory)][::-1]
         raise errors[0] if errors else NasError(_("None of the job's nodes responds."))
 
@@ -161,6 +161,7 @@ def _backup_point(backup: StoredBackup, volume: str, job_name: str, node: str) -
         node=node,
         job=job_name,
         folders=tuple(source.path for source in backup.sources if source.volume == volume),
+        is_confirmed=backup.good,
         is_unusual=backup.unusual,
         has_failed_drill=backup.has_failed_drill,
         is_in_doubt=backup.is_in_doubt,

@@ -16,6 +16,8 @@ def point_source(point: RestorePoint) -> str:
 
 
 def point_remark(point: RestorePoint) -> str:
+    if not point.is_confirmed:
+        return _("May be incomplete")
     if point.has_failed_drill:
         return _("Drill failed")
     if point.is_in_doubt:

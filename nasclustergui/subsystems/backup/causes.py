@@ -32,7 +32,24 @@ _CAUSES = {
     "target-absent": (N_("The backup disk is not connected"), N_("Connect the disk to the job's node.")),
     "target-is-system-disk": (N_("The target is the node's system disk"), N_("Select another disk.")),
     "target-unreachable": (N_("The target is unreachable"), N_("Check the server and the nodes' connection to it.")),
-    "target-denied": (N_("The target denied access"), _EDIT_CREDENTIALS),
+    "target-denied": (
+        N_("The target denied access"),
+        N_(
+            "Check the job's credentials, and that the user may read and write the repository's files. "
+            "On a REST server with --private-repos, the first folder must have the user's name."
+        ),
+    ),
+    "target-error": (
+        N_("The target's server reports an error"),
+        N_("Check its log, and that its user can read the repository's files, such as after a prune by root."),
+    ),
+    "retention-denied": (
+        N_("The backup was saved, but the target refuses to remove older ones"),
+        N_(
+            "If it is append-only, set all numbers of the job's retention to 0. "
+            "The manual's page on backups says how to remove backups on the server."
+        ),
+    ),
     "target-untrusted": (N_("The target's host key or certificate is not trusted"), _EDIT_CREDENTIALS),
     "target-full": (N_("The target is full"), N_("Free space on the target, or back up to a larger one.")),
     "repository-missing": (
@@ -41,7 +58,7 @@ _CAUSES = {
     ),
     "repository-damaged": (N_("The repository is damaged"), _NEW_REPOSITORY),
     "saved-after-failed-drill": (
-        N_("The files were saved, but may not be restorable, because the last drill failed"),
+        N_("The files were saved, but may not be restorable, because the repository is damaged"),
         N_("Back up to a new repository, or repair this one with restic and run a drill."),
     ),
     "wrong-password": (N_("The repository's password is wrong"), _EDIT_CREDENTIALS),
@@ -58,6 +75,7 @@ _CAUSES = {
     "restore-mismatch": (N_("A restored file differs from its backup"), _NEW_REPOSITORY),
     "no-scratch-space": (N_("The node has no space for the sample"), N_("Free space on the node's system disk.")),
     "drill-failed": (N_("The repository records a failed drill"), N_("Run a drill.")),
+    "damage-found": (N_("Damage was found in the repository"), N_("Run a drill.")),
     "restic-missing": (N_("restic is not installed"), _REPAIR),
     "bad-job": (N_("The job's files are invalid"), _REPAIR),
 }

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.backup.validation import no_ready_node_text
 
 SHOW_JOB_ACTION = "backup.show"
 INSTALL_ACTION = "backup.install"
-DAMAGE_CAUSES = ("repository-damaged", "restore-mismatch")
+DAMAGE_CAUSES = ("repository-damaged", "restore-mismatch", "damage-found")
 
 
 def problems(state: BackupState, unreachable: Collection[str]) -> tuple[Problem, ...]:
@@ -55,7 +55,11 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
     if fault := status.drill_fault:
         severity = Severity.CRITICAL if fault.cause in DAMAGE_CAUSES else Severity.WARN
         title = _("The restore drill of {name} failed")
-        yield _("Drill failed"), problem("drill", title, cause_text(fault), cause_advice(fault), severity)
+        label = _("Drill failed")
+        if fault.cause == "damage-found":
+            title = _("The backups of {name} may be damaged")
+            label = _("May be damaged")
+        yield label, problem("drill", title, cause_text(fault), cause_advice(fault), severity)
     if failed := status.failure(RunKind.BACKUP):
         text = cause_text(failed.fault)
         if failed.fault.cause != "saved-after-failed-drill":  # The last backup is the one in doubt.

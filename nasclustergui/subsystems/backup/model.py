@@ -161,7 +161,7 @@ class StoredBackup:
 
     Attributes:
         reasons: The retention rules that keep it, in a preview.
-        suspect: Whether it was saved after a failed drill.
+        suspect: Whether it was saved to a damaged repository.
     """
 
     id: str
@@ -346,11 +346,13 @@ class JobStatus:
 
     @property
     def drill_fault(self) -> RunFault | None:
-        """Why the last drill failed. The repository also knows of the drills of nodes that cannot be read."""
+        """Why the last drill failed, or one is needed. The repository also knows what unreadable nodes have found."""
         if failed := self.failure(RunKind.DRILL):
             return failed.fault
         backup = self.repository.last_good
-        return RunFault("drill-failed") if backup and backup.is_in_doubt else None
+        if not backup or not backup.is_in_doubt:
+            return None
+        return RunFault("drill-failed" if backup.has_failed_drill else "damage-found")
 
     def last_success(self, kind: RunKind) -> float | None:
         """Return the time of the last good backup, or of the last passed drill, that the repository still records."""

@@ -60,6 +60,7 @@ def recovery_sheet(cluster: str, job: BackupJob, credentials: JobCredentials) ->
         *_access_lines(job.target, used),
         "",
         _comment(_("Only backups with the tag “good” are complete. For an older one, replace “latest” with its ID.")),
+        _comment(_("If none is listed, leave out “--tag good”. Such a backup may lack files.")),
         f"{restic} snapshots --tag good",
         f"{restic} restore latest --tag good --target restored --verify",
         "",

@@ -37,10 +37,11 @@ def run_backup(repository: Repository, report: Report) -> None:
         if error.cause is not Cause.SOURCE_INCOMPLETE and not report.result.removed:
             raise
         saved = _save_sources(repository, report)  # The remaining bricks may have all files, or there is room now.
+    damage = repository.find_missing_data()
     report.result.snapshot = _mark_good(repository, report, saved)
     _apply_retention(repository, report)
     if repository.has_failed_drill:  # restic reuses stored data without reading it, even if it is damaged.
-        raise BackupError(Cause.SAVED_AFTER_FAILED_DRILL)
+        raise BackupError(Cause.SAVED_AFTER_FAILED_DRILL, damage)
     if empty := [source for source in job.outermost_sources if source not in saved.sources]:
         raise _empty_error(empty)
 
@@ -162,9 +163,14 @@ def _apply_retention(repository: Repository, report: Report) -> None:
     if not expired or repository.is_retention_paused:
         return
     report.progress("retention")
-    repository.run_exclusive("forget", "--prune", *sorted(expired))
+    try:
+        repository.run_exclusive("forget", "--prune", *sorted(expired))
+    except BackupError as error:
+        if error.cause is Cause.TARGET_DENIED:  # The same credentials have just been accepted.
+            raise BackupError(Cause.RETENTION_DENIED, error.detail) from error
+        raise
     repository.refresh()
     remaining = expired.intersection(snapshot.id for snapshot in repository.snapshots)
     report.result.removed += len(expired - remaining)
     if remaining:
-        raise BackupError(Cause.TARGET_DENIED, "Expired snapshots could not be removed.")
+        raise BackupError(Cause.RETENTION_DENIED, "Expired snapshots could not be removed.")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
 from nascluster_backup.errors import Cause
 
@@ -24,12 +25,20 @@ _PATTERNS = (
         r"dial tcp|connection (refused|reset|lost|closed|timed out)|no route to host|i/o timeout|handshake timeout"
         r"|unable to start the sftp session|ssh command exited|input/output error|response to HTTPS client",
     ),
+    (Cause.TARGET_ERROR, r"response \(5\d\d\)|internal server error|bad gateway|service unavailable|gateway time-?out"),
     (Cause.REPOSITORY_MISSING, r"is there a repository at|repository does not exist|bucket does not exist"),
     (
         Cause.REPOSITORY_DAMAGED,
         r"repository contains errors|ciphertext verification failed|invalid data returned|not found in (repo|index)",
     ),
 )
+_STACK_FRAME = re.compile(r"(github\.com/|golang\.org/|main\.|runtime[./])\S+")
+_RETRY_DELAY = re.compile(r", retrying after [^:]+")
+
+
+def condense(lines: Iterable[str]) -> str:
+    """Join restic's messages without its stack traces and repeated attempts, which would displace the cause."""
+    return "\n".join(dict.fromkeys(_RETRY_DELAY.sub("", line) for line in lines if not _STACK_FRAME.fullmatch(line)))
 
 
 def find_cause(messages: str, *, default: Cause = Cause.ERROR) -> Cause:

@@ -24,6 +24,8 @@ class Cause(Enum):
     TARGET_DENIED = "target-denied"
     TARGET_UNTRUSTED = "target-untrusted"
     TARGET_FULL = "target-full"
+    TARGET_ERROR = "target-error"
+    RETENTION_DENIED = "retention-denied"
     REPOSITORY_MISSING = "repository-missing"
     REPOSITORY_DAMAGED = "repository-damaged"
     SAVED_AFTER_FAILED_DRILL = "saved-after-failed-drill"

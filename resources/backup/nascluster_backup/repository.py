@@ -39,7 +39,7 @@ class Repository:
 
     @property
     def has_failed_drill(self) -> bool:
-        """Whether a drill has found damage, and none has passed since."""
+        """Whether a drill or a run has found damage, and no drill has passed since."""
         damage = self._records.damage()
         if damage and damage["target"] == self.job.target and self._passed_drills.issubset(damage["passed_drills"]):
             return True
@@ -55,8 +55,22 @@ class Repository:
         return {snapshot.drill_passed for snapshot in self.good if snapshot.drill_passed}
 
     def remember_damage(self) -> None:
-        """Record a failed drill on this node, because a damaged repository may refuse or lose the tag."""
+        """Record damage on this node, because a damaged repository may refuse or lose the tag."""
         self._records.save_damage({"target": self.job.target, "passed_drills": sorted(self._passed_drills)})
+
+    def find_missing_data(self) -> str:
+        """Check that the target has all data that the snapshots refer to. Remember and describe any damage.
+
+        restic does not upload what its index lists, even if the target has lost it. No file contents are read.
+        """
+        try:
+            self.run_exclusive("check", "--with-cache")
+        except BackupError as error:
+            if error.cause is not Cause.REPOSITORY_DAMAGED:
+                raise
+            self.remember_damage()
+            return error.detail
+        return ""
 
     def refresh(self) -> None:
         now = int(time.time())

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import IO, Any, NoReturn
 
 from nascluster_backup import system
-from nascluster_backup.diagnosis import find_cause
+from nascluster_backup.diagnosis import condense, find_cause
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.file_errors import unreadable_files
 from nascluster_backup.job import Job
@@ -141,7 +141,7 @@ class Restic:
             if unreadable := unreadable_files(errors.file_errors, errors.started):
                 raise BackupError(Cause.SOURCE_UNREADABLE, "\n".join(unreadable))
             return
-        messages = "\n".join(errors.lines) or f"restic exited with {code}"
+        messages = condense(errors.lines) or f"restic exited with {code}"
         cause = find_cause(messages, default=Cause.INTERRUPTED if code < 0 else default_cause)
         for secret in self._secrets:
             messages = messages.replace(secret, "***")

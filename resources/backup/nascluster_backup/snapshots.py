@@ -30,7 +30,7 @@ class Snapshot:
     node: str = ""
     good: bool = False
     unusual: bool = False
-    suspect: bool = False  # Saved after a failed drill, so it may refer to damaged data
+    suspect: bool = False  # Saved to a damaged repository, so it may refer to damaged data
     sources: tuple[Source, ...] = ()
     files: int = 0
     bytes: int = 0
@@ -118,5 +118,5 @@ def summarize(job: Job, snapshots: Sequence[Snapshot], now: int) -> dict[str, An
         "retention_paused": bool(unusual_snapshots(job, snapshots)),
         "last_good": asdict(good[-1]) if good else None,
         "sources": sources,
-        "volumes": sorted({source.volume for snapshot in snapshots if snapshot.good for source in snapshot.sources}),
+        "volumes": sorted({source.volume for snapshot in snapshots for source in snapshot.sources}),
     }

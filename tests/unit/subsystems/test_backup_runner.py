@@ -16,6 +16,7 @@ with pytest.MonkeyPatch.context() as patch:
     from nascluster_backup import etcd_snapshot, gluster, system
     from nascluster_backup.changes import Changes, is_unusual
     from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
+    from nascluster_backup.diagnosis import condense, find_cause
     from nascluster_backup.errors import BackupError
     from nascluster_backup.file_errors import has_vanished
     from nascluster_backup.job import RETENTION_RULES, Source, parse_job
@@ -147,6 +148,16 @@ def test_volume_without_thin_lvm_is_read_live_without_a_warning(refusal: str, mo
     with gluster.temporary_snapshot(JOB, "a", warnings.append) as name:
         assert name is None
     assert warnings == []
+
+
+@pytest.mark.parametrize("verdict", ["Is there a repository at the following location?", "repository contains errors"])
+def test_server_error_is_not_taken_for_a_lost_repository(verdict: str) -> None:
+    assert find_cause(f"unexpected HTTP response (500): 500 Internal Server Error\n{verdict}").value == "target-error"
+
+
+def test_retries_and_stack_traces_do_not_displace_the_message() -> None:
+    retries = [f"Load(<index/8a>) returned error, retrying after {n}.5s: failed" for n in range(9)]
+    assert condense([*retries, "main.deleteFiles.func2", "runtime.goexit"]) == "Load(<index/8a>) returned error: failed"
 
 
 def test_only_bricks_in_use_spoil_a_run() -> None:

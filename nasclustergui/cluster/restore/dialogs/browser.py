@@ -18,6 +18,7 @@ from nasclustergui.cluster.restore.model import (
     LocationKind,
     RestoreLocation,
     RestorePoint,
+    default_point,
     newest_first,
 )
 from nasclustergui.cluster.restore.read import RestoreReader
@@ -142,7 +143,7 @@ class RestoreBrowser(DialogFrame):
         if self.files.point or self.points_tree.select_key(self._wanted_point_id) or loader.is_busy:
             return
         if points:
-            self.points_tree.select_key(points[0].id)
+            self.points_tree.select_key((default_point(points) or points[0]).id)
         elif loader.errors:
             self.files.stack.show_failed(next(iter(loader.errors.values())))
         else:

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.cluster.restore.driver import FileRestoreDriver
-from nasclustergui.cluster.restore.model import FileRestoreSpec, RestoreLocation
+from nasclustergui.cluster.restore.model import FileRestoreSpec, RestoreLocation, default_point
 from nasclustergui.cluster.restore.plans import plan_restore_files
 from nasclustergui.cluster.restore.program import MAX_REQUEST_BYTES, parse_answer, program_text
 from nasclustergui.console.plan_command import plan_lines
@@ -39,6 +39,14 @@ def test_restore_is_done_only_with_all_planned_files(missing):
     job = Job("restore")
     driver.run(step.node, step.command, job)
     assert bool(driver.verify(*step.postconditions, step, job)) == bool(missing)
+
+
+def test_unconfirmed_backup_is_no_default_and_has_a_warning():
+    unconfirmed = replace(BACKUP, time=BACKUP.time + 1, is_confirmed=False)
+    assert default_point([unconfirmed, BACKUP]) == BACKUP
+    assert default_point([unconfirmed]) is None
+    spec = FileRestoreSpec(RestoreLocation.of_volume("data"), unconfirmed, ("",))
+    assert "may lack files" in "\n".join(plan_lines(plan_restore_files(spec, PREVIEW, "lab")))
 
 
 def test_partial_backup_and_old_restic_are_named():
