@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import short_time
@@ -147,7 +147,10 @@ def _restore_consequences(snapshot: Snapshot, volume: Volume, backup_snapshot_na
         consequences.append(lost_access_consequence(volume))
     title = _("Snapshot {snapshot} becomes the volume and is removed from the list").format(snapshot=snapshot.name)
     consequences.append(Consequence(Severity.WARN, title, _("Other snapshots of the volume are kept.")))
-    text = _("The old brick directories keep their files and use disk space until you remove them.")
+    text = join_sentences(
+        _("The old brick directories keep their files and use disk space until you remove them."),
+        _("On thin LVM, their logical volumes stay too, and release the space only after “fstrim -a”."),
+    )
     consequences.append(
         Consequence(Severity.INFO, _("From then on, the bricks are located under /run/gluster/snaps"), text)
     )
