@@ -45,6 +45,7 @@ from nasclustergui.session.profile_driver import ProfileDriver, ProfileEdit
 from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDriver
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Manager, Subsystem
+from nasclustergui.subsystem.quotas import VolumeQuotas
 
 if TYPE_CHECKING:
     from nasclustergui.core.port_redirects import PortRedirect
@@ -197,6 +198,14 @@ class Session:
             if subsystem.has_port_redirects
             for redirect in subsystem.port_redirects(self.require_manager(subsystem).read(job))
         )
+
+    def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas:
+        for subsystem in configured_subsystems(self.profile):
+            if subsystem.has_state:
+                manager: Manager[Any] = self.require_manager(subsystem)
+                if quotas := manager.read_volume_quotas(volume, job):
+                    return quotas
+        raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=volume))
 
     def request_refresh(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem with this ID."""

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.keyvalue.store import KeyValueStore
     from nasclustergui.remote.ssh.nodes import SshNodes
+    from nasclustergui.subsystem.quotas import VolumeQuotas
 
 S = TypeVar("S")
 
@@ -63,6 +64,9 @@ class Cluster(Protocol):
 
     def read_port_redirects(self, job: Job) -> tuple[PortRedirect, ...]:
         """Read the `port_redirects` of all subsystems. Raises NasError."""
+
+    def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas:
+        """Read the quotas of a volume from the subsystem that has it. Raises NasError."""
 
     def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
         """Return a store, by default the one with the data that all administrators share (see `core.store_kind`).
@@ -124,6 +128,10 @@ class Manager(BaseDriver, ABC, Generic[S]):
     def add_probe_findings(self, state: S) -> S:
         """Return a state that was read before the probes ran, with what `run_probe` has found since."""
         return state
+
+    def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas | None:
+        """Read the quotas of a volume, or return None if the service has no such volume."""
+        return None
 
     def past_events(self, job: Job) -> tuple[Event, ...]:
         """Return the events from before the window was opened, as far as the service keeps them."""

@@ -236,6 +236,8 @@ class ClusterOpener(QObject):
             self.main_window.close()
 
     def open_profile(self, path: Path | None, profile: Profile) -> Workspace:
+        pending_action = self.workspace.share_flow.action_after_reopening if self.workspace else ""
+        is_reopened = path == self._profile_path
         self._close_cluster()
         self._profile_path = path
         self._prompts = self._prompter.for_cluster(profile)
@@ -258,6 +260,8 @@ class ClusterOpener(QObject):
             self.main_window.show_page("nodes")
             workspace.run_action(f"node.join:{self._node_to_join}")
         self._node_to_join = ""
+        if pending_action and is_reopened:
+            workspace.run_action(pending_action)
         if self._first_step is not None and self._first_step.cluster == profile.name:
             self._start_first_step(self._first_step, workspace)
         self._first_step = None

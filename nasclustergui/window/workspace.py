@@ -10,6 +10,7 @@ from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtWidgets import QDialog
 
 from nasclustergui.cluster.add_service.flow import AddServiceFlow
+from nasclustergui.cluster.add_service.share_flow import ShareVolumeFlow
 from nasclustergui.cluster.alerts.history import EventHistory
 from nasclustergui.cluster.alerts.log_links import resolve_logs_command
 from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
@@ -127,6 +128,7 @@ class Workspace(QObject):
         self.discovery_flow = DiscoveryFlow(session, window)
         self.backup_flow = BackupFlow(session, jobs, window)
         self.backup_flow.reminder_changed.connect(self.overview.show_backup_reminder)
+        self.share_flow = ShareVolumeFlow(session, jobs, window)
         own_flows = (
             NodeFlow(session, jobs, window),
             RebuildFlow(session, jobs, window),
@@ -137,6 +139,7 @@ class Workspace(QObject):
             GrafanaFlow(session, jobs, window),
             CopyKeysFlow(session, jobs, window),
             AddServiceFlow(session, jobs, window),
+            self.share_flow,
             self.discovery_flow,
             self.backup_flow,
         )

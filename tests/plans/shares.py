@@ -7,9 +7,11 @@ from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
 from nasclustergui.subsystems.share.model import CtdbFlag
 from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
+from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
@@ -24,6 +26,8 @@ def examples() -> Iterator[Plan]:
     yield plan_enable_round_trips(RoundTripSteps(PROFILE, enable_steps(OFFICE, prepared_roots=(), locked_shares=())))
     yield plan_disable_round_trips(RoundTripSteps(PROFILE, disable_steps(WITH_ROUND_TRIPS, [MOUNT.path], ["team"])))
     yield plan_edit_share(OFFICE, "sales", {"read_only": True}, "lab")
+    yield plan_change_smb_server(OFFICE, AnnouncerFacts(), "lab", require_signing=True, announce=True)
+    yield plan_change_smb_server(OFFICE, AnnouncerFacts(working_nodes=("node1",)), "lab", announce=False)
     yield plan_delete_share(OFFICE, "sales", "lab")
     yield plan_close_session(OFFICE, "4711", "lab")
     yield plan_close_file(OFFICE, "4711-7", "lab")

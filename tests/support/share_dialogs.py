@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from PySide6.QtWidgets import QDialog, QWidget
 
 from nasclustergui.subsystems.share.ctdb.dialogs import FloatingAddressesDialog, MoveAddressDialog
+from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
 from nasclustergui.subsystems.share.users.dialogs import AddSmbUserDialog, SmbGroupDialog, SmbPasswordDialog
 from nasclustergui.ui.dialogs.form import DialogContext
@@ -16,6 +17,7 @@ def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     context = DialogContext(OFFICE, PROFILE, window, BackgroundReader())
     yield CreateShareDialog(context)
     yield EditShareDialog(context, "sales")
+    yield SmbServerDialog(context)
     yield ConnectDialog(OFFICE, OFFICE.require_share("sales"), PROFILE, window)
     yield AddSmbUserDialog(context)
     yield SmbPasswordDialog(context, "alice")

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.model import (
     ShareDirectory,
     ShareNode,
     ShareState,
+    ShareUsage,
     SmbSession,
     SmbShare,
     VolumeMount,
@@ -134,6 +135,7 @@ WITH_ROUND_TRIPS = with_nodes(
     probe_shares=("nascluster-probe-files",),
 )
 LIMITED = replace(share("team"), parameters={**share("team").parameters, "max connections": "1"})
+SIZE_LIMITED = replace(OFFICE, shares=(share("team", size_limit=2**30),))
 # Each state by the title of a problem that it has.
 TROUBLES = {
     "node3 does not serve shares: Unhealthy": UNHEALTHY,
@@ -148,6 +150,13 @@ TROUBLES = {
         OFFICE, new_restrictions=(NewRestriction("team", "read only = yes", refuses_only_writes=True),)
     ),
     "Share team now refuses connections": replace(OFFICE, new_restrictions=(NewRestriction("team", "available = no"),)),
+    "The usage of share team cannot be read": SIZE_LIMITED,
+    "Clients do not see the size limit of share team": replace(
+        SIZE_LIMITED, usage=(ShareUsage("team", used=0, total=2**40),)
+    ),
+    "Share team has used 85 % or more of its size limit": replace(
+        SIZE_LIMITED, usage=(ShareUsage("team", used=900 * 2**20, total=2**30),)
+    ),
     "CTDB is in recovery": with_ctdb(in_recovery=True),
     "CTDB has no cluster lock": with_ctdb(cluster_lock=""),
     "CTDB has several leaders: node1, node3": with_nodes(OFFICE, "node3", ctdb_leader="node3"),

@@ -21,6 +21,7 @@ from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.conditional_reading import ChecksumCachedReader, FullReading
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.client import GlusterClient
@@ -223,6 +224,14 @@ class GlusterManager(Manager[GlusterState]):
             brick.online is None for volume in started for brick in volume.bricks
         )
         return self._with_split_brain(self.pool.read_full_state(job), job) if incomplete else state
+
+    def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas | None:
+        from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
+        from nasclustergui.subsystems.gluster.quota.read import read_quota
+
+        state = self.read_for_planning(job)
+        found = state.volume(volume)
+        return QuotaTarget(found, read_quota(self.pool, found, job), state, self.cluster_name) if found else None
 
     def read_for_planning(self, job: Job) -> GlusterState:
         """Read the state with a brick status that is newer than this call, unless GlusterFS is too slow."""

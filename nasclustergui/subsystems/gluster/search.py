@@ -94,6 +94,8 @@ def _volume_items(
     yield SearchItem(
         _("Restore files…"), f"gluster.restore-files:{name}", SearchKind.ACTION, "history", parent_name=name
     )
+    yield SearchItem(_("Shares"), f"gluster.shares:{name}", SearchKind.ACTION, "folder", parent_name=name)
+    yield SearchItem(_("Share…"), f"gluster.share:{name}", SearchKind.ACTION, "share-2", parent_name=name)
     reasons = disabled_reasons(volume, state)
     for action_id, action in actions.items():
         if action_id in REMOVAL_ACTIONS and reasons[action_id]:

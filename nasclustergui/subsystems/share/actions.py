@@ -10,6 +10,7 @@ from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
+from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
@@ -39,6 +40,23 @@ def _share_actions() -> list[RowAction]:
             applies_to=lambda share: share.volume,
             has_button=True,
             works_when_blocked=True,
+        ),
+        RowAction(
+            "file-log",
+            _("Show who deleted files"),
+            "scroll-text",
+            applies_to=lambda share: share_spec(share).audit,
+            works_when_blocked=True,
+            keywords="full_audit renamed log",
+        ),
+        RowAction(
+            "server",
+            _("SMB server settings…"),
+            "settings",
+            _dialog("server.dialogs:SmbServerDialog"),
+            needs_no_selection=True,
+            menu_group="create",
+            keywords="signing announce discovery wsdd mdns bonjour",
         ),
         RowAction(
             "create",

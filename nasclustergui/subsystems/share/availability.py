@@ -187,7 +187,8 @@ def is_share_full(state: ShareState, share: SmbShare) -> bool:
     """Return whether a writable share has no space left, also because of a quota."""
     directories = (node.directory(share.path) for node in state.nodes if node.name in share.nodes and not node.error)
     is_writable = not parse_smb_bool(share.parameter_value("read only", "yes"))
-    return is_writable and any(directory and directory.is_full for directory in directories)
+    is_at_limit = any(usage.share == share.name and 0 < usage.total <= usage.used for usage in state.usage)
+    return is_writable and (is_at_limit or any(directory and directory.is_full for directory in directories))
 
 
 def with_probe_results(state: ShareState | None, probes: ProbesState) -> ShareState | None:

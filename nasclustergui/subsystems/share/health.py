@@ -9,6 +9,7 @@ from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
+from nasclustergui.subsystems.share.size_limits.health import size_limit_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
@@ -22,6 +23,7 @@ def _sorted_problems(state: ShareState) -> list[Problem]:
     found = [
         *ctdb_problems(state),
         *share_problems(state),
+        *size_limit_problems(state),
         *nfs_problems(state),
         *account_problems(state),
     ]

@@ -15,10 +15,13 @@ from nasclustergui.execution.checks import CheckTable
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
+from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
 from nasclustergui.subsystems.share.read import POLL_TIMEOUT, READ_TIMEOUT, SambaReader
+from nasclustergui.subsystems.share.size_limits.read import read_usage
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
 
 
@@ -56,6 +59,7 @@ class ShareManager(Manager[ShareState]):
         state = replace(
             samba,
             nfs=results["nfs"],
+            usage=read_usage(self.nodes, samba, job, timeout),
             read_at=wall_time(),
             uses_round_trips=profile.round_trips,
             new_restrictions=self._new_restrictions(samba),
@@ -83,4 +87,5 @@ class ShareManager(Manager[ShareState]):
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
             ShareState: lambda _old, replanner: replanner.read_cached(ShareState, self.read_fresh),
+            AnnouncerFacts: lambda _old, replanner: read_announcer_facts(self.cluster, replanner.job),
         }

@@ -14,6 +14,8 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.share.nfs.model import NfsState
 
 DRIVER = "share"
+PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
+USER_DIRECTORY = "/%u"
 
 
 def parse_smb_bool(value: str) -> bool:
@@ -364,8 +366,14 @@ class SmbShare:
         return self.parameters.get(parameter, self.inherited_parameters.get(parameter, default))
 
     @property
+    def has_user_directories(self) -> bool:
+        """Whether a preset gives each user a private directory below `path`."""
+        return PURPOSE_PARAMETER in self.parameters and self.parameter_value("path").endswith(USER_DIRECTORY)
+
+    @property
     def path(self) -> str:
-        return self.parameter_value("path")
+        path = self.parameter_value("path")
+        return path.removesuffix(USER_DIRECTORY) if self.has_user_directories else path
 
     @property
     def is_cluster_wide(self) -> bool:
@@ -403,8 +411,8 @@ class SmbShare:
 
     @property
     def may_create_directory(self) -> bool:
-        """Whether a command runs when a client connects."""
-        return any(map(self.parameter_value, ("root preexec", "preexec")))
+        """Whether a command runs when a client connects, other than the one for a user's directory."""
+        return not self.has_user_directories and any(map(self.parameter_value, ("root preexec", "preexec")))
 
 
 @stored_as(lock_count="locks")
@@ -423,6 +431,8 @@ class OpenFile:
     denies_writing: bool = False
 
     def is_in(self, share: SmbShare) -> bool:
+        if share.has_user_directories:
+            return posixpath.dirname(self.share_path) == share.path
         return self.share_path.rstrip("/") == share.path.rstrip("/")
 
 
@@ -453,6 +463,15 @@ class NewRestriction:
 
 
 @dataclass(frozen=True)
+class ShareUsage:
+    """The space that clients see in a share with a size limit, in bytes."""
+
+    share: str
+    used: int
+    total: int
+
+
+@dataclass(frozen=True)
 class ShareState:
     """Everything known about the shares at one moment.
 
@@ -471,6 +490,7 @@ class ShareState:
     uses_round_trips: bool = False
     new_restrictions: tuple[NewRestriction, ...] = ()
     failing_shares: tuple[str, ...] = ()
+    usage: tuple[ShareUsage, ...] = ()
 
     @property
     def public_addresses(self) -> tuple[PublicAddress, ...]:

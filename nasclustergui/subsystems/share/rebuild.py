@@ -19,6 +19,7 @@ from nasclustergui.machines.service_catalog import SAMBA, ServiceNodes
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget, rebuild_obstacle
+from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
@@ -118,6 +119,7 @@ def restore_steps(facts: SmbSetupFacts, target: RebuildTarget, config: MemberCon
             *copy_accounts_steps(state, machine.share_node, with_unused=True),
             *member_mount_steps(facts, facts.default_spec, [machine]),
             *member_cleaner_steps(facts, [machine]),
+            *member_announcer_steps(state, machine.name, machine.firewall),
             *(step for path in own_mounts for step in _fstab_steps(machine.name, path, config.fstab_lines[path])),
             *nfs.steps,
             steps.back_up_step(machine),

@@ -39,6 +39,8 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("overview")
     online_nodes = lazy_hook("overview")
+    capacities = lazy_hook("size_limits.usage")
+    charts = lazy_hook("size_limits.usage")
     overview_tiles = lazy_hook("overview")
     health_summary = lazy_hook("overview")
     version = lazy_hook("overview")

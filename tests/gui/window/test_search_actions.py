@@ -150,6 +150,14 @@ def test_every_declared_action_is_in_the_view_that_its_item_shows(demo: DrivenWi
     assert not lost, "\n".join(lost)
 
 
+def test_volume_leads_to_its_shares(demo: DrivenWindow, qtbot: QtBot) -> None:
+    item = next(item for item in items_by_page(demo)["gluster"] if item.title == "Shares")
+    assert demo.workspace.run_action(item.action_id)
+    page = demo.workspace.services["share"]
+    qtbot.waitUntil(page.isVisible, timeout=120_000)
+    assert page.tabs.filter_field.text().startswith(item.parent_name)
+
+
 def test_action_on_a_row_asks_for_the_row(demo: DrivenWindow) -> None:
     demo.search_and_enter("reweight")
     rows = demo.opener.search.launcher.row_palette.results

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 
+from PySide6.QtCore import QTimer
 from PySide6.QtWidgets import QMenu, QWidget
 
 from nasclustergui.core.clock import wall_time
@@ -237,6 +238,10 @@ class StoragePage(ServicePage):
                 self.volume_page.current_section().select(item)
         elif verb == "restore-files":
             self.command_requested.emit(f"restore.files:{volume.name}")
+        elif verb == "shares":  # Deferred, because the window shows this page after an action that it has handled.
+            QTimer.singleShot(0, self, partial(self.command_requested.emit, f"share.list-on:{volume.name}"))
+        elif verb == "share":
+            self.command_requested.emit(f"share.create-on:{volume.name}")
         elif verb == "show":
             self._select_volume(volume.name)
         elif verb in set(VolumeAction):
@@ -415,7 +420,9 @@ class StoragePage(ServicePage):
         run = partial(self._run_volume_action, volume=volume, brick=brick)
         snapshots = MenuEntry("camera", _("Snapshots"), partial(self._run_on_volume, "snapshots"))
         browser = MenuEntry("history", _("Restore files…"), partial(self._run_on_volume, "restore-files"))
-        return [[snapshots, browser], *volume_action_groups(self._disabled_reasons(volume), run)]
+        shares = MenuEntry("folder", _("Shares"), partial(self._run_on_volume, "shares"))
+        share = MenuEntry("share-2", _("Share…"), partial(self._run_on_volume, "share"))
+        return [[snapshots, browser, shares, share], *volume_action_groups(self._disabled_reasons(volume), run)]
 
     def _context_menu(self, _row: Row) -> QMenu | None:
         groups = self._menu_groups()

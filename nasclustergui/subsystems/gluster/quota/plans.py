@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
@@ -51,6 +51,20 @@ class QuotaTarget:
     quota: VolumeQuota
     state: GlusterState
     cluster: str
+
+    def size_limit_plans(self, path: str, size: int) -> list[Plan]:
+        """See `VolumeQuotas`. Quotas are enabled if necessary, and a soft limit is kept."""
+        _require_started(self.volume)
+        previous = _limit_at(self.quota, path, objects=False)
+        if not size:
+            return [plan_remove(self, path)] if previous else []
+        if previous and previous.hard == size:
+            return []
+        if is_quota_enabled(self.volume.options):
+            soft = f"{previous.soft_percent}%" if previous and previous.soft_percent else ""
+            return [plan_limit(self, path, str(size), soft_percent="" if soft == _default_soft_limit(self) else soft)]
+        enabled = replace(self.volume, options={**self.volume.options, "features.quota": "on"})
+        return [plan_enable(self), plan_limit(replace(self, volume=enabled), path, str(size))]
 
 
 @rebuildable_from_fresh_state

@@ -202,6 +202,20 @@ class LogFilterBar(QWidget):
         self.search_field.clear()
         self.show_range(at - 60, at + 60)
 
+    def show_unit_entries(self, unit: str, text: str) -> None:
+        """Show the latest entries of a unit on all nodes that contain the text."""
+        with QSignalBlocker(self):
+            self.origin_combo.setCurrentIndex(0)
+            self.node_selector.select([])
+            self.severity.setCurrentIndex(0)
+            self.time_range.setCurrentIndex(NEWEST)
+            self.regex.setChecked(False)
+            self.unit.setText(unit)
+            self._on_unit()
+            self.search_field.setText(text)
+        self.text_filter_changed.emit()
+        self.query_changed.emit()
+
     def show_range(self, begin: int, end: int) -> None:
         """Show the entries between two Unix times."""
         self.blockSignals(True)

@@ -463,7 +463,10 @@ class LogsPage(ServicePage):
         self._jobs.submit_unlisted(self, work, done, partial(show_error, self.window()))
 
     def run_action(self, action: str) -> bool:
-        """Run "logs.show:NODE" (one node's logs), "logs.loki" or "logs.at:SECONDS:NODE,NODE" (around that time)."""
+        """Run "logs.show:NODE" (one node's logs), "logs.loki" or "logs.at:SECONDS:NODE,NODE" (around that time).
+
+        "logs.find:UNIT:TEXT" shows a unit's entries with that text.
+        """
         verb, _colon, subject = action.partition(":")
         if verb == "logs.show":
             self.filters.origin_combo.setCurrentIndex(0)
@@ -472,6 +475,9 @@ class LogsPage(ServicePage):
             self.run_action("logs.show")
             self._awaits_loki = True
             self.restart()
+        elif verb == "logs.find":
+            unit, _colon, text = subject.partition(":")
+            self.filters.show_unit_entries(unit, text)
         elif verb == "logs.at":
             at, _colon, nodes = subject.partition(":")
             self.filters.show_around_time(int(at), nodes.split(",") if nodes else [])

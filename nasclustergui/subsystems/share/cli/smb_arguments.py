@@ -7,10 +7,12 @@ from functools import partial
 
 from nasclustergui.console.commands import CommandGroup, whole_number
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.smb.model import SharePurpose
 
 
 def add_commands(commands: CommandGroup) -> None:
     _add_share_commands(commands)
+    _add_server_commands(commands)
     _add_session_commands(commands)
     _add_node_commands(commands)
     _add_user_commands(commands)
@@ -25,6 +27,9 @@ def _add_share_commands(commands: CommandGroup) -> None:
     create = commands.add_command("create", _("create an SMB share"), "smb.cli:create", location, runs_plan=True)
     text = _("the directory in the volume, or / for all of it (default: the share's name)")
     create.add_argument("--directory", metavar="PATH", help=text)
+    purposes = [purpose.value for purpose in SharePurpose]
+    text = _("the preset, which cannot be changed later (default: team)")
+    create.add_argument("--purpose", dest="preset", choices=purposes, default=SharePurpose.TEAM.value, help=text)
     _add_share_settings(create)
     text = _("change the given settings of an SMB share")
     _add_share_settings(commands.add_command("edit", text, "smb.cli:edit", share, runs_plan=True))
@@ -49,6 +54,12 @@ def _add_share_settings(parser: ArgumentParser) -> None:
     readers.add_argument(
         "--no-readers", dest="readers", action="store_const", const=[], help=_("remove all read-only users")
     )
+    admins = parser.add_mutually_exclusive_group()
+    text = _("a user or @group that accesses the files as root and sets their permissions; repeatable")
+    admins.add_argument("--admin", dest="admins", action="append", metavar="NAME", help=text)
+    admins.add_argument(
+        "--no-admins", dest="admins", action="store_const", const=[], help=_("remove all administrators")
+    )
     networks = parser.add_mutually_exclusive_group()
     networks.add_argument(
         "--network",
@@ -66,10 +77,24 @@ def _add_share_settings(parser: ArgumentParser) -> None:
         "--recycle-bin": _("keep deleted files in a recycle bin"),
         "--previous-versions": _("offer scheduled snapshots as previous versions"),
         "--common-group": _("let users change each other's files (default for a new share)"),
+        "--macos": _("offer Apple's SMB extensions (default for a new share, unless another one lacks them)"),
+        "--require-encryption": _("refuse clients that do not encrypt"),
+        "--audit": _("log who deletes or renames files or changes their permissions"),
     }.items():
         parser.add_argument(flag, action=BooleanOptionalAction, help=text)
     text = _("delete files after this many days in the recycle bin; 0 keeps them (default for a new share)")
     parser.add_argument("--recycle-days", type=int, metavar="DAYS", help=text)
+    parser.add_argument("--size-limit", metavar="SIZE", help=_("limit the share's size, such as 500GB; 0 for no limit"))
+
+
+def _add_server_commands(commands: CommandGroup) -> None:
+    text = _("show the settings that apply to all SMB shares")
+    commands.add_nested_command("server", "show", text, "server.cli:show", group_help=_("manage the SMB server"))
+    text = _("change the settings that apply to all SMB shares")
+    change = commands.add_nested_command("server", "set", text, "server.cli:change", runs_plan=True)
+    change.add_argument("--require-signing", action=BooleanOptionalAction, help=_("refuse clients that do not sign"))
+    text = _("show the cluster in File Explorer and the Finder (WS-Discovery, mDNS)")
+    change.add_argument("--announce", action=BooleanOptionalAction, help=text)
 
 
 def _add_session_commands(commands: CommandGroup) -> None:

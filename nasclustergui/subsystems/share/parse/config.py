@@ -50,6 +50,7 @@ _INHERITED = (
     "hosts deny",
     "vfs objects",
     "veto files",
+    "server smb encrypt",
     "glusterfs:volume",
     "glusterfs:volfile_server",
 )

@@ -14,6 +14,7 @@ from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warni
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
 from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command, volume_of_mount
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
@@ -115,6 +116,8 @@ def _preparation_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequ
         yield from (step for node in joining for step in copy_accounts_steps(facts.share_state, node.share_node))
     yield from member_mount_steps(facts, spec, joining)
     yield from member_cleaner_steps(facts, joining)
+    for node in joining:
+        yield from member_announcer_steps(facts.share_state, node.name, node.firewall)
     yield steps.lock_directory_step(first.name, spec.volume)
 
 

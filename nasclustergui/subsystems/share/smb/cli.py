@@ -3,20 +3,32 @@
 from __future__ import annotations
 
 from argparse import Namespace
-from dataclasses import fields
+from dataclasses import fields, replace
+from functools import partial
 from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
+from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.columns import share_columns, share_json
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
-from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
+from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import size_limit
+from nasclustergui.subsystems.share.smb.plans import (
+    plan_create_share,
+    plan_delete_share,
+    plan_edit_share,
+    require_registry_share,
+)
+from nasclustergui.subsystems.share.smb.presets import preset_spec
+from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
@@ -37,6 +49,8 @@ def show(session: Session, options: Namespace) -> Exit:
         print_json(share_json(state, share) | {"addresses": addresses, "connect": connect})
         return Exit.OK
     print_table(build_text_rows(share_columns(state), [share]))
+    if size_limit(share):
+        print_line(f"{_('Size limit')}: {usage_text(state, share)}")
     print_line()
     for name, value in share.parameters.items():
         print_line(f"{name} = {value}")
@@ -47,12 +61,19 @@ def show(session: Session, options: Namespace) -> Exit:
 
 
 def create(session: Session, options: Namespace) -> Exit:
-    spec = ShareSpec(options.name, **{"directory": options.name, **_given_settings(options)})
-    return run_plan_command(session, plan_create_share(read_fresh_state(session), spec, session.profile.name), options)
+    settings = _given_settings(options)
+    state = read_fresh_state(session)
+    spec = replace(preset_spec(state, SharePurpose(options.preset), name=options.name), **settings)
+    quotas = _read_quotas(session, spec.volume) if spec.size_limit else None
+    return run_plan_command(session, plan_create_share(state, spec, session.profile.name, quotas), options)
 
 
 def edit(session: Session, options: Namespace) -> Exit:
-    plan = plan_edit_share(read_fresh_state(session), options.name, _given_settings(options), session.profile.name)
+    changes = _given_settings(options)
+    state = read_fresh_state(session)
+    volume = require_registry_share(state, options.name).volume
+    quotas = _read_quotas(session, volume) if volume and "size_limit" in changes else None
+    plan = plan_edit_share(state, options.name, changes, session.profile.name, quotas)
     return run_plan_command(session, plan, options)
 
 
@@ -61,8 +82,14 @@ def delete(session: Session, options: Namespace) -> Exit:
     return run_plan_command(session, plan, options)
 
 
+def _read_quotas(session: Session, volume: str) -> VolumeQuotas:
+    return run_query(session, _("Read the quotas"), partial(session.read_volume_quotas, volume))
+
+
 def _given_settings(options: Namespace) -> dict[str, Any]:
     values = {field.name: getattr(options, field.name, None) for field in fields(ShareSpec) if field.name != "name"}
+    if options.size_limit is not None:
+        values["size_limit"] = parse_size_limit(options.size_limit)
     return {
         name: tuple(value) if isinstance(value, list) else value for name, value in values.items() if value is not None
     }

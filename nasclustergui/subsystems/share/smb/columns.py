@@ -10,7 +10,8 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
-from nasclustergui.subsystems.share.smb.parameters import parse_list, share_spec
+from nasclustergui.subsystems.share.size_limits.usage import used_bytes
+from nasclustergui.subsystems.share.smb.parameters import parse_list, share_purpose, share_spec
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 
@@ -29,6 +30,8 @@ def share_columns(state: ShareState) -> list[Column[SmbShare]]:
 def share_json(state: ShareState, share: SmbShare) -> dict[str, Any]:
     return {
         **to_json_data(share_spec(share)),
+        "purpose": share_purpose(share),
+        "used_bytes": used_bytes(state, share),
         "path": share.path,
         "in_registry": share.in_registry,
         "nodes": list(share.nodes),

@@ -8,7 +8,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 
 def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> Iterator[Consequence]:
@@ -17,6 +17,7 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
     elif not spec.users:
         severity = Severity.WARN if current.users else Severity.INFO
         yield Consequence(severity, _("Every SMB user can connect to this share"))
+    yield from _security_consequences(current, spec)
     if current.networks and not spec.networks:
         yield Consequence(Severity.WARN, _("Clients can connect from every network"))
     if spec.recycle_bin and spec.recycle_days not in (0, current.recycle_days):
@@ -47,6 +48,45 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
             "reach. There, an ACL grants nothing, and a directory's ACL may not keep users out."
         )
         yield Consequence(Severity.WARN, _("Previous versions honor file modes, but POSIX ACLs only in part"), text)
+
+
+def _security_consequences(current: ShareSpec, spec: ShareSpec) -> Iterator[Consequence]:
+    if added := [name for name in spec.admins if name not in current.admins]:
+        title = _("Administrators access all files of the share as root: {names}").format(names=", ".join(added))
+        yield Consequence(Severity.WARN, title)
+    if spec.require_encryption and not current.require_encryption:
+        title = _("Clients without SMB 3 encryption are refused")
+        yield Consequence(Severity.WARN, title, _("These include Windows 7 and many scanners and printers."))
+    elif current.require_encryption and not spec.require_encryption:
+        yield Consequence(Severity.WARN, _("Clients can transfer the files unencrypted"))
+    if spec.audit and not current.audit:
+        title = _("Deletions, renames and permission changes over SMB are logged")
+        text = _("Each entry names the user, the client and the file. It is kept as long as the node's journal.")
+        yield Consequence(Severity.INFO, title, text)
+
+
+def macos_change_consequence(*, enabled: bool) -> Consequence:
+    """Say what turning macOS support on or off means for the files that are already there."""
+    if enabled:
+        title = _("Samba converts the “._” files that Macs have left in the share")
+        text = _(
+            "Tags and other metadata move to extended attributes when a file is next accessed. Turning macOS support "
+            "off does not move them back. File contents stay the same. Reconnect all Macs afterwards."
+        )
+    else:
+        title = _("Clients no longer see the tags and alternate data streams of existing files")
+        text = _("They stay on the volume, but are lost when a client copies or replaces a file.")
+    return Consequence(Severity.WARN, title, text)
+
+
+def mixed_macos_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Consequence]:
+    others = (share for share in state.shares if share.is_cluster_wide and share.name != spec.name)
+    if differing := [share.name for share in others if ("fruit" in share.vfs_modules) != spec.macos]:
+        title = _("macOS support differs from that of other shares: {shares}").format(shares=summarize_names(differing))
+        text = _(
+            "A Mac that first opens a share without it uses Apple's extensions nowhere, not even for Time Machine."
+        )
+        yield Consequence(Severity.WARN, title, text)
 
 
 def _guest_consequence(spec: ShareSpec, node: ShareNode) -> Consequence:
@@ -81,5 +121,9 @@ def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Conse
     text = _("A new directory belongs to root, so set its permissions yourself.")
     if spec.common_group:
         text = _("A new directory, or an empty one owned by root, becomes writable for the group “{group}”.")
+    elif spec.purpose is SharePurpose.WINDOWS:
+        text = _("A new directory, or an empty one owned by root, is closed until an administrator grants access.")
+    elif spec.purpose.has_user_directories:
+        text = _("Each user gets a private directory at the first connection, unless one with that name exists.")
     title = _("Existing files keep their permissions, which also apply to SMB users")
     yield Consequence(Severity.INFO, title, text.format(group=COMMON_GROUP))

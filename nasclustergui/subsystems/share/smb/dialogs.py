@@ -2,23 +2,31 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QWidget
 
+from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import parse_size
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
-from nasclustergui.subsystems.share.smb.model import MAX_RECYCLE_DAYS, SUGGESTED_RECYCLE_DAYS, ShareSpec
+from nasclustergui.subsystems.share.smb.model import MAX_RECYCLE_DAYS, SUGGESTED_RECYCLE_DAYS, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import (
     plan_create_share,
     plan_edit_share,
     require_registry_share,
 )
+from nasclustergui.subsystems.share.smb.presets import preset_spec, purpose_description, purpose_title
+from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
@@ -32,13 +40,17 @@ class _ShareForm(FormDialog):
     """The settings of a share. `lists` and `switches` have the editors by the fields of `ShareSpec`."""
 
     def __init__(self, context: ShareDialogContext, title: str, description: str, spec: ShareSpec) -> None:
-        super().__init__(title, description, context.profile, QSize(760, 0), context.parent)
+        super().__init__(title, description, context.profile, QSize(860, 0), context.parent)
         self._state = context.state
+        self._reader = context.reader
+        self._quotas: dict[str, VolumeQuotas | NasError] = {}
         self.comment = QLineEdit(spec.comment)
+        self.size_limit = QLineEdit(_size_text(spec.size_limit), placeholderText=_("No limit"))
         self.lists = {
             "users": self._account_list("users", _("Users and groups"), _("One per line. If empty, all SMB users.")),
             "readers": self._account_list("readers", _("Read-only users and groups"), _("Write a group as @NAME.")),
-            "networks": LinesEdit(3),
+            "admins": self._account_list("admins", _("Administrators"), _("They set the permissions.")),
+            "networks": LinesEdit(2),
         }
         self.switches = {
             "read_only": QCheckBox(_("Read-only")),
@@ -46,6 +58,9 @@ class _ShareForm(FormDialog):
             "common_group": QCheckBox(_("Users can change each other's files")),
             "recycle_bin": QCheckBox(_("Recycle bin")),
             "previous_versions": QCheckBox(_("Previous versions from snapshots")),
+            "macos": QCheckBox(_("macOS support")),
+            "require_encryption": QCheckBox(_("Require encryption")),
+            "audit": QCheckBox(_("Log who deletes or renames files")),
         }
         for name, editor in self.lists.items():
             editor.set_lines(getattr(spec, name))
@@ -64,38 +79,81 @@ class _ShareForm(FormDialog):
         return field.lines_edit
 
     def _build_form(self, *leading: QWidget) -> None:
-        self.revalidate_on_change(self.lists["users"], self.lists["readers"], *self.switches.values())
+        self.revalidate_on_change(
+            *(self.lists[name] for name in ("users", "readers", "admins")), *self.switches.values()
+        )
         hint = _("One per line, such as 192.168.1.0/24. If empty, all.")
-        recycle_days = self.add_field("recycle_days", _("Days in the recycle bin"), self.recycle_days)
         self.build_layout(
             *leading,
-            self.add_field("comment", _("Comment"), self.comment),
+            side_by_side(
+                self.add_field("comment", _("Comment"), self.comment),
+                self.add_field("size_limit", _("Size limit, such as 500GB"), self.size_limit),
+                self.add_field("recycle_days", _("Days in the recycle bin"), self.recycle_days),
+            ),
             side_by_side(self.fields["users"], self.fields["readers"]),
             side_by_side(
-                self.add_field("networks", _("Allowed networks"), self.lists["networks"], hint),
-                as_widget(col(*self.switches.values(), recycle_days, gap=6)),
+                as_widget(
+                    col(
+                        self.fields["admins"],
+                        self.add_field("networks", _("Allowed networks"), self.lists["networks"], hint),
+                    )
+                ),
+                as_widget(col(*self.switches.values(), gap=2)),
             ),
         )
+
+    def _show_fields_for(self, spec: ShareSpec) -> None:
+        self.fields["admins"].setVisible(spec.purpose is SharePurpose.WINDOWS or bool(spec.admins))
+        self.switches["common_group"].setEnabled(spec.purpose.allows_common_group or spec.common_group)
+
+    def _require_quotas(self, volume: str) -> VolumeQuotas:
+        """Return the volume's quotas. They are read when first needed, and until then the form is invalid."""
+        if volume not in self._quotas:
+            self._quotas[volume] = InvalidInput(_("Reading quotas…"))
+            store = partial(self._store_quotas, volume)
+            self._reader.read(self, lambda manager, job: manager.cluster.read_volume_quotas(volume, job), store, store)
+        quotas = self._quotas[volume]
+        if isinstance(quotas, NasError):
+            raise InvalidInput(quotas.message_with_hint)
+        return quotas
+
+    def _store_quotas(self, volume: str, quotas: VolumeQuotas | NasError) -> None:
+        self._quotas[volume] = quotas
+        self.refresh()
 
     def _settings(self) -> dict[str, Any]:
         return {
             "comment": self.comment.text().strip(),
+            "size_limit": parse_size_limit(self.size_limit.text()),
             "recycle_days": self.recycle_days.value() if self.switches["recycle_bin"].isChecked() else 0,
             **{name: tuple(editor.lines()) for name, editor in self.lists.items()},
             **{name: switch.isChecked() for name, switch in self.switches.items()},
         }
 
 
+def _size_text(size: int) -> str:
+    """Format a limit so that it is parsed back exactly."""
+    for exponent, unit in ((40, "TB"), (30, "GB"), (20, "MB")):
+        if size and float(number := f"{size / 2**exponent:g}") >= 1 and parse_size(number + unit) == size:
+            return number + unit
+    return str(size or "")
+
+
 class CreateShareDialog(_ShareForm):
-    def __init__(self, context: ShareDialogContext) -> None:
+    def __init__(self, context: ShareDialogContext, *, volume: str = "") -> None:
         super().__init__(
             context,
             _("Create share"),
             _("All CTDB nodes serve the share."),
-            ShareSpec(name="", volume="", recycle_days=SUGGESTED_RECYCLE_DAYS),
+            ShareSpec(name="", volume=""),
         )
         self.name = QLineEdit()
-        self.volume = combo((name, name) for name, volume in context.state.volumes.items() if volume.is_started)
+        self.volume = combo((name, name) for name, known in context.state.volumes.items() if known.is_started)
+        if volume:
+            self.volume.setCurrentIndex(self.volume.findData(volume))
+        self.purpose = combo(
+            (f"{purpose_title(item)}: {purpose_description(item)}", item.value) for item in SharePurpose
+        )
         self.directory = QLineEdit()
         self.name.textChanged.connect(self.directory.setPlaceholderText)
         location = side_by_side(
@@ -103,27 +161,47 @@ class CreateShareDialog(_ShareForm):
             self.add_field("volume", _("Volume"), self.volume),
             self.add_field("directory", _("Directory"), self.directory, _("/ shares the whole volume.")),
         )
-        self._build_form(as_widget(location))
+        self._build_form(self.add_field("purpose", _("Purpose"), self.purpose), as_widget(location))
+        self.purpose.currentIndexChanged.connect(self._apply_preset)
+        self._apply_preset()
         self.name.setFocus()
+
+    def _preset(self) -> ShareSpec:
+        return preset_spec(self._state, SharePurpose(self.purpose.currentData()), volume=self.volume.currentText())
+
+    def _apply_preset(self) -> None:
+        preset = self._preset()
+        for name in ("read_only", "common_group", "macos"):
+            self.switches[name].setChecked(getattr(preset, name))
+        self.lists["admins"].set_lines(())
+        self.recycle_days.setValue(0 if preset.purpose.has_user_directories else SUGGESTED_RECYCLE_DAYS)
+        self._show_fields_for(preset)
 
     def make_plan(self) -> Plan:
         name = self.name.text().strip()
-        spec = ShareSpec(name, self.volume.currentText(), self.directory.text().strip() or name, **self._settings())
-        return plan_create_share(self._state, spec, self._cluster_name)
+        spec = replace(self._preset(), name=name, directory=self.directory.text().strip() or name, **self._settings())
+        quotas = self._require_quotas(spec.volume) if spec.size_limit else None
+        return plan_create_share(self._state, spec, self._cluster_name, quotas)
 
 
 class EditShareDialog(_ShareForm):
     def __init__(self, context: ShareDialogContext, name: str) -> None:
-        spec = share_spec(require_registry_share(context.state, name))
+        share = require_registry_share(context.state, name)
+        spec = share_spec(share)
         title = _("Change share {name}").format(name=name)
         super().__init__(context, title, _("Parameters that are not shown here are kept."), spec)
         self._name = name
         self._initial = self._settings()
+        if has_differing_size(context.state, share):  # The limit is then set again, even if it is left as it is.
+            self._initial["size_limit"] = None
+        self._volume = spec.volume
         self._build_form()
+        self._show_fields_for(spec)
 
     def make_plan(self) -> Plan:
         changes = {name: value for name, value in self._settings().items() if value != self._initial[name]}
-        return plan_edit_share(self._state, self._name, changes, self._cluster_name)
+        quotas = self._require_quotas(self._volume) if self._volume and "size_limit" in changes else None
+        return plan_edit_share(self._state, self._name, changes, self._cluster_name, quotas)
 
 
 class ConnectDialog(DialogFrame):

@@ -30,7 +30,7 @@ from nasclustergui.subsystems.share.smb.access import (
     writer_identities,
 )
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
-from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list
+from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list, preset_modules
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle, volume_root
 
 SMB_PORT = 445
@@ -136,6 +136,8 @@ def _names_probe(node: ShareNode, share: SmbShare, parameter: str, names: list[s
 
 
 def _unchecked_access_reason(nodes: Iterable[ShareNode], share: SmbShare) -> str:
+    if share.has_user_directories:
+        return _("The users' own directories were not checked.")
     if all(admitted_users(node, share) is not None for node in nodes if node.name in share.nodes):
         return ""
     return _("Which users it admits was not checked, because the local accounts do not tell.")
@@ -161,6 +163,8 @@ def _fault_causes(node: ShareNode, share: SmbShare) -> tuple[str, ...]:
 
 def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str) -> Probe:
     access = file_access(node, share)
+    if share.has_user_directories:  # Root creates them.
+        access = access._replace(identities=(ROOT_IDENTITY,))
     return Probe(
         "shares.access",
         _("The directory of SMB share {name}").format(name=share.name),
@@ -209,8 +213,11 @@ def _unmounted_directory_probe(node: ShareNode, share: SmbShare) -> Probe:
 
 
 def _has_foreign_modules(share: SmbShare) -> bool:
+    """`net vfs` has no user's directory, so the modules of a share with private directories cannot be probed."""
+    if share.has_user_directories:
+        return False
     loads_widelinks = parse_smb_bool(share.parameter_value("wide links"))
-    return loads_widelinks or not _OWN_MODULES.issuperset(share.vfs_modules)
+    return loads_widelinks or not (_OWN_MODULES | preset_modules(share)).issuperset(share.vfs_modules)
 
 
 def _vfs_probe(node: ShareNode, share: SmbShare) -> Probe:

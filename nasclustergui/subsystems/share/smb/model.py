@@ -3,11 +3,30 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from enum import StrEnum
 
 COMMON_GROUP = "users"  # It has the ID 100 on all usual distributions.
 GROUP_PREFIXES = "@+&"  # These mark a group in Samba's lists of users.
 MAX_RECYCLE_DAYS = 3650
 SUGGESTED_RECYCLE_DAYS = 30
+
+
+class SharePurpose(StrEnum):
+    """The preset that a share was created with."""
+
+    TEAM = "team"
+    WINDOWS = "windows"
+    HOMES = "homes"
+    TIME_MACHINE = "time-machine"
+    ARCHIVE = "archive"
+
+    @property
+    def has_user_directories(self) -> bool:
+        return self in (SharePurpose.HOMES, SharePurpose.TIME_MACHINE)
+
+    @property
+    def allows_common_group(self) -> bool:
+        return self in (SharePurpose.TEAM, SharePurpose.ARCHIVE)
 
 
 @dataclass(frozen=True)
@@ -21,6 +40,10 @@ class ShareSpec:
         networks: The clients' addresses and networks. If empty, all are allowed.
         common_group: Whether all users access the files as members of `COMMON_GROUP`.
         recycle_days: How long files stay in the recycle bin. With 0, they stay until their user deletes them.
+        admins: The users and @groups that access the files as root, and so can set all permissions.
+        macos: Whether Apple's SMB extensions are offered.
+        audit: Whether deletions, renames and changes of permissions are logged.
+        size_limit: In bytes, or 0 for none.
     """
 
     name: str
@@ -36,3 +59,9 @@ class ShareSpec:
     previous_versions: bool = False
     common_group: bool = True
     recycle_days: int = 0
+    purpose: SharePurpose = SharePurpose.TEAM
+    admins: tuple[str, ...] = ()
+    macos: bool = False
+    require_encryption: bool = False
+    audit: bool = False
+    size_limit: int = 0

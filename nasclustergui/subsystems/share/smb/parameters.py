@@ -6,11 +6,12 @@ import posixpath
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from itertools import takewhile
 
-from nasclustergui.subsystems.share.model import SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import PURPOSE_PARAMETER, USER_DIRECTORY, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
 SNAPSHOT_DELIMITER = "ly_20"
@@ -19,6 +20,9 @@ INTENDED_READ_ONLY = "nascluster:readonly"
 INTENDED_NETWORKS = "nascluster:networks"
 INTENTION_MARKS = (INTENDED_READ_ONLY, INTENDED_NETWORKS)
 RECYCLE_DAYS = "nascluster:recycledays"  # See resources/share/recycle_bins.py
+SIZE_LIMIT = "nascluster:sizelimit"  # In bytes. The quota of the volume enforces it.
+ENCRYPTION = "server smb encrypt"
+AUDIT_TAG = "smb-audit"
 _LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')
 _RECYCLE_BIN = {"recycle:repository": ".recycle-%U", "recycle:keeptree": "yes", "recycle:versions": "yes"}
 _COMMON_GROUP = {
@@ -28,6 +32,17 @@ _COMMON_GROUP = {
     "directory mask": "0775",
     "force directory mode": "0770",
 }
+_CREATE_USER_DIRECTORY = 'cd "$1" && test ! -e "./$2" && install -d -m 700 -o "$2" "./$2"'
+_MACOS = {"fruit:metadata": "stream", "fruit:veto_appledouble": "no"}
+_AUDIT = {
+    "full_audit:prefix": f"{AUDIT_TAG}|%S|%u|%I",
+    "full_audit:success": "unlinkat renameat fset_nt_acl",
+    "full_audit:failure": "none",
+}
+_ABOVE_FRUIT = ("full_audit", "catia")
+# These stay above the recycle bin, which would turn a deletion into a rename and cannot move a stream.
+_TOP_MODULES = (*_ABOVE_FRUIT, "fruit", "streams_xattr")
+_REQUIRED_VALUES = ("required", "mandatory", "force", "forced", "enforced")
 
 
 def parse_list(value: str) -> tuple[str, ...]:
@@ -36,6 +51,24 @@ def parse_list(value: str) -> tuple[str, ...]:
 
 def _format_list(items: Iterable[str]) -> str:
     return " ".join(f'"{item}"' if re.search(r"[\s,;]", item) else item for item in dict.fromkeys(items))
+
+
+def is_required(value: str) -> bool:
+    """Interpret Samba's setting for signing or encryption."""
+    return value.lower() in _REQUIRED_VALUES
+
+
+def size_limit(share: SmbShare) -> int:
+    value = share.parameters.get(SIZE_LIMIT, "")
+    return int(value) if value.isdecimal() else 0
+
+
+def share_purpose(share: SmbShare) -> SharePurpose | None:
+    """Return None for a share that follows no preset."""
+    stored = share.parameters.get(PURPOSE_PARAMETER, "")
+    if stored in set(SharePurpose):
+        return SharePurpose(stored)
+    return SharePurpose.TEAM if share.parameter_value("force group") == COMMON_GROUP else None
 
 
 def share_spec(share: SmbShare) -> ShareSpec:
@@ -56,29 +89,64 @@ def share_spec(share: SmbShare) -> ShareSpec:
         recycle_days=int(recycle_days) if recycle_days.isdecimal() else 0,
         previous_versions="shadow_copy2" in share.vfs_modules,
         common_group=share.parameter_value("force group") == COMMON_GROUP,
+        purpose=share_purpose(share) or SharePurpose.TEAM,
+        admins=parse_list(share.parameter_value("admin users")),
+        macos="fruit" in share.vfs_modules,
+        require_encryption=is_required(share.parameter_value(ENCRYPTION)),
+        audit="full_audit" in share.vfs_modules and share.parameter_value("full_audit:prefix").startswith(AUDIT_TAG),
+        size_limit=size_limit(share),
     )
+
+
+def preset_modules(share: SmbShare) -> set[str]:
+    """Return the modules that the application has added for the purpose, macOS support and auditing."""
+    modules = {"acl_xattr"} if share_purpose(share) is SharePurpose.WINDOWS else set()
+    if _MACOS.items() <= share.parameters.items():
+        modules |= {"fruit", "streams_xattr"}
+    if _AUDIT.items() <= share.parameters.items():
+        modules.add("full_audit")
+    return modules
 
 
 def has_standard_recycle_bin(share: SmbShare) -> bool:
     """Return whether the bins are where the timer looks for them."""
     is_standard = share.parameters.get("recycle:repository") == _RECYCLE_BIN["recycle:repository"]
-    return is_standard and bool(share.volume) and not share.uses_libgfapi and "%" not in share.path
+    return is_standard and bool(share.volume) and not share.uses_libgfapi and "%" not in share.parameter_value("path")
 
 
 def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
     modules = [module for module in parse_list(settings.get("vfs objects", "")) if not module.startswith("glusterfs")]
+    if spec.purpose is SharePurpose.WINDOWS and "acl_xattr" not in modules:
+        modules.append("acl_xattr")
+    spec = replace(spec, macos=spec.macos or "fruit" in modules)
+    path = posixpath.join(mount_path, spec.directory).rstrip("/")
     parameters = {
-        "path": posixpath.join(mount_path, spec.directory).rstrip("/"),
+        "path": path,
         "read only": "yes",
         "guest ok": "no",
         "vfs objects": " ".join([*modules, "glusterfs_fuse"]),
+        **_purpose_parameters(spec.purpose, path),
     }
     if not spec.directory:
         parameters["veto files"] = (
             f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/{PROBE_PARENT_DIRECTORY}/"
         )
     return edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
+
+
+def _purpose_parameters(purpose: SharePurpose, path: str) -> dict[str, str]:
+    parameters = {} if purpose is SharePurpose.TEAM else {PURPOSE_PARAMETER: purpose.value}
+    if purpose is SharePurpose.WINDOWS:
+        # Samba derives the first inheritable entries from the masks. By default, they would let everyone read.
+        parameters |= {"map acl inherit": "yes", "create mask": "0700", "directory mask": "0700"}
+    if purpose.has_user_directories:
+        parameters["path"] = path + USER_DIRECTORY
+        # Samba escapes shell operators outside quotes, and removes quotes from the names that it substitutes.
+        parameters["root preexec"] = f"/bin/sh -c '{_CREATE_USER_DIRECTORY}' sh '{path}' '%u'"
+    if purpose is SharePurpose.TIME_MACHINE:
+        parameters["fruit:time machine"] = "yes"
+    return parameters
 
 
 def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
@@ -111,7 +179,6 @@ def _intention_marks(changes: Mapping[str, str]) -> dict[str, str]:
 
 def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
     """Return every parameter that a spec decides, with "" for those that are not set."""
-    modules = _with_module(share.vfs_modules, "shadow_copy2", enabled=spec.previous_versions)
     return {
         "comment": spec.comment,
         "read only": "yes" if spec.read_only else "no",
@@ -119,22 +186,45 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         "valid users": _format_list((*spec.users, *spec.readers)) if spec.users else "",
         "read list": _format_list(spec.readers),
         "hosts allow": " ".join(spec.networks),
-        "vfs objects": " ".join(_with_module(modules, "recycle", enabled=spec.recycle_bin)),
+        "vfs objects": " ".join(_vfs_modules(share, spec)),
         **_optional(_COMMON_GROUP, enabled=spec.common_group),
         **_optional(_RECYCLE_BIN, enabled=spec.recycle_bin),
         RECYCLE_DAYS: str(spec.recycle_days) if spec.recycle_bin and spec.recycle_days else "",
         **_optional(_snapshot_parameters(share), enabled=spec.previous_versions),
+        "admin users": _format_list(spec.admins),
+        ENCRYPTION: "required" if spec.require_encryption else "",
+        SIZE_LIMIT: str(spec.size_limit or ""),
+        **_optional(_MACOS, enabled=spec.macos),
+        **_optional(_AUDIT, enabled=spec.audit),
     }
+
+
+def _vfs_modules(share: SmbShare, spec: ShareSpec) -> list[str]:
+    current = share_spec(share)
+    own_modules = _TOP_MODULES if preset_modules(share) else ()
+    modules = _with_module(share.vfs_modules, "shadow_copy2", enabled=spec.previous_versions, below=own_modules)
+    modules = _with_module(modules, "recycle", enabled=spec.recycle_bin, below=own_modules)
+    # A share that was made by hand may have these modules for reasons of its own.
+    if spec.macos != current.macos:
+        needs_streams = spec.macos and "streams_depot" not in modules
+        modules = _with_module(modules, "streams_xattr", enabled=needs_streams, below=_ABOVE_FRUIT)
+        modules = _with_module(modules, "fruit", enabled=spec.macos, below=_ABOVE_FRUIT)
+    if spec.audit != current.audit:
+        modules = _with_module(modules, "full_audit", enabled=spec.audit)
+    return modules
 
 
 def _optional(parameters: Mapping[str, str], *, enabled: bool) -> Mapping[str, str]:
     return parameters if enabled else dict.fromkeys(parameters, "")
 
 
-def _with_module(modules: list[str], module: str, *, enabled: bool) -> list[str]:
+def _with_module(modules: list[str], module: str, *, enabled: bool, below: tuple[str, ...] = ()) -> list[str]:
     if not enabled:
         return [other for other in modules if other != module]
-    return modules if module in modules else [module, *modules]  # The module for GlusterFS must stay the last.
+    if module in modules:
+        return modules
+    above = list(takewhile(lambda other: other in below, modules))
+    return [*above, module, *modules[len(above) :]]  # The module for GlusterFS must stay the last.
 
 
 def _snapshot_parameters(share: SmbShare) -> dict[str, str]:

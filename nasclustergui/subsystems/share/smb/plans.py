@@ -11,14 +11,18 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
+from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
 from nasclustergui.subsystems.share.smb.consequences import (
     common_group_consequence,
     directory_consequences,
+    macos_change_consequence,
+    mixed_macos_consequences,
     setting_consequences,
 )
 from nasclustergui.subsystems.share.smb.model import ShareSpec
@@ -28,15 +32,22 @@ from nasclustergui.subsystems.share.smb.parameters import (
     has_standard_recycle_bin,
     new_parameters,
     share_spec,
+    size_limit,
 )
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
 from nasclustergui.subsystems.share.smb.steps import (
     directory_step,
     disconnect_steps,
+    global_parameter_step,
     registry_step,
 )
-from nasclustergui.subsystems.share.smb.validation import validate_changes, validate_directory, validate_name
+from nasclustergui.subsystems.share.smb.validation import (
+    validate_changes,
+    validate_directory,
+    validate_name,
+    validate_preset,
+)
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 from nasclustergui.subsystems.share.volume_options import (
     serve_snapshots_step,
@@ -48,26 +59,39 @@ _LOCKED_RESOURCES = ("share/smb",)
 
 
 @rebuildable_from_fresh_state
-def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
+def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: VolumeQuotas | None = None) -> Plan:
+    """A size limit needs the `quotas` of the volume."""
     node = require_registry_node(state)
     spec = replace(spec, directory=spec.directory.strip("/"))
     blank = ShareSpec(spec.name, spec.volume)
     validate_name(spec.name)
     validate_directory(spec.directory)
+    validate_preset(spec)
     validate_changes(blank, spec, node)
+    spec = _with_admins_admitted(blank, spec)
+    if spec.audit:
+        _refuse_foreign_audit(node.global_parameters.get("vfs objects", ""))
     mount, mounting = _mount_volume(state, spec.volume, node)
     parameters = new_parameters(spec, mount, node.global_parameters)
     _refuse_existing(state, spec.name, parameters)
     created = SmbShare(spec.name, parameters, volume=spec.volume)
     _require_modules(state, created.vfs_modules)
-    consequences = [*setting_consequences(blank, spec, node), *directory_consequences(state, spec)]
+    limit = size_limit_change(spec, quotas) if spec.size_limit else SizeLimitChange()
+    consequences = [
+        *setting_consequences(blank, spec, node),
+        *directory_consequences(state, spec),
+        *mixed_macos_consequences(state, share_spec(created)),
+        *limit.consequences,
+    ]
     if state.uses_round_trips and not node.has_probe_account and not login_obstacle(node):
         consequences.append(account_consequence())
     if mounting:
         consequences.append(volume_options_consequence(spec.volume))
     steps = (
         *mounting,
-        directory_step(node.name, mount, parameters["path"], common_group=spec.common_group),
+        directory_step(node.name, mount, created.path, spec),
+        *limit.steps,
+        *(_macos_steps(state, node) if spec.macos else ()),
         *(_snapshot_steps(state, created, node) if spec.previous_versions else ()),
         *(_recycle_steps(state, created) if spec.recycle_days else ()),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
@@ -80,13 +104,15 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
         consequences=_by_severity(*consequences),
         undo_text=_("Delete the share. Its files are kept."),
         confirmation_name=spec.name,
-        locked_resources=_LOCKED_RESOURCES,
+        locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="plus",
     )
 
 
 @rebuildable_from_fresh_state
-def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
+def plan_edit_share(
+    state: ShareState, name: str, changes: Mapping[str, Any], cluster: str, quotas: VolumeQuotas | None = None
+) -> Plan:
     """`changes` has the fields of `ShareSpec` to change, so that other people's changes to the rest are kept."""
     share = require_registry_share(state, name)
     node = require_admin_node(state)
@@ -96,15 +122,23 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
     if "users" not in changes and set(current.users) & set(current.readers) - set(spec.readers):
         text = _("The share has only read-only users. Name the users who should have access instead.")
         raise InvalidInput(text, field="users")
-    parameters = edited_parameters(share, spec)
-    if parameters == share.parameters:
+    if spec.audit and not current.audit:
+        _refuse_foreign_audit(share.parameter_value("vfs objects"))
+    sets_limit = "size_limit" in changes and (spec.size_limit or current.size_limit)
+    if sets_limit and spec.size_limit and (share.uses_libgfapi or "%" in share.path):
+        raise InvalidInput(_("A size limit needs a fixed directory on a mounted volume."), field="size_limit")
+    limit = size_limit_change(spec, quotas) if sets_limit else SizeLimitChange()
+    parameters = edited_parameters(share, _with_admins_admitted(current, spec))
+    if parameters == share.parameters and not limit.steps:
         raise AlreadyInEffect(_("The share already has these settings."))
     if any(value.endswith("\\") or "  " in value for value in parameters.values()):
         text = _("A parameter of this share has repeated spaces or a final backslash, which would not be kept.")
         raise InvalidInput(text, hint=_("Change the share with “net conf setparm”."))
     added_modules = set(replace(share, parameters=parameters).vfs_modules) - set(share.vfs_modules)
     _require_modules(state, sorted(added_modules))
-    consequences = list(setting_consequences(current, spec, node))
+    consequences = [*setting_consequences(current, spec, node), *limit.consequences]
+    if spec.macos != current.macos:
+        consequences += [macos_change_consequence(enabled=spec.macos), *mixed_macos_consequences(state, spec)]
     if spec.common_group != current.common_group:
         consequences.append(common_group_consequence(spec, share.path))
     if (spec.read_only or spec.readers) and share.parameter_value("write list"):
@@ -114,8 +148,10 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
         title = _("Connected clients keep their access until they reconnect")
         consequences.append(Consequence(Severity.INFO, title, connected_clients_text(sessions)))
     sets_age = spec.recycle_days not in (0, current.recycle_days)
-    risk = Risk.CAUTION if sets_age or (spec.guest and not current.guest) else Risk.SAFE
+    risk = Risk.CAUTION if sets_age or spec.macos != current.macos or (spec.guest and not current.guest) else Risk.SAFE
     steps = (
+        *limit.steps,
+        *(_macos_steps(state, node) if "fruit" in added_modules else ()),
         *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
         *(_recycle_steps(state, replace(share, parameters=parameters)) if sets_age else ()),
         registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk),
@@ -127,7 +163,7 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
         consequences=_by_severity(*consequences),
         undo_text=_("Edit the share again."),
         confirmation_name=share.name,
-        locked_resources=_LOCKED_RESOURCES,
+        locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="pencil",
     )
 
@@ -138,6 +174,8 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
     node = require_admin_node(state)
     sessions = state.sessions_of(share)
     consequences = [Consequence(Severity.INFO, _("The files in {path} are kept").format(path=share.path))]
+    if size_limit(share):
+        consequences.append(Consequence(Severity.INFO, _("The directory keeps its quota")))
     if sessions:
         files = (file for session in sessions for file in session.files if file.is_in(share))
         text = join_sentences(connected_clients_text(sessions), unsaved_files_text(files))
@@ -179,6 +217,25 @@ def require_registry_share(state: ShareState, name: str) -> SmbShare:
         text = _("{name} is defined in the nodes' own Samba configuration.").format(name=share.name)
         raise InvalidInput(text, hint=_("Change it there. Only shares in the clustered registry are changed here."))
     return share
+
+
+def _with_admins_admitted(current: ShareSpec, spec: ShareSpec) -> ShareSpec:
+    """Add new administrators to the list of users, which Samba applies to them too."""
+    added = (name for name in spec.admins if name not in current.admins)
+    return replace(spec, users=(*spec.users, *added)) if spec.users else spec
+
+
+def _refuse_foreign_audit(vfs_objects: str) -> None:
+    if "full_audit" in vfs_objects:
+        raise InvalidInput(_("This share has its own full_audit settings, which would be replaced."))
+
+
+def _macos_steps(state: ShareState, node: ShareNode) -> list[Step]:
+    """Keep Macs from overriding modes and ACLs. This is global, so it is left alone if Macs are already served."""
+    parameter = "fruit:nfs_aces"
+    if parameter in node.global_parameters or any("fruit" in share.vfs_modules for share in state.shares):
+        return []
+    return [global_parameter_step(node.name, parameter, old="yes", new="no")]
 
 
 def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]) -> None:

@@ -12,16 +12,41 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.checks import ShareStored
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
-from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 Parameters = Mapping[str, str] | None  # None stands for a share that does not exist.
 
 
-def directory_step(node: str, mount_point: str, path: str, *, common_group: bool) -> Step:
+def directory_step(node: str, mount_point: str, path: str, spec: ShareSpec) -> Step:
     script = load_script("share", "prepare_directory.sh")
-    command = shell(script, mount_point, path, COMMON_GROUP if common_group else "", timeout=90.0)
+    command = shell(script, mount_point, path, *_group_and_mode(spec), timeout=90.0)
     exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
     return Step(_("Prepare the directory {path}").format(path=path), node, command, DRIVER).with_postconditions(exists)
+
+
+def _group_and_mode(spec: ShareSpec) -> tuple[str, ...]:
+    """With five digits, chmod also clears an inherited setgid bit."""
+    if spec.purpose is SharePurpose.WINDOWS:
+        return "root", "00770"
+    if spec.purpose.has_user_directories:
+        return "root", "00755"
+    return (COMMON_GROUP if spec.common_group else "",)
+
+
+def global_parameter_step(node: str, name: str, *, old: str, new: str) -> Step:
+    """Return the step that sets a parameter in the registry's [global] section."""
+    setting = f"{name} = {new}"
+    step = Step(
+        _("Store {name} in Samba's registry").format(name=setting),
+        node,
+        Command(("net", "conf", "setparm", "global", name, new), timeout=90.0),
+        DRIVER,
+        undo_command=Command(("net", "conf", "setparm", "global", name, old), timeout=90.0),
+        undo_text=_("Can be undone"),
+    )
+    read_back = Command(("net", "conf", "getparm", "global", name))
+    expected = _("Samba's registry has “{setting}”").format(setting=setting)
+    return step.with_postconditions(command_succeeds(expected, read_back, expected_output=new))
 
 
 def registry_step(node: str, name: str, *, old: Parameters, new: Parameters, risk: Risk = Risk.SAFE) -> Step:

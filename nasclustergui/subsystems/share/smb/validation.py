@@ -7,14 +7,16 @@ from ipaddress import ip_network
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
+from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.share.model import ShareNode
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY, is_probe_share
-from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES, MAX_RECYCLE_DAYS, ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER
+from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES, MAX_RECYCLE_DAYS, SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, SNAPSHOT_DELIMITER, is_required
 
 MAX_NAME_BYTES = 80
 MAX_TEXT_BYTES = 255
+MIN_SIZE_LIMIT = 2**20
 _RESERVED_NAMES = ("global", "globals", "homes", "printers", "print$", "ipc$", "admin$", ".", "..")
 _RESERVED_DIRECTORIES = ("", ".", "..", ".snaps", ".glusterfs", LOCK_DIRECTORY, PROBE_PARENT_DIRECTORY)
 
@@ -35,13 +37,62 @@ def validate_directory(directory: str) -> None:
         raise InvalidInput(text, field="directory", hint=_("Enter a path inside the volume, such as projects/2027."))
 
 
+def parse_size_limit(text: str) -> int:
+    """Return the bytes, or 0 for no limit."""
+    try:
+        limit = parse_size(text.strip() or "0")
+    except ValueError:
+        limit = -1
+    if limit and limit < MIN_SIZE_LIMIT:  # Probably a number without its unit.
+        hint = _("Examples: 500MB, 10GB or 1.5TB.")
+        raise InvalidInput(_("This is not a valid size."), field="size_limit", hint=hint)
+    return limit
+
+
+def validate_preset(spec: ShareSpec) -> None:
+    """Require what the preset of a new share needs."""
+    if not spec.directory and not spec.purpose.allows_common_group:
+        raise InvalidInput(_("This purpose needs a directory of its own, not the whole volume."), field="directory")
+    if spec.purpose.has_user_directories:
+        _validate_text(spec.directory, field="directory", forbidden="'")  # It is part of a shell command.
+    if spec.purpose is SharePurpose.WINDOWS and not spec.admins:
+        raise InvalidInput(_("Name an administrator who sets the permissions."), field="admins")
+    if spec.purpose is SharePurpose.TIME_MACHINE and not spec.size_limit:
+        raise InvalidInput(_("Enter a size limit. Time Machine uses all the space that it gets."), field="size_limit")
+
+
+def _validate_purpose(spec: ShareSpec) -> None:
+    if spec.common_group and not spec.purpose.allows_common_group:
+        raise InvalidInput(_("With this purpose, users cannot all change each other's files."))
+    if spec.guest and spec.purpose.has_user_directories:
+        raise InvalidInput(_("Guests cannot have private directories."))
+    if spec.previous_versions and spec.purpose.has_user_directories:
+        raise InvalidInput(_("Private directories cannot show previous versions. Use “Restore files…” instead."))
+    if spec.recycle_days and spec.purpose.has_user_directories:
+        raise InvalidInput(_("Recycle bins in private directories cannot be emptied by age."), field="recycle_days")
+    if spec.purpose is SharePurpose.TIME_MACHINE and (spec.recycle_bin or not spec.macos):
+        raise InvalidInput(_("Time Machine needs macOS support, and cannot free space with a recycle bin."))
+
+
+def _validate_encryption(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> None:
+    if spec.guest and spec.require_encryption and not (current.guest and current.require_encryption):
+        raise InvalidInput(_("Guests cannot use encryption."))
+    server = node.global_parameters.get(ENCRYPTION, "")
+    is_overruled = server.lower() in ("no", "off") if spec.require_encryption else is_required(server)
+    if is_overruled and spec.require_encryption != current.require_encryption:
+        text = _("“{setting}” in [global] applies to all shares.")
+        raise InvalidInput(text.format(setting=f"{ENCRYPTION} = {server}"))
+
+
 def validate_changes(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> None:
     """Validate what differs from `current`. What is there already may use all of Samba's syntax."""
+    _validate_purpose(spec)
+    _validate_encryption(current, spec, node)
     if spec.comment != current.comment:
         _validate_text(spec.comment, field="comment", forbidden='"\\')
-    for field, names in {"users": spec.users, "readers": spec.readers}.items():
+    for field, names in {"users": spec.users, "readers": spec.readers, "admins": spec.admins}.items():
         for name in names:
-            if name not in (*current.users, *current.readers):
+            if name not in (*current.users, *current.readers, *current.admins):
                 _validate_user_or_group(name, field, node)
     for network in spec.networks:
         if network not in current.networks:

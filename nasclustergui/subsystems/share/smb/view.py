@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from nasclustergui.core.errors import NasError
@@ -12,9 +13,11 @@ from nasclustergui.subsystems.share.availability import serving_nodes, share_fai
 from nasclustergui.subsystems.share.guards import config_read_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.columns import share_columns
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog
-from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.smb.parameters import AUDIT_TAG, share_purpose, share_spec
+from nasclustergui.subsystems.share.smb.presets import purpose_title
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.facts import Fact, FactCard
@@ -38,6 +41,7 @@ class SharesTable(ShareStateTable[SmbShare]):
         self.tree.current_row_changed.connect(lambda _key: self._show_details())
         self.action_set.handlers["connect"] = self._show_how_to_connect
         self.action_set.handlers["restore-files"] = self._restore_files
+        self.action_set.handlers["file-log"] = self._show_file_log
 
     def items(self, state: ShareState) -> Sequence[SmbShare]:
         return state.shares
@@ -68,20 +72,30 @@ class SharesTable(ShareStateTable[SmbShare]):
     def _restore_files(self, share: SmbShare) -> None:
         self.command_requested.emit(f"restore.files:share/{share.name}")
 
+    def _show_file_log(self, share: SmbShare) -> None:
+        name = re.sub("[`'$]", "_", share.name)  # As Samba substitutes it
+        self.command_requested.emit(f"logs.find:smbd:{AUDIT_TAG}|{name}|")
+
     def _show_how_to_connect(self, share: SmbShare) -> None:
         self.show_dialog(ConnectDialog(self.state, share, self._profile, self.window()))
 
 
 def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
     spec = share_spec(share)
+    purpose = share_purpose(share)
     faults = {node.name: share_failure_reason(node, share) for node in state.nodes if node.name in share.nodes}
     return [
         Fact(_("Comment"), printable(spec.comment)),
+        *([Fact(_("Purpose"), purpose_title(purpose))] if purpose else []),
+        *([Fact(_("Administrators"), printable(", ".join(spec.admins)))] if spec.admins else []),
+        *([Fact(_("Size limit"), usage_text(state, share))] if spec.size_limit else []),
         Fact(_("Path"), printable(share.path)),
         Fact(_("Served by"), ", ".join(serving_nodes(state, share))),
         *(Fact(node, printable(fault)) for node, fault in faults.items() if fault),
         Fact(_("Recycle bin"), _("yes") if spec.recycle_bin else _("no")),
         *([Fact(_("Days in the recycle bin"), str(spec.recycle_days))] if spec.recycle_days else []),
         Fact(_("Previous versions"), _("yes") if spec.previous_versions else _("no")),
+        Fact(_("macOS support"), _("yes") if spec.macos else _("no")),
+        Fact(_("Encryption required"), _("yes") if spec.require_encryption else _("no")),
         Fact(_("Defined in"), _("Samba's registry") if share.in_registry else "smb.conf"),
     ]

@@ -216,6 +216,15 @@ def test_logs_at_action_resets_filters(page: LogsPage, qtbot: QtBot) -> None:
     qtbot.waitUntil(lambda: {entry.node for entry in page.model.visible_entries} == {"node1", "node3"})
 
 
+def test_logs_find_action_filters_by_unit_and_literal_text(page: LogsPage) -> None:
+    page.run_action("logs.show:node2")
+    page.filters.regex.setChecked(True)
+    assert page.run_action("logs.find:smbd:smb-audit|sales|")
+    query = page.filters.query()
+    assert (len(query.nodes), query.unit) == (3, "smbd")
+    assert (page.filters.search_field.text(), page.filters.regex.isChecked()) == ("smb-audit|sales|", False)
+
+
 def test_disconnected_node_is_shown_with_time(page: LogsPage, nodes: FakeNodes, qtbot: QtBot) -> None:
     """It is never shown as live, the other nodes continue, and it becomes live again on reconnecting."""
     nodes["node3"].leave(True)

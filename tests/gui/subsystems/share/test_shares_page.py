@@ -83,6 +83,28 @@ def test_edit_plans_only_what_was_changed(page: SharesPage) -> None:
     form.reject()
 
 
+def test_purpose_sets_the_form(page: SharesPage) -> None:
+    page.run_action("share.smb.create")
+    form = page.tables["smb"].dialog
+    form.name.setText("office")
+    form.fields["purpose"].set_value("windows")
+    assert "Name an administrator" in form.review_button.toolTip()
+    form.lists["admins"].set_lines(["alice"])
+    assert "admin users = alice" in form.plan.steps[-1].command.argv
+    form.fields["purpose"].set_value("archive")
+    spec = form.plan.rebuild_recipe.args[1]
+    assert (spec.read_only, spec.admins) == (True, ())
+    form.size_limit.setText("1GB")
+    assert "no connection" in form.review_button.toolTip()
+    form.reject()
+
+
+def test_shares_of_one_volume(page: SharesPage) -> None:
+    page.set_state(replace(OFFICE, shares=(OFFICE.shares[0], replace(OFFICE.shares[1], volume="media"))))
+    assert page.run_action("share.list-on:media")
+    assert page.tables["smb"].tree.tree_model.rowCount() == 1
+
+
 def test_connection_text_follows_the_address(page: SharesPage) -> None:
     page.run_action("share.smb.connect:sales")
     dialog = page.tables["smb"].dialog

@@ -1,0 +1,14 @@
+"""Lets one subsystem limit a directory on the volumes of another."""
+
+from __future__ import annotations
+
+from typing import Protocol
+
+from nasclustergui.core.plan import Plan
+
+
+class VolumeQuotas(Protocol):
+    """A reading of one volume's quotas. As an argument of a planning function, it is read again with the others."""
+
+    def size_limit_plans(self, path: str, size: int) -> list[Plan]:
+        """Return the plans that are still needed to limit a directory to `size` bytes, or with 0 to lift its limit."""

@@ -1,0 +1,1 @@
+"""Show the cluster as one server in File Explorer and the Finder."""

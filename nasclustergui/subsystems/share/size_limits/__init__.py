@@ -1,0 +1,1 @@
+"""The size limits of SMB shares, which the quotas of their volumes enforce."""

@@ -1,0 +1,58 @@
+"""How much of its size limit a share uses."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import nan
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import format_size
+from nasclustergui.subsystem import Capacity, Chart
+from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
+from nasclustergui.subsystems.share.smb.parameters import size_limit
+
+USAGE_CHART_ID = "share.used"
+_MAX_BLOCK_BYTES = 128 * 1024  # The size is reported in whole blocks.
+
+
+def observed_usage(state: ShareState, share: SmbShare) -> ShareUsage | None:
+    return next((usage for usage in state.usage if usage.share == share.name), None)
+
+
+def has_differing_size(state: ShareState, share: SmbShare) -> bool:
+    """Return whether clients are known to see another size than the share's limit."""
+    usage = observed_usage(state, share)
+    return usage is not None and abs(usage.total - size_limit(share)) >= _MAX_BLOCK_BYTES
+
+
+def used_bytes(state: ShareState, share: SmbShare) -> int | None:
+    """Return None without a limit, if the usage is unknown, or if it may be that of the whole volume."""
+    usage = observed_usage(state, share)
+    return None if usage is None or has_differing_size(state, share) else usage.used
+
+
+def usage_text(state: ShareState, share: SmbShare) -> str:
+    used = used_bytes(state, share)
+    limit = format_size(size_limit(share))
+    if used is None:
+        return _("{size}, usage unknown").format(size=limit)
+    return _("{used} of {size}").format(used=format_size(used), size=limit)
+
+
+def capacities(state: ShareState) -> Iterator[Capacity]:
+    for share in filter(size_limit, state.shares):
+        yield Capacity(
+            f"{share.name} (SMB)",
+            used=used_bytes(state, share),
+            total=size_limit(share),
+            open_action_id=f"share.smb:{share.name}",
+            usage_chart_id=USAGE_CHART_ID,
+        )
+
+
+def charts() -> dict[str, tuple[Chart, ...]]:
+    return {_("Shares"): (Chart(USAGE_CHART_ID, _("Size limit used"), "%", _used_percentages),)}
+
+
+def _used_percentages(state: ShareState) -> dict[str, float]:
+    return {item.name: nan if item.used_fraction is None else 100 * item.used_fraction for item in capacities(state)}
