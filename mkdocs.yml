@@ -59,7 +59,9 @@ nav:
           - user/storage/ceph-operations.md
       - Client access:
           - user/client-access/clustered-smb.md
+          - user/client-access/permissions.md
           - user/client-access/nfs.md
+          - user/client-access/adopting-shares.md
           - user/client-access/clients.md
           - user/client-access/shares.md
           - user/client-access/share-users.md
@@ -157,7 +159,9 @@ nav:
           - de/storage/ceph-operations.md
       - Client-Zugriff:
           - de/client-access/clustered-smb.md
+          - de/client-access/permissions.md
           - de/client-access/nfs.md
+          - de/client-access/adopting-shares.md
           - de/client-access/clients.md
           - de/client-access/shares.md
           - de/client-access/share-users.md
@@ -244,6 +248,7 @@ nav:
           - design/drbd.md
           - design/smb-cluster.md
           - design/nfs.md
+          - design/share-permissions.md
           - design/etcd.md
           - design/key-value.md
           - design/gluster-facts.md

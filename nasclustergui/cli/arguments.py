@@ -306,7 +306,8 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
         section = subcommands.add_parser(
             service, help=_("list a node for {service} in the profile").format(service=name)
         )
-        add_positional_words(section, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
+        verbs = "add|remove" if service == "share" else "add"
+        add_positional_words(section, (verbs, _("the action")), ("NODE", _("the node's name in the profile")))
     subcommands.add_parser(
         "merge", help=_("read a profile from standard input and save it, or add its nodes to the stored profile")
     )

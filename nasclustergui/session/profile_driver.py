@@ -101,6 +101,10 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
             return lambda profile: with_balancer(profile, node)
         case (service, "add", node) if service in tuple(NodeService):
             return lambda profile: _with_service_node(profile, NodeService(service), node)
+        case ("share", "remove", node):
+            return lambda profile: with_service_nodes(
+                profile, NodeService.SHARE, (name for name in profile.share.nodes if name != node)
+            )
         case ("store", store) if store in tuple(StoreKind):
             return lambda profile: with_cluster_store(profile, StoreKind(store))
         case ("round-trips", "on" | "off" as setting):

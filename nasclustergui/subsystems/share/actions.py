@@ -42,6 +42,29 @@ def _share_actions() -> list[RowAction]:
             works_when_blocked=True,
         ),
         RowAction(
+            "permissions",
+            _("Permissions…"),
+            "shield",
+            _dialog("permissions.dialogs:PermissionsDialog"),
+            applies_to=lambda share: share.volume,
+            keywords="acl chmod owner folder",
+        ),
+        RowAction(
+            "effective-access",
+            _("Effective access…"),
+            "shield-check",
+            applies_to=lambda share: share.volume,
+            keywords="acl permissions denied why",
+        ),
+        RowAction(
+            "adopt",
+            _("Adopt share…"),
+            "download",
+            _dialog("adoption.dialogs:AdoptShareDialog"),
+            applies_to=lambda share: not share.in_registry,
+            keywords="import smb.conf",
+        ),
+        RowAction(
             "file-log",
             _("Show who deleted files"),
             "scroll-text",
@@ -97,6 +120,15 @@ def _export_actions() -> list[RowAction]:
             has_button=False,
             keywords="install ganesha",
         ),
+        RowAction(
+            "adopt",
+            _("Adopt exports…"),
+            "download",
+            _dialog("adoption.dialogs:AdoptExportsDialog"),
+            needs_no_selection=True,
+            has_button=False,
+            keywords="import ganesha",
+        ),
         RowAction("remove", _("Delete…"), "trash-2", plan_delete_export, applies_to=_is_managed, button_kind="danger"),
     ]
 
@@ -137,6 +169,16 @@ def _node_actions() -> list[RowAction]:
             "pencil",
             _dialog("ctdb.dialogs:FloatingAddressesDialog"),
             needs_no_selection=True,
+        ),
+        RowAction(
+            "teardown",
+            _("Remove clustered SMB…"),
+            "trash-2",
+            _dialog("removal.dialogs:RemoveSmbDialog"),
+            button_kind="danger",
+            needs_no_selection=True,
+            has_button=False,
+            keywords="teardown uninstall ctdb samba",
         ),
     ]
 

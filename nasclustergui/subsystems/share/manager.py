@@ -20,13 +20,15 @@ from nasclustergui.subsystems.share.announcements.read import read_announcer_fac
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
+from nasclustergui.subsystems.share.permissions.commands import is_propagation
+from nasclustergui.subsystems.share.permissions.driver import run_propagation
 from nasclustergui.subsystems.share.read import POLL_TIMEOUT, READ_TIMEOUT, SambaReader
 from nasclustergui.subsystems.share.size_limits.read import read_usage
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
 
 
 class ShareManager(Manager[ShareState]):
-    check_table = CheckTable("nasclustergui.subsystems.share.checks")
+    check_table = CheckTable("nasclustergui.subsystems.share", "checks", "permissions.checks")
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -79,6 +81,8 @@ class ShareManager(Manager[ShareState]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a command on the node. Raises CommandFailed or a NodeError."""
+        if is_propagation(command):
+            return run_propagation(self.nodes[node], command, job)
         return check_result(node, command, self.nodes[node].run(command, job))
 
     def check_source(self) -> Nodes:

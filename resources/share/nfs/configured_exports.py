@@ -1,6 +1,7 @@
 """Print "@configured [ID, PATH, PSEUDO]" for each export in Ganesha's files, which may also hold secrets.
 
-Usage: configured_exports.py GANESHA_ARGUMENTS, with one argument per line.
+Usage: configured_exports.py GANESHA_ARGUMENTS [tokens], with one of Ganesha's arguments per line.
+With "tokens", print "@token WORD" for all words of the files instead, with secrets masked.
 The syntax is that of src/config_parsing/conf_lex.l in NFS-Ganesha 4.3. %url is not followed.
 """
 
@@ -82,10 +83,23 @@ def asks_for_nfs3(words):
     return is_named
 
 
-def main(arguments):
+def print_tokens(words):
+    is_secret = False
+    for index, word in enumerate(words):
+        is_secret = is_secret and word != ";"
+        text = "***" if is_secret else " ".join(word.splitlines())
+        sys.stdout.write(f"@token {text}\n")
+        if word == "=" and re.search("secret|key|passw|token", words[index - 1], re.IGNORECASE):
+            is_secret = True
+
+
+def main(arguments, mode=""):
     option = re.search(r"^-[CFx]*f\n?(.+)", arguments, re.MULTILINE)
     path = option[1] if option else "/etc/ganesha/ganesha.conf"
     words = list(read_tokens(path, os.path.dirname(path), set()))
+    if mode == "tokens":
+        print_tokens(words)
+        return
     if re.search(r" mount_path_pseudo = (true|yes|on) ", " ".join(words), re.IGNORECASE):
         sys.stdout.write("@mount_path_pseudo\n")
     if asks_for_nfs3(words):
@@ -96,4 +110,4 @@ def main(arguments):
             sys.stdout.write(f"@configured {json.dumps(fields)}\n")
 
 
-main(sys.argv[1])
+main(*sys.argv[1:])

@@ -5,7 +5,13 @@ from __future__ import annotations
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
-from nasclustergui.subsystems.share.cli import nfs_arguments, setup_arguments, smb_arguments
+from nasclustergui.subsystems.share.cli import (
+    adoption_arguments,
+    nfs_arguments,
+    permission_arguments,
+    setup_arguments,
+    smb_arguments,
+)
 
 
 def add(parser: argparse.ArgumentParser) -> None:
@@ -13,4 +19,6 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.share", add_common_options)
     setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)
+    permission_arguments.add_commands(commands)
     nfs_arguments.add_commands(commands)
+    adoption_arguments.add_commands(commands)

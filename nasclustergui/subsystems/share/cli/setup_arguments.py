@@ -1,4 +1,4 @@
-"""The arguments of `share setup`."""
+"""The arguments of `share setup` and `share teardown`."""
 
 from __future__ import annotations
 
@@ -15,3 +15,5 @@ def add_commands(commands: CommandGroup) -> None:
     setup.add_argument("--address", action="append", default=[], help=_("floating IPv4 address; can be repeated"))
     setup.add_argument("--netbios-name", metavar="NAME", default="", help=_("server name that all nodes share"))
     setup.add_argument("--workgroup", metavar="NAME", default="", help=_("Windows workgroup"))
+    text = _("remove clustered SMB from all nodes and keep the files")
+    commands.add_command("teardown", text, "removal.cli:tear_down", runs_plan=True)

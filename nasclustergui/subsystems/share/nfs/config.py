@@ -52,7 +52,11 @@ NFSv4 {{
 """
     exports = "".join(map(_render_export, config.all_exports))
     settings = to_json_data(config)
-    if not config.probe_exports:  # The file of an earlier release must not look as if it had been edited.
+    # The file of an earlier release must not look as if it had been edited.
+    for export in (*settings["exports"], *settings["probe_exports"]):
+        if not export["allows_any_port"]:
+            del export["allows_any_port"]
+    if not config.probe_exports:
         del settings["probe_exports"]
     return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(settings)}\n"
 
@@ -98,7 +102,7 @@ EXPORT {{
     Transports = TCP;
     SecType = sys;
     Disable_ACL = true;
-    PrivilegedPort = true;
+    PrivilegedPort = {"false" if export.allows_any_port else "true"};
     Squash = {_SQUASH_OPTIONS[export.squash]};
     Anonymous_Uid = {export.anonymous_uid};
     Anonymous_Gid = {export.anonymous_gid};

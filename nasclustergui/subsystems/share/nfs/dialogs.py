@@ -7,13 +7,13 @@ from dataclasses import asdict
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit, QSpinBox
 
-from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.dialogs import FactsForm
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import squash_labels
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
+from nasclustergui.subsystems.share.nfs.model import GANESHA_NOBODY, NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
 from nasclustergui.subsystems.share.nfs.servers import require_config
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
@@ -22,33 +22,28 @@ from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.state_form import StateForm
 from nasclustergui.ui.widgets.parts import combo, side_by_side
 
-_SETUP_SIZE = QSize(680, 0)
 _EXPORT_SIZE = QSize(680, 620)
 _VERSIONS = ((4,), (3, 4), (3,))
 
 
-class NfsSetupDialog(StateForm[ShareState]):
+class NfsSetupDialog(FactsForm[NfsSetupFacts]):
     def __init__(self, context: ShareDialogContext) -> None:
         description = _("NFS-Ganesha runs on every CTDB node, and clients mount from the floating addresses.")
-        super().__init__(context, _("Set up NFS"), description, _SETUP_SIZE)
-        self._facts: NfsSetupFacts | NasError = InvalidInput(_("Checking the nodes…"))
+        super().__init__(context, _("Set up NFS"), description)
         self.build_form()
-        reading = context.reader.read(
-            self,
-            lambda manager, job: read_setup_facts(manager.cluster, context.state, job),
-            on_done=self.show_facts,
-            on_failed=self.show_facts,
-        )
-        self.finished.connect(lambda _result: reading.cancel())
-
-    def show_facts(self, facts: NfsSetupFacts | NasError) -> None:
-        self._facts = facts
-        self.refresh()
+        self.read_facts(lambda cluster, job: read_setup_facts(cluster, context.state, job))
 
     def make_plan(self) -> Plan:
-        if isinstance(self._facts, NasError):
-            raise self._facts
-        return plan_setup_nfs(self._state, self._facts, self._cluster_name)
+        return plan_setup_nfs(self._state, self.require_facts(), self._cluster_name)
+
+
+def _id_editor(number: int) -> QSpinBox:
+    """`GANESHA_NOBODY` is too large for a spin box, so 0 stands for it."""
+    if number == GANESHA_NOBODY:
+        editor = QSpinBox(maximum=MAX_ID)
+        editor.setSpecialValueText(str(number))
+        return editor
+    return QSpinBox(minimum=1, maximum=MAX_ID, value=number)
 
 
 class NfsExportDialog(StateForm[ShareState]):
@@ -71,8 +66,8 @@ class NfsExportDialog(StateForm[ShareState]):
         self.read_only = QLineEdit(", ".join(export.read_only))
         self.squash = combo((label, squash.value) for squash, label in squash_labels().items())
         self.squash.setCurrentIndex(self.squash.findData(export.squash.value))
-        self.anonymous_uid = QSpinBox(minimum=1, maximum=MAX_ID, value=export.anonymous_uid)
-        self.anonymous_gid = QSpinBox(minimum=1, maximum=MAX_ID, value=export.anonymous_gid)
+        self.anonymous_uid = _id_editor(export.anonymous_uid)
+        self.anonymous_gid = _id_editor(export.anonymous_gid)
         self.versions = combo((", ".join(map(str, versions)), versions) for versions in _VERSIONS)
         self.versions.setCurrentIndex(_VERSIONS.index(export.versions))
         self._add_fields()
@@ -106,10 +101,11 @@ class NfsExportDialog(StateForm[ShareState]):
             read_write=split_clients(self.read_write.text()),
             read_only=split_clients(self.read_only.text()),
             squash=Squash(self.squash.currentData()),
-            anonymous_uid=self.anonymous_uid.value(),
-            anonymous_gid=self.anonymous_gid.value(),
+            anonymous_uid=self.anonymous_uid.value() or GANESHA_NOBODY,
+            anonymous_gid=self.anonymous_gid.value() or GANESHA_NOBODY,
             versions=tuple(self.versions.currentData()),
             id=self._initial.id,
+            allows_any_port=self._initial.allows_any_port,
         )
         if not self._initial.name:
             return plan_create_export(self._state, export, self._cluster_name)

@@ -13,6 +13,7 @@ from nasclustergui.core.stored import stored_as
 UNIT = "nfs-ganesha"
 NFS_VERSIONS = ("3", "4.0", "4.1", "4.2")
 NOBODY = 65534
+GANESHA_NOBODY = 2**32 - 2  # The default of Ganesha, which adopted exports may have
 ALL_CLIENTS = "*"
 
 
@@ -33,6 +34,7 @@ class NfsExport:
         read_write: Client addresses and networks, like `read_only`. The most specific one applies.
         versions: Major NFS versions.
         id: Part of every file handle, so it is the same on all nodes and never reused. 0 for a new export.
+        allows_any_port: Whether clients may use unprivileged ports. Only adopted exports do.
     """
 
     name: str
@@ -45,6 +47,7 @@ class NfsExport:
     anonymous_gid: int = NOBODY
     versions: tuple[int, ...] = (4,)
     id: int = 0
+    allows_any_port: bool = False
 
     @property
     def path(self) -> str:

@@ -66,7 +66,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
-    steps = (*_volume_steps(state, export, plan.nodes), *_round_trip_steps(state, export.volume), *plan.steps)
+    steps = (*volume_steps(state, export, plan.nodes), *_round_trip_steps(state, export.volume), *plan.steps)
     return replace(plan, steps=steps, locked_resources=(*LOCKED_RESOURCES, f"gluster/{export.volume}/settings"))
 
 
@@ -75,7 +75,7 @@ def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any],
     """Plan new values for some fields of `NfsExport`. Its name and location cannot change."""
     config = require_config(state)
     before = config.require_export(name)
-    export = validate_export(replace(before, **changes))
+    export = validate_export(replace(before, **changes), is_new=False)
     if export == before:
         raise AlreadyInEffect(_("The export already has these settings."))
     at_once = Consequence(Severity.INFO, _("The change also applies to existing mounts"), clients_text(state.nfs))
@@ -157,7 +157,7 @@ def _plan_exports(
     )
 
 
-def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) -> Iterator[Step]:
+def volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) -> Iterator[Step]:
     """Prepare the volume. Ganesha does not use the mount, but the nodes tell from it that the volume is available."""
     volume = export.volume
     # Ganesha needs the same options as Samba. With write-behind, a client can read a file that is cut short.

@@ -9,7 +9,7 @@ from ipaddress import ip_network
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport
+from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, GANESHA_NOBODY, NfsExport
 from nasclustergui.subsystems.share.reserved import is_probe_share
 from nasclustergui.subsystems.share.smb.validation import validate_directory
 
@@ -20,10 +20,11 @@ def split_clients(text: str) -> tuple[str, ...]:
     return tuple(text.replace(",", " ").split())
 
 
-def validate_export(export: NfsExport) -> NfsExport:
+def validate_export(export: NfsExport, *, is_new: bool = True) -> NfsExport:
     """Return the export in its canonical form. Raises InvalidInput with the field."""
     name = export.name.removeprefix("/")
-    if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", name):
+    parts = [name] if is_new else name.split("/")  # An adopted export keeps its path.
+    if not all(re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", part) for part in parts):
         text = _("An export's name has up to 64 letters (a to z), digits, dots, hyphens and underscores.")
         raise InvalidInput(text, field="name")
     if is_probe_share(name):
@@ -39,7 +40,8 @@ def validate_export(export: NfsExport) -> NfsExport:
         raise InvalidInput(text, field="read_only")
     if not export.versions or not set(export.versions) <= {3, 4}:
         raise InvalidInput(_("Choose NFS 3, NFS 4 or both."), field="versions")
-    if not all(0 < number <= MAX_ID for number in (export.anonymous_uid, export.anonymous_gid)):
+    anonymous_ids = {export.anonymous_uid, export.anonymous_gid} - (set() if is_new else {GANESHA_NOBODY})
+    if not all(0 < number <= MAX_ID for number in anonymous_ids):
         raise InvalidInput(_("The anonymous IDs must be between 1 and {maximum}.").format(maximum=MAX_ID))
     return replace(
         export,
@@ -52,10 +54,10 @@ def validate_export(export: NfsExport) -> NfsExport:
 
 
 def _parse_clients(clients: Iterable[str], field: str) -> tuple[str, ...]:
-    return tuple(sorted({_parse_client(client, field) for client in clients}))
+    return tuple(sorted({parse_client(client, field) for client in clients}))
 
 
-def _parse_client(text: str, field: str) -> str:
+def parse_client(text: str, field: str) -> str:
     if text == ALL_CLIENTS:
         return text
     try:

@@ -25,6 +25,7 @@ class ExportsTable(ShareStateTable[ExportRow]):
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
         self._setup_button = self.action_set.create_button("setup", "primary")
+        self._adopt_button = self.action_set.create_button("adopt")
         self._create_button = self.action_set.create_button("create", "primary")
         self.action_requested.connect(lambda _id, _row: QApplication.clipboard().setText(self.status_text()))
         self.action_set.handlers["restore-files"] = self._restore_files
@@ -53,5 +54,5 @@ class ExportsTable(ShareStateTable[ExportRow]):
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("An export lets Linux and macOS clients mount a volume or one of its directories.")
         if self.state.nfs.config is None:
-            return "folder", _("NFS is not set up"), text, [self._setup_button]
+            return "folder", _("NFS is not set up"), text, [self._setup_button, self._adopt_button]
         return "folder", _("No NFS exports"), text, [self._create_button]

@@ -13,6 +13,7 @@ from nasclustergui.subsystems.share.availability import serving_nodes, share_fai
 from nasclustergui.subsystems.share.guards import config_read_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.permissions.dialogs import EffectiveAccessDialog
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.columns import share_columns
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog
@@ -39,6 +40,7 @@ class SharesTable(ShareStateTable[SmbShare]):
         self._setup_button = self.action_set.create_button("setup", "primary")
         self._is_stale = False
         self.tree.current_row_changed.connect(lambda _key: self._show_details())
+        self.action_set.handlers["effective-access"] = self._show_effective_access
         self.action_set.handlers["connect"] = self._show_how_to_connect
         self.action_set.handlers["restore-files"] = self._restore_files
         self.action_set.handlers["file-log"] = self._show_file_log
@@ -71,6 +73,9 @@ class SharesTable(ShareStateTable[SmbShare]):
 
     def _restore_files(self, share: SmbShare) -> None:
         self.command_requested.emit(f"restore.files:share/{share.name}")
+
+    def _show_effective_access(self, share: SmbShare) -> None:
+        self.show_dialog(self.build_action_dialog(EffectiveAccessDialog, share.name))
 
     def _show_file_log(self, share: SmbShare) -> None:
         name = re.sub("[`'$]", "_", share.name)  # As Samba substitutes it

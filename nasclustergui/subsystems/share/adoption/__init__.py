@@ -1,0 +1,1 @@
+"""Bring shares and exports that were configured by hand under the management of the application."""

@@ -1,0 +1,13 @@
+"""The commands that inspect Samba's files."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.resources import resource_text
+
+
+def smb_conf_command(part: Literal["files", "digest"]) -> Command:
+    argv = ("python3", "-ISc", resource_text("share", "adoption", "smb_conf.py"), part)
+    return Command(argv, include_in_recording=False, read_only=True)

@@ -1,0 +1,1 @@
+"""The ACLs of the folders in SMB shares, and what they let a user do."""

@@ -1,0 +1,37 @@
+"""The postcondition of a change of permissions."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from typing import Annotated
+
+from nasclustergui.core.check import Check
+from nasclustergui.core.check_args import TextFormat
+from nasclustergui.core.codec import from_json_data, to_json_data
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step
+from nasclustergui.remote.node import Nodes
+from nasclustergui.subsystems.share.permissions.model import Acl, ShareStorage
+from nasclustergui.subsystems.share.permissions.read import read_acls
+from nasclustergui.subsystems.share.permissions.texts import acl_text
+
+
+def _as_json(kind: type) -> TextFormat:
+    return TextFormat(
+        parse=lambda text: from_json_data(kind, json.loads(text)), format=lambda value: json.dumps(to_json_data(value))
+    )
+
+
+@dataclass(frozen=True)
+class FolderHasAcl(Check[Nodes], postcondition="folder-acl"):
+    storage: Annotated[ShareStorage, _as_json(ShareStorage)]
+    path: str
+    acl: Annotated[Acl, _as_json(Acl)]
+
+    def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
+        observed = read_acls(nodes[step.node], self.storage, self.path, job).acl
+        if observed == self.acl:
+            return ""
+        return _("The folder has these permissions: {acl}.").format(acl=acl_text(observed, {}).replace("\n", "; "))

@@ -1,0 +1,40 @@
+"""The commands that run the scripts in resources/share/permissions."""
+
+from __future__ import annotations
+
+import json
+from typing import Literal
+
+from nasclustergui.core.codec import to_json_data
+from nasclustergui.core.command import Command
+from nasclustergui.core.resources import resource_text
+from nasclustergui.subsystems.share.permissions.model import Acl, ShareStorage
+
+BINDINGS_PACKAGE = "python3-samba"
+BINDINGS_MISSING_STATUS = 3
+_PYTHON = ("/usr/bin/python3", "-Ic")  # Only the distribution's own Python has Samba's bindings.
+_TIMEOUT = 90.0
+
+
+def acl_command(action: Literal["read", "set", "propagate"], storage: ShareStorage, path: str, *acls: Acl) -> Command:
+    script = resource_text("share", "permissions", "acl.py")
+    return Command(
+        (*_PYTHON, script, action, _as_json(storage), path, *map(_as_json, acls)),
+        timeout=None if action == "propagate" else _TIMEOUT,
+        include_in_recording=False,
+        read_only=action == "read",
+        finishes_before_undo=action == "set",
+    )
+
+
+def is_propagation(command: Command) -> bool:
+    return command.argv[:2] == _PYTHON and command.argv[3:4] == ("propagate",)
+
+
+def accounts_command(action: Literal["names", "sids", "ids", "login"], *arguments: str) -> Command:
+    argv = (*_PYTHON, resource_text("share", "permissions", "accounts.py"), action, *arguments)
+    return Command(argv, timeout=_TIMEOUT, include_in_recording=False, read_only=True)
+
+
+def _as_json(value: object) -> str:
+    return json.dumps(to_json_data(value))

@@ -1,0 +1,58 @@
+"""Follow the command that applies an ACL to a folder's contents."""
+
+from __future__ import annotations
+
+import json
+
+from nasclustergui.core.command import Command, Result, check_result
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.text import printable
+from nasclustergui.remote.node import Node
+
+
+def run_propagation(node: Node, command: Command, job: Job) -> Result:
+    progress = _PropagationProgress(node.name, job)
+    try:
+        result = node.stream(command, progress, job)
+    finally:
+        job.set_result_summary(progress.text(), dict(progress.counts))
+    return check_result(node.name, command, result)
+
+
+class _PropagationProgress:
+    """Passes the script's reports on to the job; see `StreamHandler`."""
+
+    def __init__(self, node: str, job: Job) -> None:
+        self._node = node
+        self._job = job
+        self._partial_line = b""
+        self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
+
+    def text(self) -> str:
+        text = _("Files and folders: {changed} changed, {unchanged} unchanged, {skipped} skipped, {failed} failed")
+        return text.format(**self.counts)
+
+    def received(self, data: bytes) -> None:
+        *lines, self._partial_line = (self._partial_line + data).split(b"\n")
+        for line in lines:
+            try:
+                self._show(json.loads(line))
+            except ValueError:  # A message from Samba
+                self._write(line.decode(errors="replace"))
+
+    def _show(self, report: object) -> None:
+        match report:
+            case {"counts": dict(counts)}:
+                self.counts.update(counts)
+                self._job.report_progress(self.text())
+            case {"skipped": str(path)}:
+                self._write(_("Skipped: {path}").format(path=path))
+            case {"failed": str(message)}:
+                self._write(message)
+
+    def _write(self, line: str) -> None:
+        self._job.write_output(self._node, printable(line))
+
+    def to_send(self) -> bytes:
+        return b""

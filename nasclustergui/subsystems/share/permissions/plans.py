@@ -1,0 +1,146 @@
+"""Plan a change of a folder's permissions."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step, in_parallel
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.text import printable
+from nasclustergui.machines.packages import install_step
+from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
+from nasclustergui.subsystems.share.permissions.checks import FolderHasAcl
+from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE, acl_command
+from nasclustergui.subsystems.share.permissions.model import (
+    INHERITABLE,
+    NO_PROPAGATE,
+    Acl,
+    AclKind,
+    Permissions,
+    ShareStorage,
+)
+from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
+from nasclustergui.subsystems.share.permissions.texts import acl_text
+
+
+@rebuildable_from_fresh_state
+def plan_set_permissions(
+    state: ShareState, folder: Permissions, acl: Acl, cluster: str, *, recursive: bool = False
+) -> Plan:
+    """Plan to give the folder this ACL. The node refuses if it no longer has the one that was read."""
+    share = state.require_share(folder.share)
+    node = storage_nodes(state, share)[0]
+    storage = share_storage(node, share)
+    if not folder.is_folder:
+        raise InvalidInput(_("Only the permissions of folders can be changed here."))
+    if not acl.entries:
+        raise InvalidInput(_("The ACL needs at least one entry."))
+    steps = [] if acl == folder.acl else [_set_step(node.name, storage, folder, acl)]
+    if recursive:
+        _require_inheritable(share, folder, acl)
+        steps.append(_propagation_step(node.name, storage, folder, acl))
+    if not steps:
+        raise AlreadyInEffect(_("The folder already has these permissions."))
+    return Plan(
+        title=_("Change the permissions of {path}").format(path=printable(folder.location)),
+        cluster=cluster,
+        steps=tuple(steps),
+        consequences=tuple(_consequences(state, share, folder, recursive=recursive)),
+        undo_text=_("The earlier permissions of the contents are not saved.")
+        if recursive
+        else _("Undo the change in the audit log."),
+        cancel_effect_text=_("What has been changed stays so. Run the plan again to finish.") if recursive else "",
+        confirmation_name=share.name,
+        locked_resources=(f"share/permissions/{share.volume}",),
+        icon="shield",
+    )
+
+
+@rebuildable_from_fresh_state
+def plan_install_bindings(state: ShareState, cluster: str) -> Plan:
+    require_admin_node(state)
+    title = _("Install {packages}").format(packages=BINDINGS_PACKAGE)
+    nodes = [node.name for node in state.clustered_nodes if not node.error]
+    upgrade = _("If the package is newer than the installed Samba, Samba is upgraded and restarts")
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=in_parallel(title, (install_step(node, [BINDINGS_PACKAGE]) for node in nodes)),
+        consequences=(Consequence(Severity.WARN, upgrade),),
+        undo_text=_("Remove the package."),
+        locked_resources=tuple(f"node/{node}/system" for node in nodes),
+        icon="download",
+    )
+
+
+def _require_inheritable(share: SmbShare, folder: Permissions, acl: Acl) -> None:
+    if share.has_user_directories and not folder.path:
+        raise InvalidInput(_("The folders of this share are private. Choose one user's folder."))
+    scopes = (entry.flags & (INHERITABLE | NO_PROPAGATE) for entry in acl.entries if not entry.is_denial)
+    if acl.kind is AclKind.WINDOWS and INHERITABLE not in scopes:
+        raise InvalidInput(_("No entry allows access to all subfolders and files, so nobody could open them."))
+
+
+def _set_step(node: str, storage: ShareStorage, folder: Permissions, acl: Acl) -> Step:
+    location = printable(folder.location)
+    old, new = (acl_text(version, folder.names).encode(errors="replace") for version in (folder.acl, acl))
+    is_set = FolderHasAcl(storage, folder.path, acl)
+    is_restored = FolderHasAcl(storage, folder.path, folder.acl)
+    return Step(
+        title=_("Change the permissions of {path}").format(path=location),
+        node=node,
+        command=acl_command("set", storage, folder.path, folder.acl, acl),
+        driver=DRIVER,
+        risk=Risk.CAUTION,
+        undo_text=_("Can be undone"),
+        undo_command=acl_command("set", storage, folder.path, acl, folder.acl),
+        file_change=FileChange(location, old, new),
+        postconditions=(is_set.as_postcondition(_("The folder has the new permissions")),),
+        undo_postconditions=(is_restored.as_postcondition(_("The folder has its earlier permissions")),),
+    )
+
+
+def _propagation_step(node: str, storage: ShareStorage, folder: Permissions, acl: Acl) -> Step:
+    return Step(
+        title=_("Replace the permissions of all subfolders and files"),
+        node=node,
+        command=acl_command("propagate", storage, folder.path, acl),
+        driver=DRIVER,
+        risk=Risk.DESTRUCTIVE,
+        undo_text=_("Cannot be undone"),
+        unverified_reason=_("The command itself reads back each ACL, and fails if one differs."),
+    )
+
+
+def _consequences(state: ShareState, share: SmbShare, folder: Permissions, *, recursive: bool) -> Iterator[Consequence]:
+    if recursive:
+        text = _("Their owners are kept. Links, files with several hard links and recycle bins are skipped.")
+        yield Consequence(Severity.CRITICAL, _("All subfolders and files lose their own permissions"), text)
+    directory = posixpath.join(share.directory, folder.path).rstrip("/")
+    if others := _overlapping_names(state, share, directory):
+        title = _("These shares and exports are affected too: {names}").format(names=summarize_names(others))
+        yield Consequence(Severity.WARN, title)
+    if any(other.volume == share.volume and "shadow_copy2" in other.vfs_modules for other in state.shares):
+        text = _("Snapshots keep their earlier permissions, and POSIX ACLs apply to them only in part.")
+        yield Consequence(Severity.WARN, _("Previous versions may stay readable"), text)
+    for parameter in filter(share.parameter_value, ("force user", "force group")):
+        title = _("Entries for {name} apply to all users of the share").format(name=share.parameter_value(parameter))
+        text = _("The share has “{setting}”.").format(setting=f"{parameter} = {share.parameter_value(parameter)}")
+        yield Consequence(Severity.INFO, title, text)
+    if not recursive:
+        yield Consequence(Severity.INFO, _("Existing subfolders and files keep their permissions"))
+    yield Consequence(Severity.INFO, _("Clients keep their access to files that are already open"))
+
+
+def _overlapping_names(state: ShareState, share: SmbShare, directory: str) -> list[str]:
+    directories = {other.name: other.directory for other in state.shares if other.volume == share.volume}
+    directories |= {export.path: export.directory for export in state.nfs.exports if export.volume == share.volume}
+    del directories[share.name]
+    return [
+        name for name, other in directories.items() if posixpath.commonpath([other, directory]) in (other, directory)
+    ]

@@ -1,0 +1,1 @@
+"""Remove clustered SMB from all nodes."""

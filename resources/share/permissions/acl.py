@@ -1,0 +1,300 @@
+"""Read or change the ACL of a folder in a share. No symbolic link below the share's directory is followed.
+
+Usage: acl.py read SHARE PATH
+       acl.py set SHARE PATH OLD_ACL NEW_ACL
+       acl.py propagate SHARE PATH ACL
+SHARE and the ACLs are JSON, and PATH is relative to the share.
+"""
+
+import errno
+import json
+import os
+import stat
+import struct
+import sys
+import time
+
+FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
+DEFAULT = FILES | FOLDERS | INHERIT_ONLY
+OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
+RESERVED_NAMES = (".ctdb", ".nascluster-probe", ".trashcan", ".snaps", ".recycle")
+MAX_LISTED = 1000
+BINDINGS_MISSING = 3  # An exit status
+
+
+def entry(trustee, rights, flags=0, is_denial=False):
+    return {"trustee": trustee, "rights": rights, "flags": flags, "is_denial": is_denial}
+
+
+def attribute(fd, name):
+    try:
+        return os.getxattr(fd, name)
+    except OSError as error:
+        if error.errno not in (errno.ENODATA, errno.EOPNOTSUPP):
+            raise
+    return b""
+
+
+class PosixAcls:
+    """The mode, and the attributes that linux/posix_acl_xattr.h describes."""
+
+    TAGS = ("user:", "user:{}", "group:", "group:{}", "mask:", "other:")  # By the number of their bit
+
+    def read(self, fd):
+        info = os.fstat(fd)
+        shifts = {"user:": 6, "group:": 3, "other:": 0}
+        from_mode = [entry(trustee, info.st_mode >> shift & 7) for trustee, shift in shifts.items()]
+        entries = self.unpack(attribute(fd, "system.posix_acl_access"), 0) or from_mode
+        if stat.S_ISDIR(info.st_mode):
+            entries += self.unpack(attribute(fd, "system.posix_acl_default"), DEFAULT)
+        owners = {"owner": f"user:{info.st_uid}", "group": f"group:{info.st_gid}"}
+        return {**owners, "control": info.st_mode & 0o7000, "entries": entries}
+
+    def unpack(self, data, flags):
+        records = sorted(struct.iter_unpack("<HHI", data[4:]), key=lambda record: (record[0], record[2]))
+        return [entry(self.TAGS[tag.bit_length() - 1].format(number), rights, flags) for tag, rights, number in records]
+
+    def pack(self, entries):
+        data = struct.pack("<I", 2)
+        for item in entries:
+            kind, number = item["trustee"].split(":")
+            tag = 1 << self.TAGS.index(kind + (":{}" if number else ":"))
+            data += struct.pack("<HHI", tag, item["rights"], int(number or 0xFFFFFFFF))
+        return data
+
+    def write(self, fd, acl):
+        access = [item for item in acl["entries"] if not item["flags"]]
+        default = [item for item in acl["entries"] if item["flags"]]
+        if default:
+            os.setxattr(fd, "system.posix_acl_default", self.pack(default))
+        elif attribute(fd, "system.posix_acl_default"):
+            os.removexattr(fd, "system.posix_acl_default")
+        rights = {item["trustee"]: item["rights"] for item in access}
+        if "mask:" in rights or attribute(fd, "system.posix_acl_access"):
+            os.setxattr(fd, "system.posix_acl_access", self.pack(access))
+        os.fchown(fd, *(int(acl[key].split(":")[1]) for key in ("owner", "group")))
+        group_rights = rights.get("mask:", rights["group:"])
+        os.fchmod(fd, acl["control"] | rights["user:"] << 6 | group_rights << 3 | rights["other:"])
+
+    def inherit(self, parent, own, mode):
+        default = [item for item in parent["entries"] if item["flags"]]
+        is_folder = stat.S_ISDIR(mode)
+        limit = 7 if is_folder or mode & 0o111 else 6
+        access = [entry(item["trustee"], item["rights"] & limit) for item in default or parent["entries"]]
+        if not is_folder:
+            return {**own, "group": parent["group"], "control": 0, "entries": access}
+        return {**parent, "owner": own["owner"], "entries": access + default}
+
+
+class WindowsAcls:
+    """Security descriptors. Samba's own code stores them, and derives the POSIX ACLs as it does for a client."""
+
+    SERVICE = "nascluster-acl"
+    OWNER_GROUP_DACL = 7
+    SELF_RELATIVE_DACL = 0x8004
+    AUTO_INHERITED = 0x400
+    PROTECTED = 0x1000
+    FULL_CONTROL = 0x1F01FF
+
+    def __init__(self, options):
+        try:
+            from samba import auth_util
+            from samba.dcerpc import security
+            from samba.samba3 import param, smbd
+        except ImportError:
+            sys.stderr.write("python3-samba is not installed.\n")
+            sys.exit(BINDINGS_MISSING)
+        # The share's other modules would log or redirect the calls.
+        lines = ["[global]", "include = /etc/samba/smb.conf", f"[{self.SERVICE}]", "path = /", "read only = no"]
+        lines += ["vfs objects = acl_xattr", *map(" = ".join, options.items())]
+        config = os.memfd_create("smb.conf")
+        os.write(config, "\n".join([*lines, ""]).encode())
+        param.get_context().load(f"/proc/self/fd/{config}")
+        self.smbd = smbd
+        self.security = security
+        self.session = auth_util.system_session_unix()
+
+    def read(self, fd):
+        path = os.readlink(f"/proc/self/fd/{fd}")
+        descriptor = self.smbd.get_nt_acl(path, self.OWNER_GROUP_DACL, self.session, service=self.SERVICE)
+        entries = [entry("S-1-1-0", self.FULL_CONTROL)]
+        if descriptor.dacl is not None:
+            aces = descriptor.dacl.aces or []
+            if any(ace.type > 1 for ace in aces):
+                raise ValueError("ACL entries other than allow and deny are not supported.")
+            entries = [entry(str(ace.trustee), ace.access_mask, ace.flags, is_denial=bool(ace.type)) for ace in aces]
+        owners = {"owner": str(descriptor.owner_sid), "group": str(descriptor.group_sid)}
+        return {**owners, "control": descriptor.type & (self.AUTO_INHERITED | self.PROTECTED), "entries": entries}
+
+    def build_ace(self, item):
+        ace = self.security.ace()
+        ace.type = int(item["is_denial"])
+        ace.flags = item["flags"]
+        ace.access_mask = item["rights"]
+        ace.trustee = self.security.dom_sid(item["trustee"])
+        return ace
+
+    def write(self, fd, acl):
+        dacl = self.security.acl()
+        dacl.revision = self.security.SECURITY_ACL_REVISION_NT4
+        dacl.aces = list(map(self.build_ace, acl["entries"]))
+        dacl.num_aces = len(acl["entries"])
+        descriptor = self.security.descriptor()
+        descriptor.type = acl["control"] | self.SELF_RELATIVE_DACL
+        descriptor.owner_sid = self.security.dom_sid(acl["owner"])
+        descriptor.group_sid = self.security.dom_sid(acl["group"])
+        descriptor.dacl = dacl
+        path = f"/proc/self/fd/{fd}"  # The file's own name may have become a link.
+        self.smbd.set_nt_acl(path, self.OWNER_GROUP_DACL, descriptor, self.session, service=self.SERVICE)
+
+    def inherit(self, parent, own, mode):
+        is_folder = stat.S_ISDIR(mode)
+        creators = {"S-1-3-0": own["owner"], "S-1-3-1": own["group"]}
+        entries = []
+        for item in parent["entries"]:
+            flags = item["flags"]
+            applies = flags & (FOLDERS if is_folder else FILES)
+            passed_on = flags & (FILES | FOLDERS) if is_folder and not flags & NO_PROPAGATE else 0
+            if applies and item["trustee"] not in creators:
+                entries.append({**item, "flags": INHERITED | passed_on})
+                continue
+            if applies:
+                entries.append({**item, "trustee": creators[item["trustee"]], "flags": INHERITED})
+            if passed_on:
+                entries.append({**item, "flags": INHERITED | INHERIT_ONLY | passed_on})
+        return {**own, "control": self.AUTO_INHERITED, "entries": entries}
+
+
+def open_path(share, path):
+    """Return the descriptors of the path and of all folders above it, by their paths."""
+    if not os.path.ismount(share["mount"]):
+        raise ValueError(f"{share['mount']} is not mounted")
+    fd = os.open("/", OPEN_FLAGS)
+    current = "/"
+    opened = {current: fd}
+    for name in filter(None, f"{os.path.realpath(share['path'])}/{path}".split("/")):
+        current = os.path.join(current, name)
+        mode = os.lstat(name, dir_fd=fd).st_mode
+        if name == ".." or not (stat.S_ISDIR(mode) or stat.S_ISREG(mode)):
+            raise ValueError(f"{current} is a link or a special file")
+        fd = os.open(name, OPEN_FLAGS, dir_fd=fd)
+        opened[current] = fd
+    return opened
+
+
+def is_reserved(name):
+    return name in RESERVED_NAMES or name.startswith(".recycle-")
+
+
+def has_read_only_attribute(fd):
+    data = attribute(fd, "user.DOSATTRIB")
+    if data.startswith(b"0x"):
+        return bool(int(data.partition(b"\0")[0], 16) & 1)
+    return len(data) > 12 and bool(data[12] & 1)
+
+
+def describe(acls, opened, has_parent):
+    *_above, parent, fd = opened.values()
+    is_folder = stat.S_ISDIR(os.fstat(fd).st_mode)
+    subfolders = []
+    if is_folder:
+        with os.scandir(fd) as children:
+            for index, child in enumerate(children):
+                if index == MAX_LISTED:
+                    break
+                if child.is_dir(follow_symlinks=False) and not is_reserved(child.name):
+                    subfolders.append(child.name)
+    return {
+        "acl": acls.read(fd),
+        "parent_acl": acls.read(parent) if has_parent else None,
+        "posix_acls": {path: PosixAcls().read(other) for path, other in opened.items()},
+        "is_folder": is_folder,
+        "has_read_only_attribute": not is_folder and has_read_only_attribute(fd),
+        "subfolders": sorted(subfolders),
+    }
+
+
+def report(data):
+    sys.stdout.write(json.dumps(data) + "\n")
+    sys.stdout.flush()
+
+
+class Propagation:
+    """Replaces the ACLs below a folder. It ends with the next report once nobody reads its output."""
+
+    def __init__(self, acls):
+        self.acls = acls
+        self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
+        self.reported_at = time.monotonic()
+
+    def walk(self, fd, path, acl):
+        for name in os.listdir(fd):
+            child_path = os.path.join(path, name)
+            try:
+                self.visit(fd, child_path, acl)
+            except BrokenPipeError:
+                raise
+            except Exception as error:  # Samba's errors have no common base class.
+                self.count("failed", f"{child_path}: {error}")
+
+    def visit(self, parent_fd, path, parent_acl):
+        name = os.path.basename(path)
+        if is_reserved(name) or not self.is_eligible(os.lstat(name, dir_fd=parent_fd), parent_fd):
+            self.count("skipped", path)
+            return
+        fd = os.open(name, OPEN_FLAGS, dir_fd=parent_fd)
+        try:
+            info = os.fstat(fd)
+            if not self.is_eligible(info, parent_fd):
+                raise ValueError("it was replaced meanwhile")
+            own = self.acls.read(fd)
+            acl = self.acls.inherit(parent_acl, own, info.st_mode)
+            if acl != own:
+                self.acls.write(fd, acl)
+                if self.acls.read(fd) != acl:
+                    raise ValueError("the new ACL is not in effect")
+            self.count("unchanged" if acl == own else "changed")
+            if stat.S_ISDIR(info.st_mode):
+                self.walk(fd, path, acl)
+        finally:
+            os.close(fd)
+
+    def is_eligible(self, info, parent_fd):
+        """A file with several hard links may also be outside the folder."""
+        is_single_file = stat.S_ISREG(info.st_mode) and info.st_nlink == 1
+        return (is_single_file or stat.S_ISDIR(info.st_mode)) and info.st_dev == os.fstat(parent_fd).st_dev
+
+    def count(self, outcome, detail=""):
+        self.counts[outcome] += 1
+        if detail and self.counts[outcome] <= MAX_LISTED:
+            report({outcome: detail})
+        if time.monotonic() - self.reported_at > 1:
+            self.reported_at = time.monotonic()
+            report({"counts": self.counts})
+
+
+def main(action, share_json, path, *acl_jsons):
+    share = json.loads(share_json)
+    acls = WindowsAcls(share["options"]) if share["kind"] == "windows" else PosixAcls()
+    opened = open_path(share, path)
+    fd = list(opened.values())[-1]
+    expected = list(map(json.loads, acl_jsons))
+    if action == "read":
+        report(describe(acls, opened, has_parent=bool(path)))
+    elif not stat.S_ISDIR(os.fstat(fd).st_mode) or acls.read(fd) not in expected:
+        sys.exit("The folder's permissions have changed since they were read.")
+    elif action == "set":
+        acls.write(fd, expected[-1])
+    else:
+        propagation = Propagation(acls)
+        propagation.walk(fd, path, expected[-1])
+        report({"counts": propagation.counts})
+        if propagation.counts["failed"]:
+            sys.exit(f"Files and folders that could not be changed: {propagation.counts['failed']}")
+
+
+if __name__ == "__main__":
+    try:
+        main(*sys.argv[1:])
+    except (OSError, ValueError) as failure:
+        sys.exit(str(failure))

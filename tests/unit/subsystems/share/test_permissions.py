@@ -1,0 +1,108 @@
+"""Editing ACLs, and the node's script on a temporary directory."""
+
+import json
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from nasclustergui.core.codec import from_json_data
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.undo import undo_plan
+from nasclustergui.subsystems.share.permissions import editing
+from nasclustergui.subsystems.share.permissions.commands import acl_command
+from nasclustergui.subsystems.share.permissions.effective_access import effective_access
+from nasclustergui.subsystems.share.permissions.model import (
+    POSIX_DEFAULT,
+    Acl,
+    AclEntry,
+    AclKind,
+    Operation,
+    ShareLogin,
+    ShareStorage,
+    UserIdentity,
+)
+from nasclustergui.subsystems.share.permissions.plans import plan_set_permissions
+from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
+from nasclustergui.subsystems.share.permissions.storage import normalize_path
+from tests.plans.share_permissions import POSIX_ACL, POSIX_FOLDER, SALES_SID, WINDOWS_ACL, WINDOWS_FOLDER
+from tests.support.shares import NODE, OFFICE, share
+
+
+def test_new_entry_does_not_lift_the_mask_for_others() -> None:
+    masked = editing.with_mode(editing.with_entry(POSIX_ACL, AclEntry("user:2001", 7)), "750")
+    acl = editing.with_entry(masked, AclEntry("user:2002", 7))
+    rights = {entry.trustee: acl.masked_rights(entry) for entry in acl.entries}
+    assert (rights["user:2001"], rights["group:"], rights["user:2002"], acl.mode) == (5, 5, 7, 0o2770)
+
+
+def test_windows_entry_replaces_only_its_scope() -> None:
+    own, inherited = WINDOWS_ACL.entries
+    reading = AclEntry(SALES_SID, 0x1200A9)
+    acl = editing.with_entry(WINDOWS_ACL, reading)
+    assert acl.entries == (replace(own, flags=POSIX_DEFAULT), reading, inherited)
+    assert editing.with_entry(acl, own) == WINDOWS_ACL
+    assert editing.with_entry(acl, replace(own, is_denial=True)).entries[0] == AclEntry(SALES_SID, 0x301BF, 3, True)
+
+
+@pytest.mark.parametrize("path", ["..", "a/../../b", "/.ctdb", "a\0"])
+def test_path_outside_the_share_is_refused(path: str) -> None:
+    with pytest.raises(InvalidInput):
+        normalize_path(path)
+
+
+def test_only_the_change_of_one_folder_can_be_undone() -> None:
+    acl = editing.with_mode(POSIX_ACL, "700")
+    assert undo_plan(plan_set_permissions(OFFICE, POSIX_FOLDER, acl, "lab"))
+    assert not undo_plan(plan_set_permissions(OFFICE, POSIX_FOLDER, acl, "lab", recursive=True))
+    nothing_inheritable = replace(WINDOWS_ACL, entries=(AclEntry(SALES_SID, 0x1F01FF),))
+    with pytest.raises(InvalidInput, match="nobody could open"):
+        plan_set_permissions(OFFICE, WINDOWS_FOLDER, nothing_inheritable, "lab", recursive=True)
+
+
+def test_file_system_can_refuse_what_the_windows_acl_allows() -> None:
+    login = ShareLogin(UserIdentity("alice", frozenset({SALES_SID})), share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
+    rules = ShareRules(share("sales", common_group=False), NODE, "alice")
+    decisions = effective_access(rules, login, WINDOWS_FOLDER).decisions
+    assert "allowed for @sales" in decisions[Operation.LIST].reason
+    assert "other@ r-x, but wx is needed" in decisions[Operation.CREATE_FILES].reason
+
+
+@pytest.mark.parametrize(("mode", "can_read"), [("774", True), ("770", False)])
+def test_folder_that_can_be_listed_does_not_protect_its_files(mode: str, can_read: bool) -> None:
+    login = ShareLogin(UserIdentity("alice", frozenset({SALES_SID})), share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
+    acls = {"/s": POSIX_ACL, "/s/a": editing.with_mode(POSIX_ACL, mode), "/s/a/file": POSIX_ACL}
+    file = replace(POSIX_FOLDER, path="a/file", posix_acls=acls, is_folder=False)
+    access = effective_access(ShareRules(share("sales", common_group=False), NODE, "alice"), login, file)
+    assert access.decisions[Operation.READ].is_allowed is can_read
+    assert "x on /s/a" in access.notes[0]
+
+
+@pytest.mark.parametrize("entry", ["&netgroup", "%D\\%S"])
+def test_access_is_not_guessed(entry: str) -> None:
+    with pytest.raises(InvalidInput, match="cannot be determined"):
+        ShareRules(share("sales", users=(entry,)), NODE, "alice").lookup_arguments()
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="The script runs on the nodes.")
+def test_script_leaves_links_and_newer_changes_alone(tmp_path: Path) -> None:
+    def run(action: str, path: str, *acls: Acl) -> subprocess.CompletedProcess[str]:
+        command = acl_command(action, ShareStorage(str(root), "/", AclKind.POSIX), path, *acls)
+        return subprocess.run((sys.executable, *command.argv[1:]), capture_output=True, text=True, check=False)
+
+    root = tmp_path / "share"
+    root.mkdir(mode=0o700)
+    for file in (tmp_path / "soft", tmp_path / "hard", root / "own"):
+        file.touch(mode=0o600)
+    (root / "soft").symlink_to(tmp_path / "soft")
+    (root / "hard").hardlink_to(tmp_path / "hard")
+    (root / "up").symlink_to(tmp_path)
+    old = from_json_data(Acl, json.loads(run("read", "").stdout)["acl"])
+    new = editing.with_mode(old, "775")
+    assert not run("set", "", old, new).returncode
+    assert '"changed": 1, "unchanged": 0, "skipped": 3' in run("propagate", "", new).stdout
+    assert [(root / name).stat().st_mode & 0o777 for name in ("soft", "hard", "own")] == [0o600, 0o600, 0o664]
+    assert "is a link" in run("read", "up/share").stderr
+    assert "have changed" in run("set", "", old, editing.with_mode(old, "777")).stderr
