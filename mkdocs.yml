@@ -65,6 +65,7 @@ nav:
           - user/client-access/clients.md
           - user/client-access/shares.md
           - user/client-access/share-users.md
+          - user/client-access/domain.md
           - user/client-access/load-balancers.md
       - Containers:
           - user/containers/swarm.md
@@ -165,6 +166,7 @@ nav:
           - de/client-access/clients.md
           - de/client-access/shares.md
           - de/client-access/share-users.md
+          - de/client-access/domain.md
           - de/client-access/load-balancers.md
       - Container:
           - de/containers/swarm.md
@@ -247,6 +249,7 @@ nav:
           - design/docker.md
           - design/drbd.md
           - design/smb-cluster.md
+          - design/domain.md
           - design/nfs.md
           - design/share-permissions.md
           - design/etcd.md

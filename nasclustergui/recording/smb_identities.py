@@ -25,6 +25,7 @@ _FIRST_REGULAR_UID = 1000
 _DOMAIN_ACCOUNT = re.compile(r"(?<![^\s,\"])[\w.-]+\\[\w.-]+")  # Groups begin with @ or +.
 _USER_LISTS = ("valid users", "invalid users", "read list", "write list", "admin users", "force user")
 _STRUCTURAL_AUDIT_FIELDS = ("cluster", "kind", "node", "outcome", "who")
+_PROBE_TEXT_FIELDS = ("name", "target", "detail", "title", "todo", "subject")
 _LOG_TEXT_INDEX = 3
 
 
@@ -50,6 +51,8 @@ class SmbAnonymizer:
             LOGS_STREAM: self._hide_in_log_entry,
         }
         hide = self._hide_in_state if _is_share_state(name, body) else by_stream.get(name.partition(" ")[0])
+        if name == STATE_REQUEST and b'"observations"' in body:
+            hide = self._hide_in_probes
         if hide is None or name == LOGS_STREAM or not self.replacements:  # LOGS alone is the list of a node's logs.
             return body
         return json.dumps(hide(json.loads(body))).encode()
@@ -58,6 +61,15 @@ class SmbAnonymizer:
         for node in state["nodes"]:  # These parameters have domains in their names.
             node["settings"] = {name: value for name, value in node["settings"].items() if not name.startswith("idmap")}
         return self._replace_values(state)
+
+    def _hide_in_probes(self, data: Any) -> Any:
+        """The probes of a domain member, and the causes of their failures, name the domain."""
+        if isinstance(data, dict):
+            return {
+                name: self._replace_values(value) if name in _PROBE_TEXT_FIELDS else self._hide_in_probes(value)
+                for name, value in data.items()
+            }
+        return [self._hide_in_probes(value) for value in data] if isinstance(data, list) else data
 
     def _hide_in_events(self, batch: Any) -> Any:
         for kind in ("events", "plans"):

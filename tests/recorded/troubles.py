@@ -27,6 +27,8 @@ from nasclustergui.subsystems.docker.endpoints import ipvs_problem
 from nasclustergui.subsystems.etcd.model import Member, MemberAlarm
 from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskKind, TaskState, Volume, VolumeType
 from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngineStatus, ScalingState
+from nasclustergui.subsystems.share.domain.diagnosis import domain_problems
+from tests.plans import domain
 from tests.recorded import (
     balancer_troubles,
     ceph_diagnoses,
@@ -96,6 +98,10 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     with_shares = replace(cluster_scenes.healthy(), profile=shares.PROFILE)
     for description, samba in shares.TROUBLES.items():
         yield description, having(with_shares, share=samba)
+    yield "a domain join was interrupted", having(with_shares, share=domain.HALF_JOINED)
+    causes = tuple(domain_problems({"node1": replace(domain.LOOKUP, controllers=())}))
+    without_controller = replace(with_shares, probes=probe_states.probes_state(causes=causes))
+    yield "DNS knows no domain controller", having(without_controller, share=domain.JOINED)
     with_k3s = replace(cluster_scenes.healthy(), profile=k3s.PROFILE)
     for description, kubernetes in k3s.TROUBLES.items():
         yield description, having(with_k3s, k3s=kubernetes)

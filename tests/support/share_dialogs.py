@@ -10,6 +10,7 @@ from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShar
 from nasclustergui.subsystems.share.users.dialogs import AddSmbUserDialog, SmbGroupDialog, SmbPasswordDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from tests.support.domain_dialogs import domain_dialogs
 from tests.support.shares import OFFICE, PROFILE
 
 
@@ -22,5 +23,6 @@ def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     yield AddSmbUserDialog(context)
     yield SmbPasswordDialog(context, "alice")
     yield SmbGroupDialog(context, "sales")
+    yield from domain_dialogs(window)
     yield MoveAddressDialog(context, "node2")
     yield FloatingAddressesDialog(context)

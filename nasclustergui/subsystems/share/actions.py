@@ -7,6 +7,7 @@ from functools import partial
 from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
+from nasclustergui.subsystems.share.domain.actions import domain_actions
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
@@ -24,7 +25,7 @@ def row_actions() -> dict[str, list[RowAction]]:
         "nfs": _export_actions(),
         "sessions": [RowAction("remove", _("Close session…"), "unplug", plan_close_session)],
         "files": [RowAction("remove", _("Close file…"), "lock-open", plan_close_file)],
-        "users": _user_actions(),
+        "users": [*_user_actions(), *domain_actions()],
         "nodes": _node_actions(),
     }
 

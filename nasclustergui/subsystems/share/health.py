@@ -7,6 +7,7 @@ from collections.abc import Collection
 from nasclustergui.core.events import Problem
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
+from nasclustergui.subsystems.share.domain.health import membership_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.size_limits.health import size_limit_problems
@@ -22,6 +23,7 @@ def problems(state: ShareState, unreachable: Collection[str] = ()) -> tuple[Prob
 def _sorted_problems(state: ShareState) -> list[Problem]:
     found = [
         *ctdb_problems(state),
+        *membership_problems(state),
         *share_problems(state),
         *size_limit_problems(state),
         *nfs_problems(state),

@@ -17,6 +17,9 @@ from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
+from nasclustergui.subsystems.share.domain.errors import domain_error
+from nasclustergui.subsystems.share.domain.model import DomainFacts
+from nasclustergui.subsystems.share.domain.read import read_domain_facts
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
@@ -83,13 +86,19 @@ class ShareManager(Manager[ShareState]):
         """Run a command on the node. Raises CommandFailed or a NodeError."""
         if is_propagation(command):
             return run_propagation(self.nodes[node], command, job)
-        return check_result(node, command, self.nodes[node].run(command, job))
+        result = self.nodes[node].run(command, job)
+        if error := domain_error(node, command, result):
+            raise error
+        return check_result(node, command, result)
 
     def check_source(self) -> Nodes:
         return self.nodes
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         return {
+            DomainFacts: lambda old, replanner: read_domain_facts(
+                self.nodes, replanner.read_cached(ShareState, self.read_fresh), old.realm, replanner.job
+            ),
             ShareState: lambda _old, replanner: replanner.read_cached(ShareState, self.read_fresh),
             AnnouncerFacts: lambda _old, replanner: read_announcer_facts(self.cluster, replanner.job),
         }

@@ -20,10 +20,12 @@ from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
+from nasclustergui.subsystems.share.domain.settings import copy_obstacle
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps
+from nasclustergui.subsystems.share.setup.domain import new_member_steps
 from nasclustergui.subsystems.share.setup.member_config import MemberConfig, read_member_config
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import member_cleaner_steps, member_mount_steps
@@ -109,13 +111,15 @@ def restore_steps(facts: SmbSetupFacts, target: RebuildTarget, config: MemberCon
     node_lines = nodes_file_lines(source.ctdb.nodes_file_lines, target)
     if target.is_replacement:
         _require_all_members(node_lines, peers, target)
+    domain = new_member_steps(facts, source.share_node, [machine.name], copies_smb_conf=True)
     nfs = nfs_join_steps(replace(facts, share_state=state), [machine.name])
     title = _("{node} gets the Samba and CTDB configuration of {source}").format(node=machine.name, source=source.name)
     text = _("Settings that only the lost system had are not restored. Clients reconnect when floating addresses move.")
     return RebuildSteps(
-        packages=(*SAMBA.packages, *machine.vfs_packages),
+        packages=(*SAMBA.packages, *machine.vfs_packages, *domain.packages),
         services=(ServiceNodes(SAMBA, (machine.name, *(peer.name for peer in peers))),),
         steps=(
+            *domain.after_installation,
             *copy_accounts_steps(state, machine.share_node, with_unused=True),
             *member_mount_steps(facts, facts.default_spec, [machine]),
             *member_cleaner_steps(facts, [machine]),
@@ -125,12 +129,14 @@ def restore_steps(facts: SmbSetupFacts, target: RebuildTarget, config: MemberCon
             steps.back_up_step(machine),
             steps.convert_step(machine, config.smb_conf.content.lstrip(b"\n"), keep_existing=False),
             *copy_steps(machine.name, config.files, source=source.name),
+            *domain.before_start,
             steps.nodes_file_step(machine.name, node_lines),
             *(steps.node_list_steps(peers, node_lines) if target.is_replacement else ()),
             *_start_steps(machine.name, source),
+            *domain.when_healthy,
             steps.completion_step(machine.name),
         ),
-        consequences=(Consequence(Severity.INFO, title, text), *nfs.consequences),
+        consequences=(Consequence(Severity.INFO, title, text), *domain.consequences, *nfs.consequences),
     )
 
 
@@ -171,7 +177,10 @@ def _unmanaged_mount_points(state: ShareState, source: SmbNodeFacts) -> list[str
 
 def _unsupported_reason(state: ShareState, unknown_mounts: Sequence[str]) -> str:
     """Return why the node would fail some clients of the floating addresses, or ""."""
-    if state.domain or any(not user.ids_by_node for user in smb_users(state)):
+    for node in state.nodes:
+        if node.domain and (obstacle := copy_obstacle(node)):
+            return obstacle
+    if any(not user.ids_by_node for user in smb_users(state)):
         return _("The users come from a domain or a directory service.")
     if any(server.unmanaged_exports for server in state.nfs.servers):
         return _("The other nodes have NFS exports that the application has not set up.")

@@ -97,6 +97,7 @@ MODULE_TOPICS = {
     "subsystems.monitoring.page.receivers": "receivers",
     "subsystems.monitoring.dialogs.rules": "alerts#alert-rules",
     "subsystems.scaling": "scaling",
+    "subsystems.share.domain": "domain",
     "subsystems.share.nfs": "nfs",
     "subsystems.share.adoption": "adopting-shares",
     "subsystems.share.permissions": "permissions",

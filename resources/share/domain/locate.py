@@ -1,8 +1,8 @@
 """Print as JSON what this node can reach of an Active Directory domain. It needs neither Samba nor a login.
 
-Usage: locate.py REALM HOST SECONDS
+Usage: locate.py REALM HOST SECONDS [ADDRESS...]
 
-HOST is a name to look up as well. Each request may take SECONDS.
+HOST is a name to look up as well. Each request may take SECONDS. With addresses, only check that HOST has these.
 """
 
 import calendar
@@ -16,9 +16,10 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+DEFAULT_NAME_SERVERS = ["127.0.0.1"]
 DNS_PORT = 53
 LDAP_PORT = 389
-PORTS = (88, 135, LDAP_PORT, 445)
+OTHER_PORTS = (88, 135, 445)
 TYPE_A = 1
 TYPE_AAAA = 28
 TYPE_SRV = 33
@@ -34,8 +35,8 @@ def map_in_parallel(function, items):
 
 def name_servers():
     with contextlib.suppress(OSError), open("/etc/resolv.conf", errors="replace") as file:
-        return re.findall(r"^nameserver\s+(\S+)", file.read(), re.MULTILINE)[:3]
-    return []
+        return re.findall(r"^nameserver\s+(\S+)", file.read(), re.MULTILINE)[:3] or DEFAULT_NAME_SERVERS
+    return DEFAULT_NAME_SERVERS
 
 
 def read_name(message, offset):
@@ -149,11 +150,13 @@ def is_open(address, port):
 
 
 def inspect_controller(name, address):
-    with ThreadPoolExecutor(len(PORTS) + 2) as pool:
+    with ThreadPoolExecutor(len(OTHER_PORTS) + 2) as pool:
         workgroup = pool.submit(read_workgroup, address)
         clock_offset = pool.submit(read_clock_offset, address)
-        ports = {port: pool.submit(is_open, address, port) for port in PORTS}
+        ports = {port: pool.submit(is_open, address, port) for port in OTHER_PORTS}
     closed_ports = [f"{port}/tcp" for port, opened in ports.items() if not opened.result()]
+    if clock_offset.result() is None:
+        closed_ports.append(f"{LDAP_PORT}/tcp")
     if not workgroup.result():
         closed_ports.append(f"{LDAP_PORT}/udp")
     return {
@@ -186,6 +189,21 @@ def locate(realm, host):
     return {"dns_servers": servers}
 
 
+def is_registered(report, host, addresses):
+    """Also ask the controllers, because the node's DNS server may have cached an earlier answer."""
+    servers = report["dns_servers"] + [controller["address"] for controller in report.get("controllers", ())]
+    answers = map_in_parallel(lambda server: resolve(server, host, TYPE_A), servers)
+    return sorted(address for address in addresses if ":" not in address) in answers
+
+
+def main(realm, host, seconds, *addresses):
+    socket.setdefaulttimeout(float(seconds))
+    report = locate(realm, host)
+    if not addresses:
+        json.dump(report, sys.stdout)
+    elif not is_registered(report, host, addresses):
+        sys.exit(f"{host} resolves to: {', '.join(report.get('host_addresses', ())) or 'nothing'}")
+
+
 if __name__ == "__main__":
-    socket.setdefaulttimeout(float(sys.argv[3]))
-    json.dump(locate(sys.argv[1], sys.argv[2]), sys.stdout)
+    main(*sys.argv[1:])

@@ -7,6 +7,7 @@ import argparse
 from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.subsystems.share.cli import (
     adoption_arguments,
+    domain_arguments,
     nfs_arguments,
     permission_arguments,
     setup_arguments,
@@ -20,5 +21,6 @@ def add(parser: argparse.ArgumentParser) -> None:
     setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)
     permission_arguments.add_commands(commands)
+    domain_arguments.add_commands(commands)
     nfs_arguments.add_commands(commands)
     adoption_arguments.add_commands(commands)

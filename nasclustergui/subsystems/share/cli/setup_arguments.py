@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.console.commands import CommandGroup
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.cli.domain_arguments import add_join_options
 
 
 def add_commands(commands: CommandGroup) -> None:
@@ -15,5 +16,6 @@ def add_commands(commands: CommandGroup) -> None:
     setup.add_argument("--address", action="append", default=[], help=_("floating IPv4 address; can be repeated"))
     setup.add_argument("--netbios-name", metavar="NAME", default="", help=_("server name that all nodes share"))
     setup.add_argument("--workgroup", metavar="NAME", default="", help=_("Windows workgroup"))
+    add_join_options(setup)
     text = _("remove clustered SMB from all nodes and keep the files")
     commands.add_command("teardown", text, "removal.cli:tear_down", runs_plan=True)

@@ -75,6 +75,9 @@ def plan_change_floating_addresses(
         title = _("Clients that use {addresses} lose access").format(**names)
         text = _("Update DNS and the clients first. NFS clients must mount again.")
         consequences.insert(0, Consequence(Severity.WARN, title, text))
+    if state.domain:
+        text = _("Afterwards, select “Update domain DNS…” or run “share domain update-dns”.")
+        consequences.append(Consequence(Severity.INFO, _("The domain's DNS is not changed"), text))
     return Plan(
         title=_("Change the floating addresses"),
         cluster=cluster,

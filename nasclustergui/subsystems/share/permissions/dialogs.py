@@ -19,6 +19,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.text import printable
 from nasclustergui.remote.node import Nodes
+from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.columns import AclRow, acl_columns, acl_rows, decision_title
 from nasclustergui.subsystems.share.permissions.model import (
@@ -125,6 +126,7 @@ class PermissionsDialog(FormDialog):
         self.inheritance = QCheckBox(_("Inherit from the parent folder"))
         self.recursive = QCheckBox(_("Replace the permissions of all subfolders and files"))
         self.name_field = Field(_("User or group"), self.name, _("Write a group as @NAME."))
+        add_domain_search(self.name_field, context, self.name.setEditText)
         self._build()
         self._open_folder()
 
@@ -307,7 +309,9 @@ class EffectiveAccessDialog(DialogFrame):
         self.results = col(gap=10)
         self.user.editTextChanged.connect(self._clear)
         self.path.textChanged.connect(self._clear)
-        fields = as_widget(side_by_side(Field(_("User"), self.user), Field(_("Folder or file"), self.path)))
+        user_field = Field(_("User"), self.user)
+        add_domain_search(user_field, context, self.user.setEditText, with_groups=False)
+        fields = as_widget(side_by_side(user_field, Field(_("Folder or file"), self.path)))
         body = col(fields, stretched(col(self.results, FLEXIBLE_SPACE)), gap=16, margins=(24, 16, 24, 16))
         close_button = button(_("Close"), on_click=self.reject)
         footer = row(FLEXIBLE_SPACE, close_button, self.check_button, gap=8, margins=(24, 12, 24, 12))

@@ -10,6 +10,9 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
+from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.setup.domain import must_join_text
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from nasclustergui.subsystems.share.setup.read import read_facts_for_plan
@@ -39,6 +42,9 @@ class SmbSetupDialog(PlanForm):
         self.name = QLineEdit()
         self.workgroup = QLineEdit()
         self.nodes = {node.name: QCheckBox(node.name.replace("&", "&&")) for node in profile.nodes}
+        self.login_fields = DomainLoginFields(self)
+        self.updates_dns = QCheckBox(_("Enter the floating addresses in the domain's DNS"))
+        self.updates_dns.setChecked(True)
         self._build()
         reader.read(self, read_facts_for_plan, self.show_facts, self._on_failed)
 
@@ -55,9 +61,19 @@ class SmbSetupDialog(PlanForm):
         grid = QGridLayout()
         for index, choice in enumerate(self.nodes.values()):
             grid.addWidget(choice, *divmod(index, _NODE_COLUMNS))
-        self.revalidate_on_change(*self.nodes.values())
+        self.revalidate_on_change(*self.nodes.values(), self.updates_dns)
+        self._domain_note = Label("", "strong", wrap=True)
+        self._domain = as_widget(col(self._domain_note, self.login_fields.widget, self.updates_dns, gap=12))
         self._form = as_widget(
-            col(self._settings, Label(_("Nodes"), "strong"), grid, self.consequences_panel, FLEXIBLE_SPACE, gap=12)
+            col(
+                self._settings,
+                Label(_("Nodes"), "strong"),
+                grid,
+                self._domain,
+                self.consequences_panel,
+                FLEXIBLE_SPACE,
+                gap=12,
+            )
         )
         self._form.setEnabled(False)
         self.build_layout(stretched(self._form))
@@ -87,6 +103,14 @@ class SmbSetupDialog(PlanForm):
         self._unavailable_reason = error.message_with_hint
         self.refresh()
 
+    def refresh(self) -> None:
+        super().refresh()
+        nodes = self.facts.nodes.values() if self.facts and not self.facts.ctdb_members else ()
+        selected = (node.share_node for node in nodes if self.nodes[node.name].isChecked())
+        member = next((node for node in selected if node.is_domain_member), None)
+        self._domain.setVisible(member is not None)
+        self._domain_note.set_text(must_join_text(member) if member else "")
+
     def make_plan(self) -> Plan:
         if self.facts is None:
             raise InvalidInput(self._unavailable_reason)
@@ -99,4 +123,5 @@ class SmbSetupDialog(PlanForm):
         )
         if not spec.nodes:
             raise InvalidInput(_("Select at least one node."))
-        return plan_set_up_smb(self.facts, spec)
+        join = DomainJoinSpec(self.login_fields.login(), updates_dns=self.updates_dns.isChecked())
+        return plan_set_up_smb(self.facts, spec, join)

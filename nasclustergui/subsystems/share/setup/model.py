@@ -10,6 +10,7 @@ from pathlib import PurePosixPath
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts
+from nasclustergui.subsystems.share.domain.model import DomainLookup
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 
@@ -140,6 +141,7 @@ class SmbSetupFacts:
         central_netbios_name: The NetBIOS name in the central configuration, like `central_workgroup`.
         share_state: The shares and accounts of the existing CTDB cluster.
         nfs_candidates: The nodes outside that cluster, if it serves NFS.
+        domain_lookups: What the nodes outside that cluster reach of the domain, if there is one and they can tell.
     """
 
     profile: Profile
@@ -149,12 +151,19 @@ class SmbSetupFacts:
     central_workgroup: str = ""
     share_state: ShareState | None = None
     nfs_candidates: Mapping[str, NfsCandidate] = field(default_factory=dict)
+    domain_lookups: Mapping[str, DomainLookup] = field(default_factory=dict)
 
     @property
     def ctdb_members(self) -> tuple[SmbNodeFacts, ...]:
         """The nodes of the existing CTDB cluster, running ones first."""
         members = (node for node in self.nodes.values() if node.is_ctdb_member)
         return tuple(sorted(members, key=lambda node: "ctdb" not in node.active_units))
+
+    @property
+    def domain_member(self) -> ShareNode | None:
+        """A node whose domain the cluster is in, or would join."""
+        nodes = (node.share_node for node in self.ctdb_members or self.nodes.values())
+        return next((node for node in nodes if node.is_domain_member), None)
 
     @property
     def volumes(self) -> Mapping[str, VolumeFacts]:
@@ -174,9 +183,10 @@ class SmbSetupFacts:
                 name=member.samba.global_parameters.get("netbios name", member.name.upper()),
                 workgroup=member.samba.global_parameters.get("workgroup", DEFAULT_WORKGROUP),
             )
+        domain_workgroup = self.domain_member.global_parameters.get("workgroup") if self.domain_member else ""
         workgroups = (node.samba.global_parameters.get("workgroup") for node in self.nodes.values())
         return SmbClusterSpec(
             nodes=(*(node.name for node in self.nodes.values() if node.volumes), *self.errors),
             name=self.central_netbios_name or DEFAULT_NAME,
-            workgroup=self.central_workgroup or next(filter(None, workgroups), DEFAULT_WORKGROUP),
+            workgroup=domain_workgroup or self.central_workgroup or next(filter(None, workgroups), DEFAULT_WORKGROUP),
         )

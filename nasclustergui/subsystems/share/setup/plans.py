@@ -15,10 +15,12 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
+from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
 from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command, volume_of_mount
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
+from nasclustergui.subsystems.share.setup.domain import DomainSetupSteps, domain_setup_steps
 from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
 from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
@@ -27,9 +29,9 @@ from nasclustergui.subsystems.share.volume_options import volume_options_step, w
 
 
 @rebuildable_from_fresh_state
-def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Plan:
+def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec, join: DomainJoinSpec | None = None) -> Plan:
     """Plan what is missing. Raises AlreadyInEffect, NameTaken or InvalidInput."""
-    setup = smb_setup_steps(facts, spec)
+    setup = smb_setup_steps(facts, spec, join)
     if not setup.steps:
         nodes = summarize_names(facts.default_spec.nodes)
         raise AlreadyInEffect(_("{service} is already set up on {nodes}.").format(service=SAMBA.title, nodes=nodes))
@@ -50,7 +52,9 @@ def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Plan:
     )
 
 
-def smb_setup_steps(facts: SmbSetupFacts, requested: SmbClusterSpec) -> LifecycleSteps:
+def smb_setup_steps(
+    facts: SmbSetupFacts, requested: SmbClusterSpec, join: DomainJoinSpec | None = None
+) -> LifecycleSteps:
     """Return the steps that are still needed. Raises InvalidInput."""
     spec = replace(facts.default_spec, **{name: value for name, value in asdict(requested).items() if value})
     joining = [node for node in _selected_nodes(facts, spec) if not node.is_ctdb_member]
@@ -66,15 +70,17 @@ def smb_setup_steps(facts: SmbSetupFacts, requested: SmbClusterSpec) -> Lifecycl
     validation.check_spec(facts, spec)
     for node in joining:
         validation.check_node(node, spec)
+    domain = domain_setup_steps(facts, spec, joining, join)
     nfs = nfs_join_steps(facts, (node.name for node in joining))
-    consequences = [*setup_consequences(facts, spec, joining), *nfs.consequences]
+    consequences = [*setup_consequences(facts, spec, joining), *domain.consequences, *nfs.consequences]
     for node in all_nodes:
         consequences += firewall_warnings(node.name, node.firewall, _port_rules(node, all_nodes))
     return LifecycleSteps(
         steps=(
-            *_preparation_steps(facts, spec, joining),
+            *domain.first,
+            *_preparation_steps(facts, spec, joining, domain),
             *nfs.steps,
-            *_cluster_steps(facts, spec, joining),
+            *_cluster_steps(facts, spec, joining, domain),
             *profile_steps,
         ),
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
@@ -97,18 +103,21 @@ def _port_rules(node: SmbNodeFacts, all_nodes: Sequence[SmbNodeFacts]) -> tuple[
     return SAMBA.port_rules([other.private_address for other in all_nodes])
 
 
-def _preparation_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
+def _preparation_steps(
+    facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts], domain: DomainSetupSteps
+) -> Iterator[Step]:
     """Yield the steps that interrupt no client."""
     first = joining[0]
     all_nodes = (*facts.ctdb_members, *joining)
     if not any(node.ctdb.private_addresses for node in all_nodes):
         yield steps.address_check_step(first.name, spec)
+    packages = (*SAMBA.packages, *domain.packages)
     installation: list[Step] = []
     for node in all_nodes:
-        if not node.is_ctdb_member and (missing := (*node.packages.missing(SAMBA.packages), *node.vfs_packages)):
+        if not node.is_ctdb_member and (missing := (*node.packages.missing(packages), *node.vfs_packages)):
             installation.append(install_step(node.name, missing))
         installation += firewall_steps(node.name, node.firewall, _port_rules(node, all_nodes))
-    yield from in_parallel(_("Prepare the nodes"), installation)
+    yield from in_parallel(_("Prepare the nodes"), (*installation, *domain.after_installation))
     if not facts.ctdb_members:
         options = volume_options_step(spec.volume, first.name)
         yield with_options_undo(options, spec.volume, facts.volumes[spec.volume].options, first.samba_group_options)
@@ -143,14 +152,18 @@ def member_cleaner_steps(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) 
         yield from cleaner_steps(node.name for node in joining)
 
 
-def _cluster_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
+def _cluster_steps(
+    facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts], domain: DomainSetupSteps
+) -> Iterator[Step]:
     node_lines = list(facts.ctdb_members[0].ctdb.nodes_file_lines) if facts.ctdb_members else []
     node_lines += [node.private_address for node in joining if node.private_address not in node_lines]
     names = [node.name for node in joining]
     conversion = (step for node in joining for step in steps.convert_to_ctdb_steps(node, spec, node_lines))
-    yield from in_parallel(_("Configure CTDB"), conversion)
+    yield from in_parallel(_("Configure CTDB"), (*conversion, *domain.before_start))
     yield from steps.node_list_steps(facts.ctdb_members, node_lines)
     yield from in_parallel(_("Start the services"), map(steps.start_step, names))
+    yield from domain.after_start
     yield from in_parallel(_("Wait until CTDB is healthy"), (steps.health_step(name, spec) for name in names))
+    yield from domain.when_healthy
     yield from (steps.import_samba_data_step(node.name) for node in joining if node.samba.is_configured)
     yield from in_parallel(_("Record what has been set up"), map(steps.completion_step, names))

@@ -21,6 +21,8 @@ from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
+from nasclustergui.subsystems.share.domain.read import look_up_where_possible
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
 from nasclustergui.subsystems.share.nfs.membership import read_nfs_facts
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, SambaReader
@@ -59,6 +61,9 @@ def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
         nodes={name: result for name, result in results.items() if not isinstance(result, NasError)},
         errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
     )
+    if member := facts.domain_member:
+        outside = [cluster.nodes[name] for name, node in facts.nodes.items() if not node.is_ctdb_member]
+        facts = replace(facts, domain_lookups=look_up_where_possible(outside, member.domain, job))
     if not facts.ctdb_members:
         return facts
     profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.ctdb_members])
@@ -88,7 +93,7 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
             for _index, interface, family, address, *_flags in map(str.split, lines)
             if family == "inet" and address.partition("/")[0] in permanent
         },
-        packages=read_packages(node, SAMBA.packages, job),
+        packages=read_packages(node, (*SAMBA.packages, *DOMAIN_PACKAGES), job),
         firewall=read_firewall(node, job),
         all_addresses=held,
         vfs_packages=() if "module" in tags else (_OLDER_VFS_PACKAGES.get(tags.get("system", [""])[0], _VFS_PACKAGE),),

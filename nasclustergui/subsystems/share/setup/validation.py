@@ -118,8 +118,6 @@ def _samba_obstacle(node: SmbNodeFacts) -> str:
     settings = node.samba.global_parameters
     if not node.samba.is_valid:
         return _("“testparm” rejects Samba's configuration.")
-    if domain := node.share_node.domain:
-        return _("Samba would lose its membership of the domain {domain}.").format(domain=domain)
     if parse_smb_bool(settings.get("bind interfaces only", "")):
         return _("With “bind interfaces only”, Samba would not listen on the floating addresses.")
     if settings.get("config backend") == "registry":

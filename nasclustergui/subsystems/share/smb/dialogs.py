@@ -15,6 +15,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
@@ -44,6 +45,7 @@ class _ShareForm(FormDialog):
         self._state = context.state
         self._reader = context.reader
         self._quotas: dict[str, VolumeQuotas | NasError] = {}
+        self._context = context
         self.comment = QLineEdit(spec.comment)
         self.size_limit = QLineEdit(_size_text(spec.size_limit), placeholderText=_("No limit"))
         self.lists = {
@@ -75,6 +77,7 @@ class _ShareForm(FormDialog):
     def _account_list(self, name: str, title: str, hint: str) -> LinesEdit:
         field = SuggestionsField(title, rows=3, empty_reason=_("No SMB users"), hint=hint)
         field.add_suggestions(*(account.samba_name for account in (*smb_groups(self._state), *smb_users(self._state))))
+        add_domain_search(field, self._context, field.append_values)
         self.fields[name] = field
         return field.lines_edit
 

@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
+from nasclustergui.subsystems.share.domain.endpoints import domain_probes
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
@@ -94,7 +95,7 @@ def _contact_probe(node: ShareNode, address: ServiceAddress) -> Probe:
 
 def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterator[Probe]:
     if node.is_domain_member:
-        yield _domain_probe(node)
+        yield from domain_probes(node, smb_port(node))
     if node.name in share.differing_nodes or lacks_mount(node, share):
         return
     if names := decisive_windows_names(node, share):
@@ -110,19 +111,6 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
         yield _unmounted_directory_probe(node, share)
     yield from _preexec_probes(node, share)
-
-
-def _domain_probe(node: ShareNode) -> Probe:
-    return Probe(
-        "programs.succeeds",
-        _("The connection to the domain {domain}").format(domain=node.domain),
-        {"argv": ["wbinfo", "--ping-dc"]},
-        site=ProbeSite.NODE,
-        node=node.name,
-        is_lasting=True,
-        explained_by=(f"share/nodes/{node.name}/winbind",),
-        advice=_("Check the domain controllers, DNS and the clock. Try “wbinfo --ping-dc” and “net ads testjoin”."),
-    )
 
 
 def _names_probe(node: ShareNode, share: SmbShare, parameter: str, names: list[str]) -> Probe:

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.events import Event, Severity
+from nasclustergui.core.probes import Endpoint, EndpointStatus, ProbeResult, ProbesState
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.bundle import BundleDraft
 from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, read_batch, serialize_batch
@@ -14,8 +15,11 @@ from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEn
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.smb_identities import SmbAnonymizer
+from nasclustergui.subsystems.share.domain.diagnosis import domain_problems
+from nasclustergui.subsystems.share.domain.endpoints import domain_probes
 from nasclustergui.subsystems.share.model import SambaAccount, ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
+from tests.plans.domain import JOINED, LOOKUP, REALM
 from tests.support.shares import NODE, NODES, OFFICE, PROFILE, READ_AT, UNHEALTHY, share, with_nodes
 
 
@@ -56,3 +60,14 @@ def test_names_are_hidden_in_events_logs_and_audit_entries_without_breaking_them
     assert json.loads(hide("logs nas-1", log_entry)) == ["journal", 6, "smbd", hidden]
     audit_entry = json.dumps({"outcome": "done", "command": text}).encode()
     assert json.loads(hide("audit", audit_entry)) == {"outcome": "done", "command": hidden}
+
+
+def test_domain_is_hidden_in_probes_and_their_causes() -> None:
+    hide = SmbAnonymizer([RecordedAnswer("share", "state", READ_AT, READ_AT, dump_masked(JOINED))], [])
+    probes = tuple(domain_probes(JOINED.nodes[0], 445))
+    endpoint = Endpoint("share/smb/team", "SMB share", "team", probes)
+    status = EndpointStatus(endpoint, tuple(ProbeResult(probe, READ_AT, ()) for probe in probes))
+    causes = tuple(domain_problems({"node1": replace(LOOKUP, controllers=())}))
+    sent = hide("state", dump_masked(ProbesState((status,), causes)))
+    assert REALM not in sent.decode().upper()
+    assert len(from_json_data(ProbesState, json.loads(sent)).endpoints[0].results) == len(probes)

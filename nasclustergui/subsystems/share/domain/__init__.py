@@ -1,0 +1,1 @@
+"""Membership of an Active Directory domain. See docs/design/domain.md."""

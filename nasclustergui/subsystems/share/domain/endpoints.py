@@ -1,0 +1,54 @@
+"""The probes of a domain member, which belong to the endpoint of each of its shares."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.probes import Probe, ProbeSite
+from nasclustergui.subsystems.share.domain import settings
+from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.probes import node_causes
+
+PROBLEM_KEY_PREFIX = "share/domain/"
+CONNECTION_PROBE = "programs.succeeds"
+TRUST_PROBE = "domain.trust"
+LOGIN_PROBE = "domain.login"
+_LOGIN_INTERVAL = 120.0  # Each run is an entry in the controller's security log.
+
+
+def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
+    causes = (f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX)
+    yield Probe(
+        CONNECTION_PROBE,
+        _("The connection to the domain {domain}").format(domain=node.domain),
+        {"argv": ["wbinfo", "--ping-dc"]},
+        site=ProbeSite.NODE,
+        node=node.name,
+        is_lasting=True,
+        explained_by=causes,
+        advice=_("Check the domain controllers, DNS and the clock. Try “wbinfo --ping-dc” and “net ads testjoin”."),
+    )
+    if not settings.is_active_directory_member(node):
+        return
+    login_probe = partial(
+        Probe,
+        site=ProbeSite.NODE,
+        node=node.name,
+        interval=_LOGIN_INTERVAL,
+        explained_by=(*causes, *node_causes(node.name)),
+    )
+    yield login_probe(
+        TRUST_PROBE,
+        _("The domain {domain}").format(domain=node.domain),
+        advice=_("If the computer account was deleted, disabled or reset, join the domain again with that account."),
+    )
+    if settings.domain_id_option(node, "backend") in settings.COMPLETE_BACKENDS:
+        host = node.bound_addresses[0] if node.bound_addresses else "127.0.0.1"
+        yield login_probe(
+            LOGIN_PROBE,
+            _("SMB with an account of {domain}").format(domain=node.domain),
+            {"name": node.global_parameters.get("netbios name", ""), "host": host, "port": smb_port},
+            advice=_("Check the trust, the ID range, and that /etc/nsswitch.conf lists winbind."),
+        )

@@ -1,0 +1,39 @@
+"""Probes for a member of an Active Directory domain. They use its computer account, so no password is stored."""
+
+from __future__ import annotations
+
+import os
+import re
+
+from probe_programs import last_line, run_program
+from probe_runner import CANNOT_RUN, LOGIN, Deadline, ProbeFailure
+
+MAX_NETBIOS_NAME_LENGTH = 15
+
+
+def use_private_tickets() -> None:
+    """Neither use nor replace root's Kerberos tickets. The probe has a process of its own."""
+    os.environ["KRB5CCNAME"] = "MEMORY:nascluster"
+
+
+def trust(deadline: Deadline) -> None:
+    """Log in to a controller. `wbinfo --check-secret` would drop the connection that clients' logins use."""
+    use_private_tickets()
+    result = run_program(deadline, ["net", "ads", "testjoin"])
+    if result.returncode:
+        raise ProbeFailure(LOGIN, last_line(result))
+
+
+def login(deadline: Deadline, name: str, host: str, port: int) -> None:
+    """Log in to this node's Samba with Kerberos. Signing rules out a guest session."""
+    use_private_tickets()
+    name = name or os.uname().nodename.partition(".")[0][:MAX_NETBIOS_NAME_LENGTH]
+    target = [f"//{name}/IPC$", f"--ip-address={host}", f"--port={port}"]
+    options = ["--machine-pass", "--use-kerberos=required", "--client-protection=sign", "--command=exit"]
+    result = run_program(deadline, ["smbclient", *target, *options])
+    output = (result.stdout + result.stderr).decode(errors="replace")
+    refusal = re.search("session setup failed.*", output)
+    if refusal:
+        raise ProbeFailure(LOGIN, refusal[0])
+    if result.returncode and "tree connect failed" not in output:
+        raise ProbeFailure(CANNOT_RUN, last_line(result))
