@@ -98,7 +98,9 @@ class StoragePage(ServicePage):
         self._row_buttons = (self.open_button, self.options_button, self.mount_button)
         self.action_bar = ActionBar(self._row_buttons, menu=self._menu_groups)
         mount_button = self._volume_button(_("Show mount instructions"), "link", MOUNT_ACTION)
-        self.volume_page = VolumePage(self.context, [mount_button], self._menu_groups)
+        shares_button = self._volume_button(_("Shares"), "folder", "shares")
+        share_button = self._volume_button(_("Share…"), "share-2", "share")
+        self.volume_page = VolumePage(self.context, [mount_button, shares_button, share_button], self._menu_groups)
         self.banner = StaleVolumesBanner(lambda: self.command_requested.emit("gluster.read"))
         volumes = TableTab(
             self.tree, N_("Filter volumes and bricks"), self.action_bar, details=self.details, body=self.volume_stack
@@ -420,9 +422,7 @@ class StoragePage(ServicePage):
         run = partial(self._run_volume_action, volume=volume, brick=brick)
         snapshots = MenuEntry("camera", _("Snapshots"), partial(self._run_on_volume, "snapshots"))
         browser = MenuEntry("history", _("Restore files…"), partial(self._run_on_volume, "restore-files"))
-        shares = MenuEntry("folder", _("Shares"), partial(self._run_on_volume, "shares"))
-        share = MenuEntry("share-2", _("Share…"), partial(self._run_on_volume, "share"))
-        return [[snapshots, browser, shares, share], *volume_action_groups(self._disabled_reasons(volume), run)]
+        return [[snapshots, browser], *volume_action_groups(self._disabled_reasons(volume), run)]
 
     def _context_menu(self, _row: Row) -> QMenu | None:
         groups = self._menu_groups()
