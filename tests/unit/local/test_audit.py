@@ -152,7 +152,9 @@ def test_modified_crash_remnant_is_detected(log: AuditLog) -> None:
 
 
 @given(st.binary(max_size=60), st.integers(0, 3))
-@settings(max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture], deadline=None)
+@settings(
+    max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow], deadline=None
+)
 def test_any_end_of_file_can_be_followed(tmp_path: Path, rubbish: bytes, good: int) -> None:
     path = tmp_path / "audit.jsonl"
     path.unlink(missing_ok=True)

@@ -231,7 +231,12 @@ STEPS = st.lists(
 
 @pytest.mark.filterwarnings("ignore:Generating overly large repr")  # As an error, it would hide the actual failure.
 @pytest.mark.usefixtures("_no_constants")
-@settings(derandomize=True, max_examples=60, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+@settings(
+    derandomize=True,
+    max_examples=60,
+    deadline=None,
+    suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
+)
 @given(steps=STEPS)
 def test_any_sequence_of_polls_filters_and_sorts_keeps_the_model_sound(qtbot: Any, steps: list[Any]) -> None:
     tree_model = model()
