@@ -152,7 +152,5 @@ def _without_secrets(config: ResourceConfig) -> ResourceConfig:
 def _masked(option: str, value: str) -> str:
     """Hide the shared secret, also if its name is misspelled, and passwords in the commands of handlers."""
     return (
-        SECRET_MASK
-        if re.search("shared|secret", option.rpartition(".")[2], re.IGNORECASE)
-        else mask_secret_patterns(value)
+        SECRET_MASK if re.search("shar|cret", option.rpartition(".")[2], re.IGNORECASE) else mask_secret_patterns(value)
     )

@@ -6,7 +6,7 @@ import sys
 from xml.etree import ElementTree
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from nasclustergui.subsystems.drbd.config.cli import read_local_configuration
@@ -145,6 +145,7 @@ def test_mistake_is_reported_with_its_line(old, new, line, message):
 
 @settings(derandomize=True, max_examples=400, deadline=None)
 @given(st.integers(0, len(CONFIGURATION)), st.integers(0, 3), st.text('{};"#\n \\', max_size=2))
+@example(position=CONFIGURATION.index("d-secret"), removed=3, inserted="")
 def test_typing_error_neither_crashes_nor_reveals_the_secret(position, removed, inserted):
     assert SECRET not in repr(parse(CONFIGURATION[:position] + inserted + CONFIGURATION[position + removed :]))
 
