@@ -27,6 +27,7 @@ _EXIT_UNREADABLE_FILES = 3
 _STOP_SECONDS = 20
 _QUERY_SECONDS = 600
 _QUERY_RETRIES = 3
+_SSH_SECONDS = 60
 # restic would retry these for up to 15 minutes.
 _PERMANENT_CAUSES = (Cause.TARGET_FULL, Cause.TARGET_DENIED, Cause.TARGET_UNTRUSTED)
 
@@ -77,6 +78,7 @@ class Restic:
         self.cache = system.CACHE / job.name
         self.cache.mkdir(mode=0o700, parents=True, exist_ok=True)
         self._secrets = [secret for secret in (*target.secrets, job.secret("password")) if secret]
+        self._ssh_command = target.ssh_command
         self._argv = [program, "--cache-dir", str(self.cache / "restic"), *target.options]
         if job.upload_limit_kib:
             self._argv.append(f"--limit-upload={job.upload_limit_kib}")
@@ -142,10 +144,23 @@ class Restic:
                 raise BackupError(Cause.SOURCE_UNREADABLE, "\n".join(unreadable))
             return
         messages = condense(errors.lines) or f"restic exited with {code}"
+        if "unable to start the sftp session" in messages and "subprocess ssh:" not in messages:
+            messages = f"{_ssh_error(self._ssh_command)}\n{messages}".strip()
         cause = find_cause(messages, default=Cause.INTERRUPTED if code < 0 else default_cause)
         for secret in self._secrets:
             messages = messages.replace(secret, "***")
         raise BackupError(cause, re.sub(r"://[^/\s]*@", "://", messages))
+
+
+def _ssh_error(command: tuple[str, ...]) -> str:
+    """Connect again and return why that fails. restic can exit before it has passed on ssh's message."""
+    try:
+        result = subprocess.run(
+            command, input=b"", capture_output=True, env=system.ENVIRONMENT, timeout=_SSH_SECONDS, check=False
+        )
+    except (OSError, subprocess.TimeoutExpired):
+        return ""
+    return condense(result.stderr.decode("utf-8", "replace").splitlines())
 
 
 def _time_out(process: subprocess.Popen[bytes], errors: ErrorReader) -> None:

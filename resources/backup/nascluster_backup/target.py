@@ -31,6 +31,7 @@ class Target:
     options: tuple[str, ...] = ()
     environment: dict[str, str] = field(default_factory=dict)
     secrets: tuple[str, ...] = ()
+    ssh_command: tuple[str, ...] = ()
 
 
 def open_target(job: Job) -> Target:
@@ -71,7 +72,11 @@ def _sftp(job: Job) -> Target:
     command += ["-p", str(int(job.target.get("port") or 22)), "-l", _word(job.target["user"])]
     command += [_word(job.target["host"]), "-s", "sftp"]
     # With its own command, restic ignores the host in the location.
-    return Target(f"sftp:target:{job.target['path']}", options=("-o", f"sftp.command={' '.join(command)}"))
+    return Target(
+        f"sftp:target:{job.target['path']}",
+        options=("-o", f"sftp.command={' '.join(command)}"),
+        ssh_command=tuple(command),
+    )
 
 
 def _s3(job: Job) -> Target:
