@@ -96,7 +96,9 @@ class WritingClient:
         copies = Path(mkdtemp(dir=self._folder))
         fetch = f"lcd {copies}; prompt; mget {self._folder.name}-*"
         # CTDB resets the connection when it moves the address back to a node that has recovered.
-        assert wait_until(lambda: smbclient(self._lab, self._address, fetch).returncode == 0, 120, pause=2)
+        if not wait_until(lambda: smbclient(self._lab, self._address, fetch).returncode == 0, 120, pause=2):
+            result = smbclient(self._lab, self._address, fetch, seconds=120 + len(files))
+            assert result.returncode == 0, result.stdout[-2000:] + result.stderr[-2000:]
         contents = {copy.name: copy.read_text() for copy in copies.iterdir()}
         return [file.name for file in files if contents.get(file.name) != file.read_text()]
 

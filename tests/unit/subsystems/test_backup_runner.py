@@ -13,7 +13,7 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
     patch.setattr(sys, "dont_write_bytecode", True)
-    from nascluster_backup import etcd_snapshot, gluster, system
+    from nascluster_backup import etcd_snapshot, gluster, restic, system
     from nascluster_backup.changes import Changes, is_unusual
     from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
     from nascluster_backup.diagnosis import condense, find_cause
@@ -24,6 +24,7 @@ with pytest.MonkeyPatch.context() as patch:
     from nascluster_backup.retention import reasons_to_keep
     from nascluster_backup.snapshots import Snapshot, summarize
     from nascluster_backup.takeover import explain_lock
+    from nascluster_backup.target import Target
 
 DAY = 86400
 NOW = 1_800_000_000
@@ -186,3 +187,19 @@ def test_lock_names_its_cause(age: int, lost: list[str], cause: str) -> None:
 def test_invalid_job_is_refused(fields: dict, message: str) -> None:
     with pytest.raises(ValueError, match=message):
         parse_job("nightly", DEFINITION | fields)
+
+
+def test_cause_is_found_if_the_restic_stand_in_loses_the_message_of_ssh(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    program = tmp_path / "restic"
+    program.write_text("#!/bin/sh\necho 'Fatal: unable to start the sftp session, error: EOF' >&2\nexit 1\n")
+    program.chmod(0o755)
+    ssh = ("/bin/sh", "-c", "echo 'Host key verification failed.' >&2")
+    monkeypatch.setitem(system.ENVIRONMENT, "PATH", str(tmp_path))
+    monkeypatch.setattr(system, "CACHE", tmp_path)
+    monkeypatch.setattr(type(JOB), "secret", lambda _job, _name: "")
+    monkeypatch.setattr(restic, "open_target", lambda _job: Target("sftp:target:/backups", ssh_command=ssh))
+    with pytest.raises(BackupError) as raised:
+        restic.Restic(JOB).query("snapshots")
+    assert raised.value.cause.value == "target-untrusted"
