@@ -6,7 +6,7 @@ from functools import partial
 
 from PySide6.QtCore import QSize, Signal
 from PySide6.QtGui import QResizeEvent
-from PySide6.QtWidgets import QWidget
+from PySide6.QtWidgets import QGridLayout, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.series import SeriesStore
@@ -14,7 +14,6 @@ from nasclustergui.machines.model import NodeState
 from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, PERCENT, memory_quantity
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, refresh_together
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.column_layout import ColumnLayout
 
 # Drawn as dashed lines in the charts
 CPU_WARNING_PERCENT = 80.0
@@ -36,6 +35,7 @@ class NodeCharts(QWidget):
         self._series_store = series_store
         self._node = ""
         self._memory_total = 0
+        self._column_count = 0
         self.charts = {
             "cpu": StripChart(_("CPU"), (), PERCENT, threshold=CPU_WARNING_PERCENT),
             "memory": StripChart(_("Memory"), (), PERCENT, threshold=MEMORY_WARNING_PERCENT),
@@ -44,8 +44,10 @@ class NodeCharts(QWidget):
         }
         for key, chart in self.charts.items():
             chart.activated.connect(partial(self._on_activated, key))
-        self._grid = ColumnLayout(self.charts.values(), column_count=2, gap=12)
-        self.setLayout(self._grid)
+        self._grid = QGridLayout(self)
+        self._grid.setContentsMargins(0, 0, 0, 0)
+        self._grid.setSpacing(12)
+        self._arrange(column_count=2)
 
     def show_node(self, node: NodeState) -> None:
         memory_total = node.last_sample.memory_total if node.last_sample else 0
@@ -69,10 +71,18 @@ class NodeCharts(QWidget):
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         if self.height() < 2 * theme.px(_MIN_CHART_HEIGHT):
-            self._grid.set_column_count(4)
+            self._arrange(column_count=4)
         else:
-            self._grid.set_column_count(1 if self.height() > self.width() else 2)
+            self._arrange(column_count=1 if self.height() > self.width() else 2)
         super().resizeEvent(event)
+
+    def _arrange(self, column_count: int) -> None:
+        if column_count == self._column_count:
+            return
+        self._column_count = column_count
+        for index, chart in enumerate(self.charts.values()):
+            self._grid.removeWidget(chart)
+            self._grid.addWidget(chart, *divmod(index, column_count))
 
     def _lines(self, **names_by_metric: str) -> tuple[ChartLine, ...]:
         series = self._series_store.series

@@ -14,7 +14,6 @@ from nasclustergui.core.series import Series
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, refresh_together
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.column_layout import ColumnLayout
 
 _MIN_COLUMN_WIDTH = 240
 _MAX_COLUMNS = 4
@@ -35,11 +34,14 @@ class StatisticsPane(QWidget):
         self._name = ""
         self._title = ""
         self._series: Mapping[str, Series] = {}
-        self._grid = ColumnLayout(charts, column_count=len(charts), gap=_GAP)
-        self.setLayout(self._grid)
+        self._column_count = 0
+        self._grid = QGridLayout(self)
+        self._grid.setSpacing(_GAP)
+        self._grid.setContentsMargins(0, 0, 0, 0)
         self._grid.setSizeConstraint(QGridLayout.SizeConstraint.SetNoConstraint)
         for chart in charts:
             chart.activated.connect(partial(self._open_detail_chart, chart))
+        self._arrange(len(charts))
         self.setMinimumWidth(theme.px(_MIN_COLUMN_WIDTH))
 
     def show_object(self, name: str, title: str) -> None:
@@ -67,7 +69,16 @@ class StatisticsPane(QWidget):
         fitting = max(1, (self.width() + _GAP) // (theme.px(_MIN_COLUMN_WIDTH) + _GAP))
         row_count = ceil(chart_count / min(fitting, _MAX_COLUMNS))
         is_tall = self.height() > self.width()
-        self._grid.set_column_count(1 if is_tall else ceil(chart_count / row_count))
+        self._arrange(1 if is_tall else ceil(chart_count / row_count))
+
+    def _arrange(self, column_count: int) -> None:
+        if column_count == self._column_count:
+            return
+        self._column_count = column_count
+        for index, chart in enumerate(self.charts):
+            self._grid.removeWidget(chart)
+            self._grid.addWidget(chart, *divmod(index, column_count))
+            self._grid.setColumnStretch(index, 1 if index < column_count else 0)
 
     def _open_detail_chart(self, chart: StripChart) -> None:
         DetailChartDialog(chart, self._title, self.window()).show()

@@ -7,12 +7,11 @@ from math import ceil
 from typing import TYPE_CHECKING
 
 from PySide6.QtGui import QResizeEvent
-from PySide6.QtWidgets import QWidget
+from PySide6.QtWidgets import QGridLayout, QWidget
 
 from nasclustergui import deprecated_names
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.card import Panel
-from nasclustergui.ui.widgets.column_layout import ColumnLayout
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, LayoutItem, as_widget, col, stretched
@@ -45,19 +44,32 @@ class SummaryCardGrid(FormScrollArea):
 
     def __init__(self, cards: Sequence[QWidget], above: Sequence[QWidget] = (), below: Sequence[QWidget] = ()) -> None:
         self._cards = tuple(cards)
-        self._grid = ColumnLayout(cards, column_count=1, gap=_GAP)
+        self._column_count = 0
+        self._grid = QGridLayout()
+        self._grid.setSpacing(_GAP)
         rest: list[LayoutItem] = [stretched(widget) for widget in below] or [FLEXIBLE_SPACE]
         super().__init__(as_widget(col(*above, self._grid, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
+        self._arrange(column_count=1)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         fitting = max(1, self.width() // theme.px(_MIN_CARD_WIDTH + _GAP))
         row_count = max(1, ceil(len(self._cards) / fitting))
-        self._grid.set_column_count(max(1, ceil(len(self._cards) / row_count)))  # Four cards make 2 + 2, not 3 + 1
+        self._arrange(column_count=max(1, ceil(len(self._cards) / row_count)))  # Four cards make 2 + 2, not 3 + 1
         super().resizeEvent(event)
 
     def _minimum_width(self) -> int:
         """Return the width of one card, since a narrower window gets fewer columns."""
         return theme.px(_MIN_CARD_WIDTH)
+
+    def _arrange(self, column_count: int) -> None:
+        if column_count == self._column_count:
+            return
+        self._column_count = column_count
+        for card in self._cards:
+            self._grid.removeWidget(card)
+        for index, card in enumerate(self._cards):
+            self._grid.addWidget(card, *divmod(index, column_count))
+            self._grid.setColumnStretch(index, 1 if index < column_count else 0)
 
 
 if not TYPE_CHECKING:
