@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import faulthandler
 from collections.abc import Iterator
 from functools import partialmethod
 from unittest.mock import Mock
 
 import pytest
+from _pytest.faulthandler import fault_handler_stderr_fd_key
 from PySide6.QtCore import QCoreApplication, QEvent
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
@@ -16,6 +18,12 @@ from nasclustergui.core.i18n import set_language
 from nasclustergui.ui.garbage import GarbageCollector
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _crash_traceback(pytestconfig: pytest.Config) -> None:
+    """Show only the crashed thread. A list of all threads ends after 100 idle workers, before the GUI thread."""
+    faulthandler.enable(file=pytestconfig.stash[fault_handler_stderr_fd_key], all_threads=False)
 
 
 @pytest.fixture(scope="session")
