@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
@@ -26,9 +28,8 @@ def require_all_members(state: ShareState) -> tuple[ShareNode, ...]:
     assert state.ctdb is not None
     readable = {node.name for node in state.nodes if not node.error}
     if missing := [member.node for member in state.ctdb.members if member.node not in readable]:
-        text = _("This change must reach all CTDB nodes, but these cannot be read: {nodes}.")
         hint = _("They must be online, and listed as share nodes in the cluster settings.")
-        raise InvalidInput(text.format(nodes=summarize_names(missing)), hint=hint)
+        raise InvalidInput(unreadable_members_text(missing), hint=hint)
     return tuple(node for node in state.clustered_nodes if not node.error)
 
 
@@ -53,3 +54,8 @@ def sessions_read_error(state: ShareState) -> NasError | None:
     """Return why the list of sessions is incomplete, or None."""
     reason = next((node.sessions_error for node in state.nodes if node.sessions_error), "")
     return NasError(join_sentences(_("The SMB sessions cannot be read")), hint=reason) if reason else None
+
+
+def unreadable_members_text(nodes: Sequence[str]) -> str:
+    text = _("This change must reach all CTDB nodes, but these cannot be read: {nodes}.")
+    return text.format(nodes=summarize_names(nodes))

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.packages import install_step, lacks_apt, missing_apt_error
@@ -21,7 +21,7 @@ from nasclustergui.subsystems.share.domain.model import (
     DomainJoinSpec,
     DomainLogin,
 )
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members, unreadable_members_text
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
 
@@ -165,8 +165,7 @@ def plan_update_dns(state: ShareState, cluster: str) -> Plan:
 def _require_readable_nodes(state: ShareState) -> tuple[ShareNode, ...]:
     nodes = require_all_members(state)
     if unreadable := [node.name for node in nodes if node.config_error]:
-        text = _("This change must reach all CTDB nodes, but these cannot be read: {nodes}.")
-        raise InvalidInput(text.format(nodes=summarize_names(unreadable)))
+        raise InvalidInput(unreadable_members_text(unreadable))
     return nodes
 
 

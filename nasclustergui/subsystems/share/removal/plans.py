@@ -16,6 +16,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.share.announcements.model import is_announced
 from nasclustergui.subsystems.share.announcements.steps import removal_steps
+from nasclustergui.subsystems.share.guards import unreadable_members_text
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.setup import removal_step
@@ -66,8 +67,7 @@ def _affected_nodes(facts: SmbSetupFacts) -> list[SmbNodeFacts]:
     known = {address for node in facts.nodes.values() for address in (node.private_address, *node.all_addresses)}
     listed = {address for member in facts.ctdb_members for address in member.ctdb.private_addresses}
     if missing := [name for name in facts.profile.share.nodes if name in facts.errors] or sorted(listed - known):
-        text = _("This change must reach all CTDB nodes, but these cannot be read: {nodes}.")
-        raise InvalidInput(text.format(nodes=summarize_names(missing)))
+        raise InvalidInput(unreadable_members_text(missing))
     for member in facts.ctdb_members:
         if not member.ctdb.is_managed_by_app:
             text = _("CTDB on {node} was set up by hand, so its earlier configuration is unknown.")
