@@ -111,6 +111,8 @@ class Step:
         is_bookkeeping: Whether it only writes the application's records, such as a silence. The window groups these.
         file_change: The file that it rewrites, which the window shows as a diff.
         parallel_group: The title of the group in which it runs in parallel with other nodes' steps. See `in_parallel`.
+        shares_earlier_undo: Whether the nearest earlier `undo_command` on its node reverses this step too. It then
+            counts as rolled back if its own `undo_postconditions` hold.
     """
 
     title: str
@@ -132,6 +134,7 @@ class Step:
     is_bookkeeping: bool = field(default=False, compare=False)
     file_change: FileChange | None = field(default=None, compare=False)
     parallel_group: str = ""
+    shares_earlier_undo: bool = False
 
     def with_postconditions(self, *conditions: Postcondition, after_undo: Iterable[Postcondition] = ()) -> Step:
         """Return the step with additional postconditions for its command and its undo command."""
@@ -171,6 +174,10 @@ class Step:
 
 def as_bookkeeping(step: Step) -> Step:
     return replace(step, is_bookkeeping=True)
+
+
+def sharing_earlier_undo(step: Step) -> Step:
+    return replace(step, shares_earlier_undo=True)
 
 
 def in_parallel(group: str, steps: Iterable[Step]) -> tuple[Step, ...]:

@@ -79,6 +79,7 @@ def _step_data(step: Step) -> dict[str, Any]:
         "args": _mask_values(step.driver_args),
         **({"closing": True} if step.is_cleanup else {}),
         **({"parallel_group": step.parallel_group} if step.parallel_group else {}),
+        **({"shares_earlier_undo": True} if step.shares_earlier_undo else {}),
         **_verification_data(step),
     }
 
@@ -177,6 +178,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         auto_confirmed_prompts=_parse_strings(data["prompts"]),
         driver_args=_parse_args(data["args"]),
         is_cleanup="closing" in data,
+        shares_earlier_undo="shares_earlier_undo" in data,
         postconditions=_parse_postconditions(data, "postconditions"),
         undo_postconditions=_parse_postconditions(data, "undo_postconditions"),
         unverified_reason=_typed_value(data, "unverified", str) if "unverified" in data else "",

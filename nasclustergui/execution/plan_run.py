@@ -334,10 +334,26 @@ class PlanRun:
 
     def _roll_back(self, indexes: list[int]) -> None:
         """Run the undo commands of the steps, newest first, stopping at the first failure."""
+        sharing_by_node: dict[str, list[int]] = {}
         for index in reversed(indexes):
             step = self._plan.steps[index]
             if step.undo_command is not None:
-                self._undo_step(index, step, UndoJob(self._job, _("Roll back: {title}").format(title=step.title)))
+                job = UndoJob(self._job, _("Roll back: {title}").format(title=step.title))
+                self._undo_step(index, step, job)
+                for later in sharing_by_node.pop(step.node, ()):
+                    self._verify_shared_undo(later, job)
+            elif step.shares_earlier_undo and self._record.outcomes[index].state is StepState.DONE:
+                sharing_by_node.setdefault(step.node, []).append(index)
+
+    def _verify_shared_undo(self, index: int, job: Job) -> None:
+        """Record whether an earlier step's undo has reversed this step. The rollback continues either way."""
+        step = self._plan.steps[index]
+        try:
+            wait_for_postconditions(step.undo_postconditions, replace(step, title=job.title), self._drivers, job)
+        except NasError as error:
+            self._record.write_output(index, self._record.mask(str(error)))
+        else:
+            self._record.set_state(index, StepState.UNDONE)
 
     def _undo_step(self, index: int, step: Step, job: Job) -> None:
         assert step.undo_command is not None

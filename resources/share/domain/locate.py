@@ -1,6 +1,6 @@
 """Print as JSON what this node can reach of an Active Directory domain. It needs neither Samba nor a login.
 
-Usage: locate.py REALM HOST SECONDS [ADDRESS...]
+Usage: locate.py REALM HOST SECONDS [ADDRESS...|none]
 
 HOST is a name to look up as well. Each request may take SECONDS. With addresses, only check that HOST has these.
 """
@@ -189,11 +189,19 @@ def locate(realm, host):
     return {"dns_servers": servers}
 
 
-def is_registered(report, host, addresses):
+def ask_all_servers(report, host, record_type):
     """Also ask the controllers, because the node's DNS server may have cached an earlier answer."""
     servers = report["dns_servers"] + [controller["address"] for controller in report.get("controllers", ())]
-    answers = map_in_parallel(lambda server: resolve(server, host, TYPE_A), servers)
-    return sorted(address for address in addresses if ":" not in address) in answers
+    return map_in_parallel(lambda server: resolve(server, host, record_type), servers)
+
+
+def has_addresses(report, host, addresses):
+    if addresses == ("none",):
+        answers = ask_all_servers(report, host, TYPE_A)
+        return [] in answers and not any(answers + ask_all_servers(report, host, TYPE_AAAA))
+    if ipv4_addresses := sorted(address for address in addresses if ":" not in address):
+        return ipv4_addresses in ask_all_servers(report, host, TYPE_A)
+    return sorted(addresses) in ask_all_servers(report, host, TYPE_AAAA)
 
 
 def main(realm, host, seconds, *addresses):
@@ -201,7 +209,7 @@ def main(realm, host, seconds, *addresses):
     report = locate(realm, host)
     if not addresses:
         json.dump(report, sys.stdout)
-    elif not is_registered(report, host, addresses):
+    elif not has_addresses(report, host, addresses):
         sys.exit(f"{host} resolves to: {', '.join(report.get('host_addresses', ())) or 'nothing'}")
 
 

@@ -25,6 +25,7 @@ from nasclustergui.core.errors import (
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan, Risk, Step
+from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.profile import Environment
 from nasclustergui.execution.executor import Executor
 from tests.support.executor_fakes import PROFILE, FakeAudit, FakeDriver, fails, plan, refused, states, step, undoable
@@ -402,3 +403,19 @@ def test_long_output_is_shortened_in_the_middle(executor: Executor, driver: Fake
     assert outcome.output.startswith("begin")
     assert outcome.output.endswith("end")
     assert "characters omitted" in audit.entries[-2].output
+
+
+@pytest.mark.parametrize(
+    ("failing", "expected"),
+    [("c", StepState.UNDONE), ("una", StepState.DONE), ("is-gone", StepState.DONE)],
+)
+def test_shared_undo_counts_only_if_it_is_verified(driver: FakeDriver, failing: str, expected: StepState) -> None:
+    is_gone = command_succeeds("b is gone", Command(("gluster", "is-gone")), timeout=0.0)
+    sharing = step("b", shares_earlier_undo=True, undo_postconditions=(is_gone,))
+    elsewhere = step("x", node="node2", shares_earlier_undo=True)
+    change = plan(undoable("a"), sharing, elsewhere, step("y"), step("c"), rollback_on_failure=True)
+    driver.behaviour = {f"run {word}": fails(refused(word)) for word in ("c", failing)}
+    outcomes: list[StepOutcome] = []
+    with pytest.raises(CommandFailed):
+        Executor({"gluster": driver, "nodes": driver}, FakeAudit(), PROFILE).run(change, Job("x"), outcomes=outcomes)
+    assert states(outcomes)[1:] == [expected, StepState.DONE, StepState.DONE, StepState.FAILED]

@@ -29,6 +29,10 @@ def locate_command(
     return python_command("locate", realm, host, str(timeout), *expected_addresses).as_side_effect_free()
 
 
+def is_unregistered_command(account: ComputerAccount) -> Command:
+    return locate_command(account.realm, account.dns_name, expected_addresses=["none"])
+
+
 def net_ads_command(account: ComputerAccount, script: str, *args: str, login: DomainLogin | None = None) -> Command:
     """Return a command for a script that calls `net_ads`. A login's user is its first argument."""
     prologue = domain_script("net_ads")

@@ -8,7 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
+from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel, sharing_earlier_undo
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.packages import install_step, lacks_apt, missing_apt_error
 from nasclustergui.subsystems.share.domain import settings, steps, validation
@@ -101,10 +101,12 @@ def _install_steps(facts: DomainFacts) -> Iterator[Step]:
 
 def _member_steps(node: ShareNode, parameters: Mapping[str, str]) -> Iterator[Step]:
     """The undo of the first step reverses the others too, even a failed one."""
+    restart = steps.restart_step(node.name)
     if not node.domain:
         undo = steps.standalone_step(node.name, keep_winbind=not node.is_winbind_stopped)
         yield steps.undone_by(steps.configure_step(node.name, parameters), undo)
-    yield steps.restart_step(node.name)
+        restart = sharing_earlier_undo(restart)
+    yield restart
     yield steps.trust_step(node.name, parameters)
 
 

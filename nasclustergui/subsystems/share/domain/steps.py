@@ -7,11 +7,17 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Risk, Step
+from nasclustergui.core.plan import Risk, Step, sharing_earlier_undo
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.domain.commands import TIMEOUT, domain_script, locate_command, net_ads_command
+from nasclustergui.subsystems.share.domain.commands import (
+    TIMEOUT,
+    domain_script,
+    is_unregistered_command,
+    locate_command,
+    net_ads_command,
+)
 from nasclustergui.subsystems.share.domain.errors import DNS_UPDATE_FAILED
 from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainJoinSpec, DomainLogin
 from nasclustergui.subsystems.share.domain.settings import COMPLETE_BACKENDS, domain_id_option
@@ -54,7 +60,15 @@ def account_steps(
     )
     yield step if spec.reuses_account else undone_by(step, delete_account_step(node, account, spec.login, registered))
     if registered:
-        yield dns_step(node, account, registered, login=spec.login)
+        dns = dns_step(node, account, registered, login=spec.login)
+        yield dns if spec.reuses_account else _undone_with_account(dns, account)
+
+
+def _undone_with_account(dns: Step, account: ComputerAccount) -> Step:
+    """Deleting the account removes only the records that it owns, so the rollback looks the name up."""
+    description = _("{name} no longer resolves").format(name=account.dns_name)
+    is_removed = command_succeeds(description, is_unregistered_command(account), timeout=10.0)
+    return sharing_earlier_undo(dns).with_postconditions(after_undo=[is_removed])
 
 
 def undone_by(step: Step, undo: Step) -> Step:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.plan import Consequence, Step, sharing_earlier_undo
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.domain import settings, steps, validation
@@ -76,7 +76,7 @@ def new_member_steps(
     return DomainSetupSteps(
         packages=DOMAIN_PACKAGES,
         after_installation=tuple(steps.reachability_step(node, account) for node in nodes if node not in lookups),
-        before_start=(*configuration, *map(steps.enable_winbind_step, nodes)),
+        before_start=(*map(sharing_earlier_undo, configuration), *map(steps.enable_winbind_step, nodes)),
         when_healthy=tuple(steps.trust_step(node, parameters) for node in nodes),
         consequences=(Consequence(Severity.INFO, title),),
     )

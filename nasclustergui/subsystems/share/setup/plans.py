@@ -7,7 +7,7 @@ from dataclasses import asdict, replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Plan, Step, in_parallel
+from nasclustergui.core.plan import Plan, Step, in_parallel, sharing_earlier_undo
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
@@ -161,7 +161,7 @@ def _cluster_steps(
     conversion = (step for node in joining for step in steps.convert_to_ctdb_steps(node, spec, node_lines))
     yield from in_parallel(_("Configure CTDB"), (*conversion, *domain.before_start))
     yield from steps.node_list_steps(facts.ctdb_members, node_lines)
-    yield from in_parallel(_("Start the services"), map(steps.start_step, names))
+    yield from in_parallel(_("Start the services"), (sharing_earlier_undo(steps.start_step(name)) for name in names))
     yield from domain.after_start
     yield from in_parallel(_("Wait until CTDB is healthy"), (steps.health_step(name, spec) for name in names))
     yield from domain.when_healthy

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import SHOW_STDIN, Risk, Step
+from nasclustergui.core.plan import SHOW_STDIN, Risk, Step, sharing_earlier_undo
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.files import (
@@ -66,9 +66,10 @@ def convert_to_ctdb_steps(node: SmbNodeFacts, spec: SmbClusterSpec, node_lines: 
     """Yield the steps that configure the node. The undo of the first one reverses them all, even a failed one."""
     yield back_up_step(node)
     section = config.samba_section(spec, node).encode()
-    yield replace(convert_step(node, section, keep_existing=node.samba.is_configured), driver_args=SHOW_STDIN)
+    convert = convert_step(node, section, keep_existing=node.samba.is_configured)
     files = config.ctdb_files(spec, node, node_lines)
-    yield replace(write_files_step(node.name, _("Configure CTDB"), files), driver_args=SHOW_STDIN)
+    for step in (convert, write_files_step(node.name, _("Configure CTDB"), files)):
+        yield sharing_earlier_undo(replace(step, driver_args=SHOW_STDIN))
 
 
 def back_up_step(node: SmbNodeFacts) -> Step:

@@ -7,6 +7,7 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.domain.endpoints import LOGIN_PROBE, domain_probes
 from nasclustergui.subsystems.share.domain.faults import find_fault
 from nasclustergui.subsystems.share.domain.health import membership_problems
@@ -156,3 +157,43 @@ def test_setup_refuses_to_change_ids_or_memberships(nodes: list[str], parameters
 def test_login_is_probed_only_if_the_computer_has_an_id(backend: str, is_probed: bool) -> None:
     node = ShareNode("node1", global_parameters=MEMBERSHIP | {"idmap config ad : backend": backend})
     assert any(probe.kind == LOGIN_PROBE for probe in domain_probes(node, 445)) is is_probed
+
+
+def shared_undos(plan: Plan) -> dict[str, str]:
+    """Return the title of the step whose undo reverses another one, by the title of that one."""
+    latest: dict[str, str] = {}
+    titles = {}
+    for step in plan.steps:
+        if step.undo_command:
+            latest[step.node] = step.title
+        elif step.shares_earlier_undo:
+            titles[step.title] = latest[step.node]
+    return titles
+
+
+def test_rollback_covers_the_steps_that_it_reverses() -> None:
+    dns = "Enter the floating addresses in DNS as nas.ad.example.com"
+    assert shared_undos(join()) == {
+        dns: "Join AD.EXAMPLE.COM with the computer account NAS",
+        "Enable winbind and restart Samba": "Configure Samba as a domain member",
+    }
+    assert not shared_undos(join(JOINED, reuses_account=True))
+    setup = plan_set_up_smb(ONE_MEMBER, SPEC, replace(join_spec(), updates_dns=False))
+    assert set(shared_undos(setup).values()) == {"Back up the configuration and users of Samba"}
+
+
+@pytest.mark.parametrize(
+    ("answers", "expected", "holds"),
+    [
+        ([[], None], "none", True),
+        ([None, None], "none", False),
+        ([[], ["192.0.2.1"]], "none", False),
+        ([[], ["192.0.2.1"]], "192.0.2.1", True),
+        ([[], []], "2001:db8::1", False),
+    ],
+)
+def test_dns_check_needs_an_answer_that_proves_it(answers: list, expected: str, holds: bool) -> None:
+    script: dict[str, Any] = {"__name__": "locate"}
+    exec(resource_text("share", "domain", "locate.py"), script)
+    script["resolve"] = lambda server, _name, _record_type: answers[server]
+    assert script["has_addresses"]({"dns_servers": [0, 1]}, "nas", (expected,)) is holds
