@@ -235,6 +235,12 @@ def recycle_cleaner():
     return data
 
 
+def announcer_states():
+    """Return the states of the announcer and of its two daemons, or nothing if systemd does not tell."""
+    units = "nascluster-announce nascluster-announce-wsd nascluster-announce-mdns"
+    return run(f"systemctl is-active {units}")["stdout"].split()
+
+
 def config():
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
     data["versioned_volumes"] = volumes_with_previous_versions()
@@ -257,6 +263,8 @@ def config():
         data["directories"] = directories(effective["stdout"])
         if "nascluster:recycledays" in data["samba"]["registry"]["stdout"]:
             data["recycle_cleaner"] = recycle_cleaner()
+        if "nascluster:announce" in effective["stdout"]:
+            data["announcer"] = announcer_states()
         accounts = data["samba"]["accounts"]
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))

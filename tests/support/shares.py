@@ -7,6 +7,7 @@ from typing import Any
 
 from nasclustergui.core.profile import ServiceProfile
 from nasclustergui.subsystems.share.model import (
+    AnnouncerFault,
     Ctdb,
     CtdbFlag,
     CtdbMember,
@@ -136,6 +137,7 @@ WITH_ROUND_TRIPS = with_nodes(
 )
 LIMITED = replace(share("team"), parameters={**share("team").parameters, "max connections": "1"})
 SIZE_LIMITED = replace(OFFICE, shares=(share("team", size_limit=2**30),))
+ANNOUNCED = with_nodes(OFFICE, *NODES, global_parameters={**NODE.global_parameters, "nascluster:announce": "yes"})
 # Each state by the title of a problem that it has.
 TROUBLES = {
     "node3 does not serve shares: Unhealthy": UNHEALTHY,
@@ -196,6 +198,9 @@ TROUBLES = {
     ),
     "The timer that empties recycle bins is off": with_nodes(
         OFFICE, "node2", recycle_cleaner=RecycleCleaner(is_off=True)
+    ),
+    "The announcement service does not run on node2": with_nodes(
+        ANNOUNCED, "node2", announcer_fault=AnnouncerFault.STOPPED
     ),
     "winbind is stopped on node2": with_nodes(DOMAIN_MEMBERS, "node2", is_winbind_stopped=True),
     "CTDB nodes cannot reach each other: node2 ↔ node3": with_nodes(

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.resources import load_compact_script
@@ -14,6 +15,8 @@ from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.backup import BackupService, RestoreSteps, RestoreTarget, SavedService
+from nasclustergui.subsystems.share.announcements import steps as announcements
+from nasclustergui.subsystems.share.domain.settings import computer_account, domain_id_option
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
@@ -70,10 +73,10 @@ def _find_gap(saved: SavedService) -> str:
 
 
 def _read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> RestoreSteps:
-    if any("domain" in saved.facts for saved in target.saved.values()):
-        text = _("The nodes were members of a domain. Join it again, and take the shares from the backup's files.")
-        return RestoreSteps(left_out=(text,), is_skipped=True)
+    if member := next((saved for saved in target.saved.values() if "domain" in saved.facts), None):
+        return RestoreSteps(left_out=(_rejoin_advice(member),), is_skipped=True)
     nodes = target.saved.items()
+    is_announced = any("announced" in saved.facts for saved in target.saved.values())
     return RestoreSteps(
         preparation=tuple(step for name, saved in nodes for step in _read_preparation(cluster.nodes[name], saved, job)),
         before_start=tuple(step for name, saved in nodes for step in _mount_steps(name, saved)),
@@ -82,6 +85,26 @@ def _read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Re
             for name, saved in nodes
             if "ctdb.service" in saved.active_units
         ),
+        ports=(announcements.ANNOUNCER_SERVICE,) if is_announced else (),
+    )
+
+
+def _rejoin_advice(member: SavedService) -> str:
+    """Backups of earlier releases lack the domain's settings."""
+    lines = (line.partition(" = ") for line in member.facts.get("domain-setting", ()))
+    node = ShareNode("", global_parameters={name: value for name, _equals, value in lines})
+    command = ["share", "domain", "join", computer_account(node).realm or "DOMAIN", "--reuse-account"]
+    id_advice = _("Before the join, restore the ID mapping by hand, or the files get other owners.")
+    if domain_id_option(node, "backend") == "rid" and domain_id_option(node, "base_rid") in ("", "0"):
+        command += ["--id-range", domain_id_option(node, "range")]
+        id_advice = _("With this ID range, the domain's users keep their files.")
+    setup = ["share", "setup", "--netbios-name", computer_account(node).name or "NAME"]
+    advice = _("Run “{setup}” with the former volume and addresses, then “{join}”.")
+    return join_sentences(
+        _("The domain membership, the shares and their local users are not restored."),
+        advice.format(setup=shlex.join(setup), join=shlex.join(command)),
+        id_advice,
+        _("Take the shares' settings from the backup's files."),
     )
 
 
@@ -90,6 +113,8 @@ def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Ste
     yield from account_steps(node.name, saved.facts, present)
     if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages:
         yield ganesha_install_step(facts)
+    if "announced" in saved.facts:
+        yield from announcements.setup_steps(node.name, firewall=None)
 
 
 def account_steps(

@@ -6,6 +6,7 @@ from collections.abc import Collection
 
 from nasclustergui.core.events import Problem
 from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.subsystems.share.announcements.health import announcement_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.domain.health import membership_problems
 from nasclustergui.subsystems.share.model import ShareState
@@ -26,6 +27,7 @@ def _sorted_problems(state: ShareState) -> list[Problem]:
         *membership_problems(state),
         *share_problems(state),
         *size_limit_problems(state),
+        *announcement_problems(state),
         *nfs_problems(state),
         *account_problems(state),
     ]

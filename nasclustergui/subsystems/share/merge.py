@@ -78,6 +78,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         has_probe_account=config.has_probe_account,
         probe_shares=config.probe_shares,
         recycle_cleaner=config.recycle_cleaner,
+        announcer_fault=config.announcer_fault,
     )
 
 

@@ -91,6 +91,13 @@ class PoolVolume:
     retains_writes: bool = False
 
 
+class AnnouncerFault(StrEnum):
+    """What is wrong with the service that announces the cluster, or with wsdd2 or Avahi, which it starts."""
+
+    STOPPED = "stopped"
+    DAEMON_FAILED = "daemon-failed"
+
+
 class CtdbFlag(StrEnum):
     """A reason why a CTDB node is not OK, most severe first. The values are the columns of `ctdb -X status`."""
 
@@ -250,6 +257,7 @@ class ShareNode:
     accounts_error: str = ""
     has_passdb_failed: bool = False
     recycle_cleaner: RecycleCleaner = RecycleCleaner()
+    announcer_fault: AnnouncerFault | None = None
 
     @property
     def refuses_logins(self) -> bool:

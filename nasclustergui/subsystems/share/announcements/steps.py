@@ -15,6 +15,7 @@ from nasclustergui.machines.firewall.steps import firewall_steps
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
+from nasclustergui.machines.service_catalog import ServiceDefinition
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.announcements.model import (
     ANNOUNCER,
@@ -25,6 +26,13 @@ from nasclustergui.subsystems.share.announcements.model import (
 from nasclustergui.subsystems.share.model import ShareState
 
 PORT_RULES = (PortRule(3702), PortRule(3702, protocol=IpProtocol.UDP), PortRule(5353, protocol=IpProtocol.UDP))
+ANNOUNCER_SERVICE = ServiceDefinition(
+    key=ANNOUNCER,
+    title="WS-Discovery, mDNS",
+    packages=("wsdd2", "avahi-daemon"),
+    units=(ANNOUNCER,),
+    client_ports=PORT_RULES,
+)
 CHECK_COMMAND = shell(
     'systemctl is-active "$1" && python3 -ISB "$2" check', ANNOUNCER, ANNOUNCER_PROGRAM
 ).as_side_effect_free()
@@ -38,7 +46,7 @@ done"""
 
 
 def setup_steps(node: str, firewall: FirewallFacts | None) -> Iterator[Step]:
-    yield install_step(node, ("wsdd2", "avahi-daemon"))
+    yield install_step(node, ANNOUNCER_SERVICE.packages)
     yield _disable_step(node, _("Stop the node's own announcements"), _STOCK_UNITS)
     if firewall is not None:
         yield from firewall_steps(node, firewall, PORT_RULES)

@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.share.model import (
+    AnnouncerFault,
     LocalGroup,
     LocalUser,
     PoolVolume,
@@ -83,6 +84,7 @@ class NodeConfig:
     accounts_error: str = ""
     has_passdb_failed: bool = False
     recycle_cleaner: RecycleCleaner = field(default_factory=RecycleCleaner)
+    announcer_fault: AnnouncerFault | None = None
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
@@ -122,6 +124,7 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         is_clustered=parse_smb_bool(settings.get("clustering", "")),
         global_parameters=settings,
         recycle_cleaner=RecycleCleaner(**data.get("recycle_cleaner", {})),
+        announcer_fault=parse_announcer_fault(data["announcer"]) if "announcer" in data else None,
         shares=tuple(_served_shares(effective, registry if loads_registry else {}, settings)),
         unloaded_registry_shares=()
         if loads_registry
@@ -194,3 +197,10 @@ def _served_shares(effective: Sections, registry: Sections, settings: Mapping[st
             defaults = {**settings, **{key: value for key, value in parameters.items() if key not in own}}
             inherited = {key: defaults[key] for key in _INHERITED if key in defaults}
             yield SmbShare(name, own, in_registry=name in registry, inherited_parameters=inherited)
+
+
+def parse_announcer_fault(unit_states: list[str]) -> AnnouncerFault | None:
+    """The announcer's state comes first. It starts a stopped daemon within seconds, so only a failed one counts."""
+    if unit_states[:1] != ["active"]:
+        return AnnouncerFault.STOPPED
+    return AnnouncerFault.DAEMON_FAILED if "failed" in unit_states else None

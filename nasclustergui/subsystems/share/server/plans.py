@@ -31,7 +31,7 @@ def requires_signing(state: ShareState) -> bool:
 
 
 def _signing_by_node(state: ShareState) -> set[bool]:
-    nodes = (node for node in state.clustered_nodes or state.samba_nodes if not node.error)
+    nodes = (node for node in state.clustered_nodes or state.samba_nodes if not node.error and not node.config_error)
     return {is_required(node.global_parameters.get(_SIGNING, "")) for node in nodes}
 
 
@@ -76,7 +76,7 @@ def plan_change_smb_server(
         steps=tuple(steps),
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
         undo_text=_("Restore the previous value."),
-        locked_resources=("share/smb", *(f"node/{node}/system" for node in members if announce)),
+        locked_resources=("share/smb", *(f"node/{node}/system" for node in members if announce is not None)),
         icon="settings",
         rollback_on_failure=True,
     )

@@ -10,6 +10,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.share.announcements.model import is_announced
+from nasclustergui.subsystems.share.announcements.steps import removal_steps
 from nasclustergui.subsystems.share.setup import steps
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
@@ -32,6 +34,8 @@ def join_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
 def leave_steps(facts: SmbSetupFacts, node: str) -> LifecycleSteps:
     leaving = facts.nodes.get(node)
     own_steps = tuple(steps.leave_steps(leaving)) if leaving and leaving.ctdb.private_addresses else ()
+    if own_steps and facts.share_state is not None and is_announced(facts.share_state):
+        own_steps = (*removal_steps([node]), *own_steps)
     remaining = [member for member in facts.ctdb_members if member.name != node]
     if not remaining:
         warning = Consequence(Severity.CRITICAL, _("No reachable node is left to serve the shares"))

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.share.rebuild import nodes_file_lines, restore_ste
 from nasclustergui.subsystems.share.setup.member_config import MemberConfig, adapt_files
 from tests.plans.smb_setup import CTDB, TWO_MEMBERS, changed
 from tests.support.rebuild_targets import rebuild_target
-from tests.support.shares import DOMAIN_MEMBERS, MOUNT, OFFICE, STANDALONE
+from tests.support.shares import ANNOUNCED, DOMAIN_MEMBERS, MOUNT, OFFICE, STANDALONE
 
 LINES = ("10.0.0.1", "10.0.0.3", "10.0.0.2")
 FACTS = changed(replace(TWO_MEMBERS, share_state=OFFICE), "node1", "node2", ctdb=replace(CTDB, nodes_file_lines=LINES))
@@ -73,3 +73,8 @@ def test_the_machine_uses_its_own_interfaces_and_addresses() -> None:
     assert texts == ["10.0.0.201/24 ens3", "interfaces = 10.0.0.3\nhosts allow = 10.0.0.1"]
     with pytest.raises(InvalidInput, match="no interface in the network"):
         adapt_files(files, source, replace(machine, interfaces={}))
+
+
+def test_the_machine_can_announce_the_cluster_before_it_gets_an_address() -> None:
+    titles = [step.title for step in restore_steps(replace(FACTS, share_state=ANNOUNCED), REBUILD, CONFIG).steps]
+    assert titles.index("Start and enable nascluster-announce") < titles.index("Start and enable ctdb")
