@@ -288,7 +288,7 @@ def main(action, share_json, path, *acl_jsons):
     else:
         propagation = Propagation(acls)
         propagation.walk(fd, path, expected[-1])
-        report({"counts": propagation.counts})
+        report({"counts": propagation.counts, "is_complete": True})
         if propagation.counts["failed"]:
             sys.exit(f"Files and folders that could not be changed: {propagation.counts['failed']}")
 

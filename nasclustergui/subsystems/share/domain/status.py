@@ -18,6 +18,7 @@ from nasclustergui.subsystems.share.domain.endpoints import CONNECTION_PROBE, LO
 from nasclustergui.subsystems.share.domain.faults import find_fault
 from nasclustergui.subsystems.share.domain.read import look_up_domain
 from nasclustergui.subsystems.share.domain.validation import require_domain_member
+from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.smb.endpoints import smb_port
 
@@ -52,6 +53,8 @@ class DomainStatus:
 
 def read_domain_status(nodes: Nodes, state: ShareState, job: Job) -> DomainStatus:
     if not any(map(settings.is_active_directory_member, state.nodes)):
+        if error := config_read_error(state):
+            raise error
         return DomainStatus()
     reference = require_domain_member(state)
     account = settings.computer_account(reference)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 from nasclustergui.core.command import Command, Result, check_result
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.remote.node import Node
@@ -16,7 +16,7 @@ def run_propagation(node: Node, command: Command, job: Job) -> Result:
     try:
         result = node.stream(command, progress, job)
     finally:
-        job.set_result_summary(progress.text(), dict(progress.counts))
+        job.set_result_summary(progress.summary(), {**progress.counts, "is_complete": progress.is_complete})
     return check_result(node.name, command, result)
 
 
@@ -28,6 +28,13 @@ class _PropagationProgress:
         self._job = job
         self._partial_line = b""
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
+        self.is_complete = False
+
+    def summary(self) -> str:
+        """An interrupted script goes on until its next report, which nobody receives."""
+        if self.is_complete:
+            return self.text()
+        return join_sentences(self.text(), _("It did not finish, and more may have been changed than were counted."))
 
     def text(self) -> str:
         text = _("Files and folders: {changed} changed, {unchanged} unchanged, {skipped} skipped, {failed} failed")
@@ -43,7 +50,8 @@ class _PropagationProgress:
 
     def _show(self, report: object) -> None:
         match report:
-            case {"counts": dict(counts)}:
+            case {"counts": dict(counts), **others}:
+                self.is_complete = "is_complete" in others
                 self.counts.update(counts)
                 self._job.report_progress(self.text())
             case {"skipped": str(path)}:

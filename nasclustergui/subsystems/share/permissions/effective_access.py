@@ -56,7 +56,7 @@ def effective_access(rules: ShareRules, login: ShareLogin, permissions: Permissi
     return EffectiveAccess(
         decisions={operation: evaluation.decide(operation) for operation in operations},
         groups=tuple(sorted(filter(None, map(permissions.names.get, groups)))),
-        notes=(*evaluation.traversal_notes(), *rules.notes()),
+        notes=(*evaluation.traversal_notes(), *rules.notes(login)),
     )
 
 

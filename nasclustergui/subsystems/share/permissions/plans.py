@@ -50,7 +50,7 @@ def plan_set_permissions(
         title=_("Change the permissions of {path}").format(path=printable(folder.location)),
         cluster=cluster,
         steps=tuple(steps),
-        consequences=tuple(_consequences(state, share, folder, recursive=recursive)),
+        consequences=tuple(_consequences(state, share, folder, acl, recursive=recursive)),
         undo_text=_("The earlier permissions of the contents are not saved.")
         if recursive
         else _("Undo the change in the audit log."),
@@ -117,10 +117,15 @@ def _propagation_step(node: str, storage: ShareStorage, folder: Permissions, acl
     )
 
 
-def _consequences(state: ShareState, share: SmbShare, folder: Permissions, *, recursive: bool) -> Iterator[Consequence]:
+def _consequences(
+    state: ShareState, share: SmbShare, folder: Permissions, acl: Acl, *, recursive: bool
+) -> Iterator[Consequence]:
     if recursive:
         text = _("Their owners are kept. Links, files with several hard links and recycle bins are skipped.")
         yield Consequence(Severity.CRITICAL, _("All subfolders and files lose their own permissions"), text)
+        if acl.kind is AclKind.POSIX:
+            group = printable(folder.names.get(acl.group, acl.group))
+            yield Consequence(Severity.WARN, _("All subfolders and files get the group {name}").format(name=group))
     directory = posixpath.join(share.directory, folder.path).rstrip("/")
     if others := _overlapping_names(state, share, directory):
         title = _("These shares and exports are affected too: {names}").format(names=summarize_names(others))

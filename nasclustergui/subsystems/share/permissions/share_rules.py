@@ -45,22 +45,29 @@ class ShareRules:
             raise self._unsupported("guest only")
         if not {"readonly", "worm"}.isdisjoint(self.share.vfs_modules):
             raise self._unsupported("vfs objects")
-        entries = (entry for parameter in _USER_LISTS for entry in parse_list(self._expanded(parameter)))
+        entries = (entry for parameter in _USER_LISTS for entry in self._entries(parameter))
         forced = (self._expanded("force user"), self._expanded("force group").removeprefix("+"))
         return (self.share.name, self.user_name, *forced, *entries)
 
+    def _entries(self, parameter: str) -> list[str]:
+        """Samba splits a list before it substitutes variables, so a name with spaces stays one entry."""
+        return [self._substituted(parameter, entry) for entry in parse_list(self.value(parameter))]
+
     def _expanded(self, parameter: str) -> str:
-        value = self.value(parameter).replace("%S", self.share.name).replace("%u", self.user_name)
-        if "%" in value or any(entry.lstrip("+").startswith("&") for entry in parse_list(value)):
+        return self._substituted(parameter, self.value(parameter))
+
+    def _substituted(self, parameter: str, text: str) -> str:
+        text = text.replace("%S", self.share.name).replace("%u", self.user_name)
+        if "%" in text or text.lstrip("+").startswith("&"):
             raise self._unsupported(parameter)
-        return value
+        return text
 
     def _unsupported(self, parameter: str) -> InvalidInput:
         return InvalidInput(_("Access cannot be determined with “{setting}”.").format(setting=self.setting(parameter)))
 
     def listing_reason(self, parameter: str, login: ShareLogin, user: UserIdentity) -> str:
         """Return a sentence on the entry of a user list that names the user, or ""."""
-        for entry in parse_list(self._expanded(parameter)):
+        for entry in self._entries(parameter):
             if login.listed.get(entry) in user.trustees:
                 return _("The share lists {name} in “{parameter}”.").format(name=entry, parameter=parameter)
         return ""
@@ -98,7 +105,11 @@ class ShareRules:
             return identity
         return UserIdentity(identity.name, identity.trustees | login.forced_group)
 
-    def notes(self) -> Iterator[str]:
+    def notes(self, login: ShareLogin) -> Iterator[str]:
+        entries = dict.fromkeys(entry for parameter in _USER_LISTS for entry in self._entries(parameter))
+        if unknown := [entry for entry in entries if entry not in login.listed]:
+            text = _("These entries of the share's user lists cannot be looked up now, and were ignored: {names}.")
+            yield text.format(names=", ".join(unknown))
         for parameter in filter(self.value, ("force user", "force group")):
             yield _("Files are accessed with “{setting}”.").format(setting=self.setting(parameter))
         if settings := [self.setting(parameter) for parameter in _UNEVALUATED if self.value(parameter)]:

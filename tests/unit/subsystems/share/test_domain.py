@@ -2,10 +2,12 @@
 
 from dataclasses import replace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NasError
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.domain.endpoints import LOGIN_PROBE, domain_probes
@@ -13,6 +15,7 @@ from nasclustergui.subsystems.share.domain.faults import find_fault
 from nasclustergui.subsystems.share.domain.health import membership_problems
 from nasclustergui.subsystems.share.domain.model import DomainFacts, DomainLookup
 from nasclustergui.subsystems.share.domain.plans import plan_join_domain, plan_leave_domain
+from nasclustergui.subsystems.share.domain.status import read_domain_status
 from nasclustergui.subsystems.share.domain.validation import parse_realm
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
@@ -197,3 +200,9 @@ def test_dns_check_needs_an_answer_that_proves_it(answers: list, expected: str, 
     exec(resource_text("share", "domain", "locate.py"), script)
     script["resolve"] = lambda server, _name, _record_type: answers[server]
     assert script["has_addresses"]({"dns_servers": [0, 1]}, "nas", (expected,)) is holds
+
+
+def test_unreadable_configuration_is_not_taken_for_a_standalone_server() -> None:
+    assert not read_domain_status(Mock(), UNJOINED, Job("status")).domain
+    with pytest.raises(NasError, match="cannot be read on any node"):
+        read_domain_status(Mock(), with_nodes(UNJOINED, *NODES, config_error="timed out"), Job("status"))

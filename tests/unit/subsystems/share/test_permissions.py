@@ -3,16 +3,21 @@
 import json
 import subprocess
 import sys
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from nasclustergui.core.codec import from_json_data
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import Cancelled, InvalidInput
+from nasclustergui.core.job import Job
 from nasclustergui.core.undo import undo_plan
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.commands import acl_command
+from nasclustergui.subsystems.share.permissions.driver import run_propagation
 from nasclustergui.subsystems.share.permissions.effective_access import effective_access
 from nasclustergui.subsystems.share.permissions.model import (
     POSIX_DEFAULT,
@@ -102,7 +107,39 @@ def test_script_leaves_links_and_newer_changes_alone(tmp_path: Path) -> None:
     old = from_json_data(Acl, json.loads(run("read", "").stdout)["acl"])
     new = editing.with_mode(old, "775")
     assert not run("set", "", old, new).returncode
-    assert '"changed": 1, "unchanged": 0, "skipped": 3' in run("propagate", "", new).stdout
+    assert '"changed": 1, "unchanged": 0, "skipped": 3, "failed": 0}, "is_complete"' in run("propagate", "", new).stdout
     assert [(root / name).stat().st_mode & 0o777 for name in ("soft", "hard", "own")] == [0o600, 0o600, 0o664]
     assert "is a link" in run("read", "up/share").stderr
     assert "have changed" in run("set", "", old, editing.with_mode(old, "777")).stderr
+
+
+def test_substituted_name_with_spaces_stays_one_entry() -> None:
+    rules = ShareRules(share("Office Staff", users=("@AD\\%S",)), NODE, "AD\\carol")
+    assert rules.lookup_arguments()[4:] == ("@AD\\Office Staff",)
+
+
+def test_entry_that_cannot_be_looked_up_is_named() -> None:
+    rules = ShareRules(share("sales", users=("alice",), readers=("@AD\\Interns",)), NODE, "alice")
+    login = ShareLogin(user=None, share_acl=(), listed={"alice": "user:2001"})
+    assert next(rules.notes(login)).endswith("were ignored: @AD\\Interns.")
+
+
+def test_recursive_plan_says_that_the_group_changes() -> None:
+    plan = plan_set_permissions(OFFICE, POSIX_FOLDER, POSIX_ACL, "lab", recursive=True)
+    assert plan.consequences[1].title.startswith("All subfolders and files get the group")
+
+
+@pytest.mark.parametrize("is_cancelled", [True, False])
+def test_counts_of_a_cancelled_change_are_not_presented_as_final(is_cancelled: bool) -> None:
+    def stream(_command: Command, handler, _job: Job) -> Result:
+        handler.received(b'{"counts": {"changed": 7}}\n')
+        if is_cancelled:
+            raise Cancelled
+        handler.received(b'{"counts": {"changed": 7}, "is_complete": true}\n')
+        return Result(0, "")
+
+    job = Job("propagate")
+    with suppress(Cancelled):
+        run_propagation(Mock(stream=stream), Command(("propagate",)), job)
+    assert "7 changed" in job.result_text
+    assert ("more may have been changed" in job.result_text) is is_cancelled
