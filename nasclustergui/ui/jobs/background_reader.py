@@ -83,5 +83,33 @@ class BackgroundReader(QObject, Generic[H]):
         return Poller(jobs, read, interval_ms, name=name, deadline_ms=timeout_ms, parent=owner)
 
 
+class LatestQuery(Generic[H]):
+    """Runs the queries of one widget through a `BackgroundReader`, and delivers only the answer to the latest."""
+
+    def __init__(self, reader: BackgroundReader[H], owner: QObject) -> None:
+        self._reader = reader
+        self._owner = owner
+        self._job: Job | None = None
+        self._number = 0
+
+    def start(
+        self, work: Callable[[H, Job], T], on_done: Callable[[T], object], on_failed: Callable[[NasError], object]
+    ) -> None:
+        self.cancel()
+        number = self._number
+        self._job = self._reader.read(
+            self._owner,
+            work,
+            on_done=lambda result: on_done(result) if number == self._number else None,
+            on_failed=lambda error: on_failed(error) if number == self._number else None,
+        )
+
+    def cancel(self) -> None:
+        """Cancel the running query, and drop an answer that is already on its way."""
+        self._number += 1
+        if self._job is not None:
+            self._job.cancel()
+
+
 if not TYPE_CHECKING:
     __getattr__ = deprecated_names(__name__)

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import partial
 
 from PySide6.QtCore import QSize, QTimer, Signal
 from PySide6.QtWidgets import QLineEdit
 
-from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.domain.columns import account_columns
 from nasclustergui.subsystems.share.domain.model import DomainAccount
@@ -16,6 +15,7 @@ from nasclustergui.subsystems.share.domain.read import search_accounts, search_f
 from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.dialogs.frame import DialogFrame
+from nasclustergui.ui.jobs.background_reader import LatestQuery
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, button, col, row, stretched
@@ -49,7 +49,7 @@ class DomainSearchDialog(DialogFrame):
         title = _("Search {domain}").format(domain=context.state.domain)
         super().__init__(title, "", context.profile, QSize(720, 480), parent=context.parent)
         self._state = context.state
-        self._reader = context.reader
+        self._query = LatestQuery(context.reader, self)
         self._with_groups = with_groups
         self.name = QLineEdit()
         self.table = build_table(_("Domain accounts"), account_columns())
@@ -70,6 +70,7 @@ class DomainSearchDialog(DialogFrame):
 
     def _on_text_changed(self, text: str) -> None:
         self._timer.stop()
+        self._query.cancel()
         try:
             search_filter(text)
         except InvalidInput as error:
@@ -81,17 +82,15 @@ class DomainSearchDialog(DialogFrame):
     def _search(self) -> None:
         state = self._state
         text = self.name.text()
-        show = partial(self.show_result, text)
-        self._reader.read(self, lambda manager, job: search_accounts(manager.nodes, state, text, job), show, show)
+        self._query.start(
+            lambda manager, job: search_accounts(manager.nodes, state, text, job),
+            on_done=self._show_found,
+            on_failed=lambda error: self._show([], error.message_with_hint),
+        )
 
-    def show_result(self, text: str, result: Sequence[DomainAccount] | NasError) -> None:
-        if text != self.name.text():
-            return
-        if isinstance(result, NasError):
-            self._show([], result.message_with_hint)
-        else:
-            accounts = [account for account in result if self._with_groups or not account.is_group]
-            self._show(accounts, "" if accounts else _("No user or group was found."))
+    def _show_found(self, found: Sequence[DomainAccount]) -> None:
+        accounts = [account for account in found if self._with_groups or not account.is_group]
+        self._show(accounts, "" if accounts else _("No user or group was found."))
 
     def _show(self, accounts: Sequence[DomainAccount], note: str) -> None:
         self.table.update_rows(build_rows(account_columns(), accounts, key=lambda account: account.name))

@@ -48,7 +48,9 @@ def set_permissions(session: Session, options: Namespace) -> Exit:
 
 def explain(session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
-    read = partial(read_effective_access, session.nodes, state, options.name, options.user, options.path)
+    read = partial(
+        read_effective_access, session.nodes, state, share_name=options.name, user=options.user, path=options.path
+    )
     access = run_query(session, _("Read the permissions"), read)
     if options.json:
         operations = {operation.value: asdict(decision) for operation, decision in access.decisions.items()}

@@ -6,19 +6,16 @@ import posixpath
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from PySide6.QtCore import QSize, Qt
 from PySide6.QtGui import QKeyEvent
-from PySide6.QtWidgets import QCheckBox, QComboBox, QDialog, QLineEdit
+from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.text import printable
-from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.columns import AclRow, acl_columns, acl_rows, decision_title
@@ -43,6 +40,7 @@ from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.dialogs.frame import DialogFrame
+from nasclustergui.ui.jobs.background_reader import LatestQuery
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.plans.form import message_row
 from nasclustergui.ui.tables.columns import build_rows
@@ -59,35 +57,6 @@ from nasclustergui.ui.widgets.parts import (
     side_by_side,
     stretched,
 )
-
-T = TypeVar("T")
-
-
-class _LatestQuery:
-    """Runs a dialog's queries in the background, and delivers only the answer to the latest one."""
-
-    def __init__(self, dialog: QDialog, context: ShareDialogContext) -> None:
-        self._dialog = dialog
-        self._reader = context.reader
-        self._job: Job | None = None
-        self._number = 0
-
-    def start(
-        self, work: Callable[[Nodes, Job], T], on_done: Callable[[T], None], on_failed: Callable[[NasError], None]
-    ) -> None:
-        self.cancel()
-        number = self._number
-        self._job = self._reader.read(
-            self._dialog,
-            lambda manager, job: work(manager.nodes, job),
-            on_done=lambda result: on_done(result) if number == self._number else None,
-            on_failed=lambda error: on_failed(error) if number == self._number else None,
-        )
-
-    def cancel(self) -> None:
-        self._number += 1
-        if self._job is not None:
-            self._job.cancel()
 
 
 def _editable_combo() -> QComboBox:
@@ -107,7 +76,7 @@ class PermissionsDialog(FormDialog):
         super().__init__(title, description, context.profile, QSize(900, 760), context.parent)
         self._state = context.state
         self._share = name
-        self._query = _LatestQuery(self, context)
+        self._query = LatestQuery(context.reader, self)
         self._read_error: NasError = InvalidInput(_("Reading the permissions…"))
         self.folder: Permissions | None = None
         self.acl: Acl | None = None
@@ -164,7 +133,7 @@ class PermissionsDialog(FormDialog):
         path = self.path.currentText()
         self.show_read_error(InvalidInput(_("Reading the permissions…")))
         self._query.start(
-            lambda nodes, job: read_permissions(nodes, self._state, self._share, path, job),
+            lambda manager, job: read_permissions(manager.nodes, self._state, self._share, path, job),
             on_done=self.show_folder,
             on_failed=self.show_read_error,
         )
@@ -256,7 +225,9 @@ class PermissionsDialog(FormDialog):
 
         self._editor.setEnabled(False)
         self.refresh()
-        self._query.start(lambda nodes, job: find_trustees(nodes, folder, [name], job), finish, on_failed=finish)
+        self._query.start(
+            lambda manager, job: find_trustees(manager.nodes, folder, [name], job), finish, on_failed=finish
+        )
 
     def _set_entry(self) -> None:
         self._edit_for_name(self._with_entered_entry)
@@ -300,7 +271,7 @@ class EffectiveAccessDialog(DialogFrame):
         super().__init__(title, description, context.profile, QSize(760, 560), parent=context.parent)
         self._state = context.state
         self._share = name
-        self._query = _LatestQuery(self, context)
+        self._query = LatestQuery(context.reader, self)
         self.user = _editable_combo()
         self.user.addItems([account.name for account in smb_users(context.state)])
         self.path = QLineEdit(placeholderText="/")
@@ -327,7 +298,9 @@ class EffectiveAccessDialog(DialogFrame):
         self._clear()
         self._add_note(_("Reading the permissions…"))
         self._query.start(
-            lambda nodes, job: read_effective_access(nodes, self._state, self._share, user, path, job),
+            lambda manager, job: read_effective_access(
+                manager.nodes, self._state, job, share_name=self._share, user=user, path=path
+            ),
             on_done=self.show_access,
             on_failed=self._show_error,
         )

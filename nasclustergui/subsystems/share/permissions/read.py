@@ -78,7 +78,7 @@ def find_trustees(nodes: Nodes, permissions: Permissions, names: Iterable[str], 
 
 
 def read_effective_access(
-    nodes: Nodes, state: ShareState, share_name: str, user: str, path: str, job: Job
+    nodes: Nodes, state: ShareState, job: Job, *, share_name: str, user: str, path: str
 ) -> EffectiveAccess:
     permissions = read_permissions(nodes, state, share_name, path, job)
     node = nodes[permissions.node]

@@ -35,14 +35,22 @@ def test_join_needs_a_password_and_a_check_of_the_entered_domain(window: QWidget
     assert not dialog.review_button.isEnabled()
 
 
-def test_found_group_goes_into_the_share(window: QWidget) -> None:
-    form = CreateShareDialog(DialogContext(JOINED, PROFILE, window, Mock()))
+def test_found_group_goes_into_the_share(qtbot: QtBot, window: QWidget) -> None:
+    def start_search(text: str):
+        reader.reset_mock()
+        search.name.setText(text)
+        qtbot.waitUntil(lambda: reader.read.called)
+        return reader.read.call_args.kwargs["on_done"]
+
+    reader = Mock()
+    form = CreateShareDialog(DialogContext(JOINED, PROFILE, window, reader))
     buttons = form.fields["users"].findChildren(QAbstractButton)
     next(button for button in buttons if button.text() == "Search the domain…").click()
     search = form.findChild(DomainSearchDialog)
-    search.name.setText("off")
-    search.show_result("off", [DomainAccount("@AD\\Office Staff", is_group=True)])
-    search.show_result("of", [DomainAccount("AD\\outdated", is_group=False)])
+    answer_earlier = start_search("of")
+    answer_latest = start_search("off")
+    answer_latest([DomainAccount("@AD\\Office Staff", is_group=True)])
+    answer_earlier([DomainAccount("AD\\outdated", is_group=False)])
     search.choose_button.click()
     assert form.lists["users"].lines() == ("@AD\\Office Staff",)
 
