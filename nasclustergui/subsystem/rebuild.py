@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, field, fields
 from enum import IntEnum
 from functools import cached_property
 from ipaddress import ip_address
@@ -51,7 +51,7 @@ class RebuildTarget:
         unreachable: The names of the other nodes that do not respond.
         blank_disks: The devices of the machine that the user has given up to be formatted.
         is_resumed: Whether an earlier run has started and not finished.
-        pool_uuid: See `RebuildSteps.pool_uuid`.
+        member_ids: The `RebuildSteps.member_id` of the subsystems that were read before, by subsystem ID.
     """
 
     former: NodeIdentity
@@ -60,7 +60,7 @@ class RebuildTarget:
     unreachable: tuple[str, ...] = ()
     blank_disks: tuple[str, ...] = ()
     is_resumed: bool = False
-    pool_uuid: str = ""
+    member_ids: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def is_replacement(self) -> bool:
@@ -120,7 +120,7 @@ class RebuildSteps:
         used_disks: Those of the target's `blank_disks` that the steps format. Later subsystems are not offered them.
         is_preliminary: The packages and steps only make the machine's disks readable. They run as a plan of their own,
             and then everything is read again.
-        pool_uuid: The UUID that the machine will have in the GlusterFS pool. Later subsystems find it in the target.
+        member_id: The ID under which the service will know the machine. Later subsystems find it in the target.
     """
 
     stage: RebuildStage = RebuildStage.SERVICES
@@ -132,12 +132,12 @@ class RebuildSteps:
     left_out: tuple[Problem, ...] = ()
     used_disks: tuple[str, ...] = ()
     is_preliminary: bool = False
-    pool_uuid: str = ""
+    member_id: str = ""
 
     @staticmethod
     def combine(stage: RebuildStage, parts: Sequence[RebuildSteps]) -> RebuildSteps:
         """Concatenate the parts of one subsystem."""
-        names = (field.name for field in fields(RebuildSteps) if isinstance(field.default, tuple))
+        names = (entry.name for entry in fields(RebuildSteps) if isinstance(entry.default, tuple))
         values: dict[str, Any] = {name: tuple(item for part in parts for item in getattr(part, name)) for name in names}
         return RebuildSteps(stage, **values)
 

@@ -30,7 +30,14 @@ class ProtectionTable(ActionTable):
 
     def __init__(self, reader: BackgroundReader[Session], profile: Profile) -> None:
         tree = build_table(_("Protection"), protection_columns(), flat=True, sort_by_severity=False)
-        super().__init__(reader, profile, _("Reading cluster status…"), tree, _rows, protection_actions())
+        super().__init__(
+            reader,
+            profile,
+            loading_text=_("Reading cluster status…"),
+            tree=tree,
+            rows_factory=_rows,
+            actions=protection_actions(),
+        )
         self.items: list[Protection] = []
         self._cluster_state = ClusterState(profile)
         self._snapshots = self.add_polled_query(

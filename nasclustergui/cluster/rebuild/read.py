@@ -174,7 +174,8 @@ def _read_parts(session: Session, target: RebuildTarget, job: Job) -> Iterator[R
             job.report_progress(_("Reading {service}…").format(service=subsystem.name))
             part = subsystem.read_rebuild_steps(session, target, job)
             unused_disks = tuple(disk for disk in target.blank_disks if disk not in part.used_disks)
-            target = replace(target, blank_disks=unused_disks, pool_uuid=part.pool_uuid or target.pool_uuid)
+            member_ids = {**target.member_ids, subsystem.id: part.member_id}
+            target = replace(target, blank_disks=unused_disks, member_ids=member_ids)
             yield part
         elif subsystem.has_state:
             title = _("{service} cannot be restored automatically.").format(service=subsystem.name)

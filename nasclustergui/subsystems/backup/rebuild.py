@@ -52,9 +52,10 @@ def _is_own_job(job: BackupJob, target: RebuildTarget) -> bool:
 
 def _with_replacement(job: BackupJob, target: RebuildTarget) -> BackupJob:
     """Give the machine the former node's place in the order of takeover."""
-    if not (target.is_replacement and target.pool_uuid and target.former.name in job.node_names):
+    pool_uuid = target.member_ids.get("gluster")
+    if not (target.is_replacement and pool_uuid and target.former.name in job.node_names):
         return job
-    successor = JobNode(target.machine.name, target.pool_uuid)
+    successor = JobNode(target.machine.name, pool_uuid)
     members = (successor if node.name in (target.former.name, successor.name) else node for node in job.nodes)
     return replace(job, nodes=tuple(dict.fromkeys(members)), revision=job.revision + 1)
 

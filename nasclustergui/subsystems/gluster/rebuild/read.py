@@ -71,10 +71,19 @@ def read_peer_steps(manager: GlusterManager, cluster: Cluster, target: RebuildTa
         if former and not target.is_replacement:
             uuid = former.uuid
         schedules = read_schedules(manager.pool, list(members), job)
-        facts = PeerRebuildFacts(target, state, former, machine, uuid, members, survey, schedules=schedules)
+        facts = PeerRebuildFacts(
+            target,
+            state,
+            former=former,
+            machine=machine,
+            uuid=uuid,
+            members=members,
+            survey=survey,
+            schedules=schedules,
+        )
         facts = _with_bricks(facts, cluster, job)
         steps = peer_rebuild_steps(replace(facts, outdated_paths=frozenset(_find_outdated_paths(facts, manager, job))))
-        steps = replace(steps, pool_uuid=uuid)
+        steps = replace(steps, member_id=uuid)
     return replace(steps, left_out=(*steps.left_out, *_thin_arbiter_problems(state, target)))
 
 

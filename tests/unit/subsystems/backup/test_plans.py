@@ -19,6 +19,7 @@ from nasclustergui.subsystems.backup.plans import jobs, runs
 from nasclustergui.subsystems.backup.rebuild import rebuild_steps
 from nasclustergui.subsystems.backup.schedule import with_rule
 from nasclustergui.subsystems.backup.targets import parse_target, target_address
+from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.support.backup_jobs import JOB, NO_JOBS, PROGRESS, credentials, state, with_node
 
 JOB_FILE = job_file(JOB.name)
@@ -28,7 +29,7 @@ REPLACEMENT = RebuildTarget(
     former=NodeIdentity("node1", ()),
     machine=NodeIdentity("node3", ()),
     survivors=(NodeIdentity("node2", ()),),
-    pool_uuid="uuid3",
+    member_ids={GLUSTER.id: "uuid3"},
 )
 
 
