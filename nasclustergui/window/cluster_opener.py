@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from PySide6.QtCore import QObject, QTimer
 from PySide6.QtWidgets import QApplication, QFileDialog
@@ -54,6 +54,13 @@ SHUTDOWN_TIMEOUT = 2.0  # time allowed for pending writes when the window closes
 GC_FREEZE_DELAY_MS = 4000  # after this delay, the objects loaded at startup are excluded from garbage collection
 
 
+class _Continuation(NamedTuple):
+    """What to do once the cluster of this name is open. It is dropped if another one is opened first."""
+
+    cluster: str
+    run: Callable[[Workspace], object]
+
+
 class ClusterOpener(QObject):
     """Decides what the main window shows: a cluster, a recording or the start page.
 
@@ -82,8 +89,7 @@ class ClusterOpener(QObject):
         self._prompts: ClusterPrompts | None = None
         self._host_keys: HostKeyPrompter | None = None
         self._profile_path: Path | None = None
-        self._node_to_join = ""
-        self._first_step: FirstStepRequest | None = None
+        self._continuation: _Continuation | None = None
         self._loading_toasts: list[Toast] = []
         self._garbage = GarbageCollector(self)
         self._closed = False
@@ -154,6 +160,7 @@ class ClusterOpener(QObject):
         ).open()
 
     def _return_to_start_page(self) -> None:
+        self._continuation = None
         self._close_cluster()
         self._profile_path = None
         self.show_welcome()
@@ -236,8 +243,8 @@ class ClusterOpener(QObject):
             self.main_window.close()
 
     def open_profile(self, path: Path | None, profile: Profile) -> Workspace:
-        pending_action = self.workspace.share_flow.action_after_reopening if self.workspace else ""
-        is_reopened = path == self._profile_path
+        continuation = self._continuation
+        self._continuation = None
         self._close_cluster()
         self._profile_path = path
         self._prompts = self._prompter.for_cluster(profile)
@@ -253,22 +260,19 @@ class ClusterOpener(QObject):
         self._host_keys.rebuild_requested.connect(lambda node: workspace.run_action(f"node.rebuild:{node}"))
         workspace.nodes_page.add_requested.connect(self._add_node)
         workspace.discovery_flow.profile_update_requested.connect(self.extend_profile)
+        workspace.share_flow.action_deferred.connect(partial(self._defer_action, profile.name))
         workspace.controller.plan_ended.connect(self._on_plan_ended)
         self._host_keys.start()
         workspace.start()
-        if self._node_to_join and self._node_to_join in session.nodes:
-            self.main_window.show_page("nodes")
-            workspace.run_action(f"node.join:{self._node_to_join}")
-        self._node_to_join = ""
-        if pending_action and is_reopened:
-            workspace.run_action(pending_action)
-        if self._first_step is not None and self._first_step.cluster == profile.name:
-            self._start_first_step(self._first_step, workspace)
-        self._first_step = None
+        if continuation is not None and continuation.cluster == profile.name:
+            continuation.run(workspace)
         if path is not None:
             workspace.controller.changed.connect(partial(self._record_health, path, workspace))
             self.app_features.save_to_settings(last_cluster=str(path.resolve()))
         return workspace
+
+    def _defer_action(self, cluster: str, action: str) -> None:
+        self._continuation = _Continuation(cluster, lambda workspace: workspace.run_action(action))
 
     def _record_health(self, path: Path, workspace: Workspace) -> None:
         verdict = workspace.controller.verdict
@@ -298,11 +302,16 @@ class ClusterOpener(QObject):
             jobs=self.jobs,
             window=self.main_window,
         )
-        flow.added.connect(self._on_node_added)
+        flow.added.connect(partial(self._on_node_added, self.workspace.session.profile.name))
 
-    def _on_node_added(self, path: Path, node: str) -> None:
-        self._node_to_join = node
+    def _on_node_added(self, cluster: str, path: Path, node: str) -> None:
+        self._continuation = _Continuation(cluster, partial(self._start_join, node))
         self.open_file(path)
+
+    def _start_join(self, node: str, workspace: Workspace) -> None:
+        if node in workspace.session.nodes:
+            self.main_window.show_page("nodes")
+            workspace.run_action(f"node.join:{node}")
 
     def _on_plan_ended(self, _job: Job, _plan: Plan, error: object) -> None:
         """Reopen the cluster if the plan changed the profile's nodes, or added a service to it."""
@@ -394,7 +403,7 @@ class ClusterOpener(QObject):
         dialog.open()
 
     def _on_first_step_requested(self, request: FirstStepRequest) -> None:
-        self._first_step = request
+        self._continuation = _Continuation(request.cluster, partial(self._start_first_step, request))
 
     def _start_first_step(self, request: FirstStepRequest, workspace: Workspace) -> None:
         from nasclustergui.window.setup_wizard.first_steps import FirstStepsDialog

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
+from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _
@@ -29,9 +30,11 @@ VOLUME_SHARES_ACTION = "share.list-on"
 class ShareVolumeFlow(Flow):
     """Handles "share.create-on:VOLUME" and, while there is no Shares page, "share.list-on:VOLUME".
 
-    Attributes:
-        action_after_reopening: Continues the flow after the setup has added the service to the profile.
+    Signals:
+        action_deferred: The action that continues the flow once the cluster has been reopened with its Shares page.
     """
+
+    action_deferred = Signal(str)
 
     def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
         super().__init__(window)
@@ -41,7 +44,6 @@ class ShareVolumeFlow(Flow):
         self._window = window
         self._has_page = bool(session.profile.share.nodes)
         self._volumes_by_setup_title: dict[str, str] = {}
-        self.action_after_reopening = ""
 
     def run_action(self, action: str) -> bool:
         verb, _colon, volume = action.partition(":")
@@ -87,4 +89,4 @@ class ShareVolumeFlow(Flow):
         if self._has_page:
             self.run_action(action)
         else:
-            self.action_after_reopening = action
+            self.action_deferred.emit(action)
