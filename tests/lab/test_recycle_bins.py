@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from nasclustergui.console.exit_codes import Exit
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 from tests.lab.services.shares import MOUNT_POINT
@@ -18,7 +19,7 @@ def test_bin_that_its_user_cannot_create_is_reported(cluster: Lab) -> None:
     run = CommandLine(cluster)
     folder = f"{MOUNT_POINT}/media"
     cluster.sh(1, f"mkdir -m 755 {folder} && install -d -o alice {folder}/films")
-    run("share create media files --recycle-bin --yes")
+    assert "write to .recycle-alice" in run("share create media files --recycle-bin --yes", Exit.NOT_IN_EFFECT)
     assert "cannot create or write to .recycle-alice" in run("status")
 
     cluster.sh(1, f"install -d -o alice {folder}/.recycle-alice")

@@ -109,8 +109,13 @@ def test_snapshot_that_was_deleted_while_in_use_is_reported(cluster: Lab) -> Non
     needed = devices()
     cluster.sh(1, f"{snapshot} create busy data no-timestamp && {snapshot} activate busy", timeout=WAIT_SECONDS)
     (orphan,) = devices() - needed
-    cluster.sh(1, f'cd "$(findmnt -n -o TARGET {orphan})" && {snapshot} delete busy', timeout=WAIT_SECONDS)
+    cluster.sh(1, f'systemd-run --unit=reader --working-directory="$(findmnt -n -o TARGET {orphan})" sleep 3600')
+    delete = command_line(cluster.profile_path, "gluster", "snapshot", "delete", "busy", "--yes", "--confirm", "busy")
+    result = cluster.hub(*delete, check=False, timeout=WAIT_SECONDS)
+    assert result.returncode
+    assert f"could not remove node1:{orphan}" in result.stderr
     assert wait_until(lambda: f"no longer knows {orphan}." in status(), WAIT_SECONDS, pause=5)
 
-    cluster.sh(1, f"umount {orphan} && lvremove --yes {orphan}", timeout=WAIT_SECONDS)
+    cluster.sh(1, f"systemctl stop reader && umount {orphan} && lvremove --yes {orphan}", timeout=WAIT_SECONDS)
+    change(cluster, "gluster", "snapshot", "delete", "kept", confirm="kept")
     assert "orphaned" not in status()

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Annotated
+from typing import Annotated, Any
 
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import JSON
-from nasclustergui.core.i18n import _
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.core.probes import Probe, ProbeOutcome, ProbeSite
 from nasclustergui.remote.node import Nodes
+from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystems.share.model import RESUME_COMMANDS, ShareState
 from nasclustergui.subsystems.share.parse.status import parse_status
-from nasclustergui.subsystems.share.read import query_node, read_config, read_sessions
+from nasclustergui.subsystems.share.read import READ_TIMEOUT, query_node, read_config, read_sessions
 from nasclustergui.subsystems.share.sessions.model import file_handles
 from nasclustergui.subsystems.share.users.model import AccountState
 
@@ -72,6 +75,23 @@ class ShareStored(Check[Nodes], postcondition="share-stored"):
         return _("Samba reports these parameters for the share: {parameters}.").format(
             parameters="; ".join(map(" = ".join, observed.items()))
         )
+
+
+@dataclass(frozen=True)
+class NodeProbeSucceeds(Check[Nodes], postcondition="share-probe"):
+    """The fields are those of a `Probe`."""
+
+    node: str
+    kind: str
+    arguments: Annotated[Mapping[str, Any], JSON]
+    advice: str
+
+    def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
+        probe = Probe(self.kind, step.title, self.arguments, site=ProbeSite.NODE, node=self.node)
+        (observed,) = probe_from_node(nodes[self.node], [probe], READ_TIMEOUT, job)
+        if observed.outcome is ProbeOutcome.NOT_CHECKED:
+            raise NasError(observed.detail)
+        return join_sentences(f"{observed.detail or observed.failure}.", self.advice) if observed.failure else ""
 
 
 @dataclass(frozen=True)

@@ -7,7 +7,8 @@ from typing import Annotated
 
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import LINES, flag
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.command import Command, check_result
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.stored import stored_as
@@ -15,6 +16,7 @@ from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from nasclustergui.subsystems.gluster.snapshots.read import read_bricks, read_inventory
+from nasclustergui.subsystems.gluster.thin_pools.model import ORPHAN_ADVICE
 
 
 @dataclass(frozen=True)
@@ -116,6 +118,29 @@ class SnapshotsGone(Check[Pool], postcondition="snapshots_gone"):
         inventory = read_inventory(pool, job)
         remaining = [name for name in self.snapshots if inventory.by_name(name)]
         return _("Gluster still lists {snapshots}.").format(snapshots=summarize_names(remaining)) if remaining else ""
+
+
+@dataclass(frozen=True)
+class SnapshotDevicesGone(Check[Pool], postcondition="snapshot_devices_gone"):
+    """Gluster reports a snapshot as deleted even if its logical volume was in use and could not be removed.
+
+    A node that is offline removes its own when it returns.
+    """
+
+    nodes: Annotated[tuple[str, ...], LINES]
+    storage_ids: Annotated[tuple[str, ...], LINES]
+
+    def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
+        command = Command(("find", "/dev", "-xdev", "-maxdepth", "2", "-path", "/dev/mapper/*"))
+        remaining = []
+        for node in sorted(set(self.nodes) & set(pool.nodes.online_names())):
+            devices = check_result(node, command, pool.nodes[node].run(command, job)).stdout.split()
+            for storage_id in self.storage_ids:
+                remaining += [f"{node}:{device}" for device in devices if f"-{storage_id}_" in device]
+        if not remaining:
+            return ""
+        text = _("Gluster could not remove {devices}.").format(devices=summarize_names(remaining))
+        return join_sentences(text, _(ORPHAN_ADVICE))
 
 
 @dataclass(frozen=True)

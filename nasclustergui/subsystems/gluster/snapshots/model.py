@@ -19,6 +19,7 @@ class Snapshot:
         volume: The origin volume.
         active: Whether its bricks are mounted and served.
         created_at: Unix time, None if it could not be parsed.
+        storage_id: The name of its internal volume, after which its logical volumes are named.
     """
 
     name: str
@@ -27,6 +28,7 @@ class Snapshot:
     active: bool
     created_at: float | None = None
     description: str = ""
+    storage_id: str = ""
 
 
 @dataclass(frozen=True)

@@ -2,9 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from nasclustergui.core.i18n import _
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.subsystems.gluster.snapshots.checks import SnapshotIs, SnapshotSettingIs, SnapshotsGone
+from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.snapshots.checks import (
+    SnapshotDevicesGone,
+    SnapshotIs,
+    SnapshotSettingIs,
+    SnapshotsGone,
+)
+from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
+from nasclustergui.subsystems.gluster.thin_pools.read import possibly_thin_bricks
 
 
 def snapshot_exists(name: str) -> Postcondition:
@@ -28,6 +38,15 @@ def snapshot_is_gone(name: str) -> Postcondition:
 def snapshots_are_gone(volume: str, names: list[str]) -> Postcondition:
     description = _("The snapshots of {volume} are no longer listed").format(volume=volume)
     return SnapshotsGone(tuple(names)).as_postcondition(description)
+
+
+def snapshot_devices_are_gone(volume: Volume | None, snapshots: Iterable[Snapshot]) -> list[Postcondition]:
+    """Return the postcondition, or none for a volume that is not on LVM."""
+    nodes = {brick.node for brick in possibly_thin_bricks([volume] if volume else []) if brick.node}
+    if not nodes:
+        return []
+    check = SnapshotDevicesGone(tuple(sorted(nodes)), tuple(snapshot.storage_id for snapshot in snapshots))
+    return [check.as_postcondition(_("The logical volumes are removed from the nodes that are online"), timeout=5.0)]
 
 
 def snapshot_setting_is(volume: str, option: str, value: str) -> Postcondition:

@@ -56,6 +56,7 @@ def _parse_snapshot(entry: Element) -> Snapshot:
         active=required_text(snap_volume, "status") == "Started",
         created_at=parse_timestamp(optional_text(entry, "createTime")),
         description=optional_text(entry, "description"),
+        storage_id=optional_text(snap_volume, "name"),
     )
 
 

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.units import format_percent, format_size
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.thin_pools.model import MAPPED_DEVICES, ThinPool, ThinPoolMode
+from nasclustergui.subsystems.gluster.thin_pools.model import MAPPED_DEVICES, ORPHAN_ADVICE, ThinPool, ThinPoolMode
 
 
 def usage_text(pool: ThinPool) -> str:
@@ -84,13 +84,12 @@ def pool_problem(pool: ThinPool) -> Problem | None:
 def _orphan_problem(pool: ThinPool) -> Problem:
     """Gluster reports a snapshot as deleted even if it could not remove the logical volume."""
     text = _("GlusterFS no longer knows {devices}. They use more space as the volume changes.")
-    advice = _("If you need no files from them, stop what uses them (“fuser -vm”), and run “umount” and “lvremove”.")
     return Problem(
         key=f"gluster/orphaned-snapshots/{pool.label}",
         severity=Severity.WARN,
         title=_("Thin pool {pool} holds orphaned snapshots").format(pool=pool.label),
         text=text.format(devices=summarize_names(pool.orphaned_snapshots)),
-        advice=(advice,),
+        advice=(_(ORPHAN_ADVICE),),
         action=Action("gluster.snapshots", pool.label, _("Show thin pool")),
         subject=pool.node,
         hidden_by_outage_of=pool.node,

@@ -7,7 +7,11 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from nasclustergui.core.disks import THIN_DATA_WARN_PERCENT, THIN_METADATA_WARN_PERCENT
+from nasclustergui.core.i18n import N_
 
+ORPHAN_ADVICE = N_(
+    "If you need no files from them, stop what uses them (“fuser -vm”), and run “umount” and “lvremove”."
+)
 MAPPED_DEVICES = ("/dev/mapper/", "/dev/dm-")
 AUTOMOUNT_DEVICE = "systemd-1"  # GlusterFS reports this in place of the device that is mounted over it.
 

@@ -104,8 +104,7 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
         yield _names_probe(node, share, parameter, [name])
     if path := _local_path(node, share):
         yield _access_probe(state, node, share, path)
-        if "recycle" in share.vfs_modules and has_standard_recycle_bin(share):
-            yield from _recycle_bin_probes(node, share)
+        yield from recycle_bin_probes(node, share)
         if _has_foreign_modules(share) and not share.uses_libgfapi:
             yield _vfs_probe(node, share)
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
@@ -175,7 +174,9 @@ def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str
     )
 
 
-def _recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+def recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+    if "recycle" not in share.vfs_modules or not has_standard_recycle_bin(share):
+        return
     if writers := list(writer_identities(node, share).items())[:_MAX_IDENTITIES]:
         advice = _("Create the folder .recycle-USER in {path} for each of these users, and make the user its owner.")
         yield _program_probe(

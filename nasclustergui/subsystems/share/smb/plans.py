@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -10,10 +10,12 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.checks import NodeProbeSucceeds
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
@@ -25,6 +27,7 @@ from nasclustergui.subsystems.share.smb.consequences import (
     mixed_macos_consequences,
     setting_consequences,
 )
+from nasclustergui.subsystems.share.smb.endpoints import recycle_bin_probes
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
     INTENTION_MARKS,
@@ -97,7 +100,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
         *new_share_steps(state, spec.name, spec.volume, mount),
     )
-    return Plan(
+    plan = Plan(
         title=_("Create share {name}").format(name=spec.name),
         cluster=cluster,
         steps=steps,
@@ -107,6 +110,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="plus",
     )
+    return plan.with_postconditions(*_recycle_bins_work(node, created))
 
 
 @rebuildable_from_fresh_state
@@ -134,7 +138,8 @@ def plan_edit_share(
     if any(value.endswith("\\") or "  " in value for value in parameters.values()):
         text = _("A parameter of this share has repeated spaces or a final backslash, which would not be kept.")
         raise InvalidInput(text, hint=_("Change the share with “net conf setparm”."))
-    added_modules = set(replace(share, parameters=parameters).vfs_modules) - set(share.vfs_modules)
+    edited = replace(share, parameters=parameters)
+    added_modules = set(edited.vfs_modules) - set(share.vfs_modules)
     _require_modules(state, sorted(added_modules))
     consequences = [*setting_consequences(current, spec, node), *limit.consequences]
     if spec.macos != current.macos:
@@ -153,10 +158,10 @@ def plan_edit_share(
         *limit.steps,
         *(_macos_steps(state, node) if "fruit" in added_modules else ()),
         *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
-        *(_recycle_steps(state, replace(share, parameters=parameters)) if sets_age else ()),
+        *(_recycle_steps(state, edited) if sets_age else ()),
         registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk),
     )
-    return Plan(
+    plan = Plan(
         title=_("Change share {name}").format(name=share.name),
         cluster=cluster,
         steps=steps,
@@ -166,6 +171,7 @@ def plan_edit_share(
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="pencil",
     )
+    return plan.with_postconditions(*_recycle_bins_work(node, edited)) if "recycle" in added_modules else plan
 
 
 @rebuildable_from_fresh_state
@@ -303,6 +309,12 @@ def _recycle_steps(state: ShareState, share: SmbShare) -> tuple[Step, ...]:
         text = _("Only the recycle bins that the application sets up on a mounted volume can be emptied by age.")
         raise InvalidInput(text, field="recycle_days")
     return cleaner_steps(member.name for member in require_all_members(state))
+
+
+def _recycle_bins_work(node: ShareNode, share: SmbShare) -> Iterator[Postcondition]:
+    for probe in recycle_bin_probes(node, share):
+        check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
+        yield check.as_postcondition(_("The local users can use their recycle bins"), timeout=5.0, driver=DRIVER)
 
 
 def _by_severity(*consequences: Consequence) -> tuple[Consequence, ...]:

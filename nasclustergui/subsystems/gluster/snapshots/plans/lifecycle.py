@@ -26,6 +26,7 @@ from nasclustergui.subsystems.gluster.snapshots.checks import (
 )
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory
 from nasclustergui.subsystems.gluster.snapshots.postconditions import (
+    snapshot_devices_are_gone,
     snapshot_is_active,
     snapshot_is_gone,
     snapshots_are_gone,
@@ -181,7 +182,9 @@ def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
         risk=risk,
         auto_confirmed_prompt=prompt,
     )
-    step = step.with_postconditions(snapshot_is_gone(name))
+    step = step.with_postconditions(
+        snapshot_is_gone(name), *snapshot_devices_are_gone(state.volume(volume), [snapshot])
+    )
     text = _("Files changed or deleted in {volume} since the snapshot was taken can no longer be recovered from it.")
     deleted = Consequence(Severity.CRITICAL, _("The snapshot is permanently deleted"), text.format(volume=volume))
     undo_description = _("A deleted snapshot cannot be recovered.")
@@ -216,7 +219,10 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
         risk=risk,
         auto_confirmed_prompt=prompt,
     )
-    step = step.with_postconditions(snapshots_are_gone(volume, [snapshot.name for snapshot in snapshots]))
+    step = step.with_postconditions(
+        snapshots_are_gone(volume, [snapshot.name for snapshot in snapshots]),
+        *snapshot_devices_are_gone(state.volume(volume), snapshots),
+    )
     names = ", ".join(snapshot.name for snapshot in snapshots[:8]) + (", …" if n > 8 else "")
     deleted = Consequence(
         Severity.CRITICAL, _("All snapshots of {volume} are permanently deleted").format(volume=volume), names
