@@ -54,7 +54,7 @@ def test_wrong_clock(cluster: Lab, workstation: Workstation) -> None:
 
 
 def test_full_disk(cluster: Lab, workstation: Workstation) -> None:
-    cluster.sh(2, "fallocate -l $(df -B1 --output=avail /var | tail -n 1) /var/filler")
+    cluster.sh(2, "fallocate -l $(df -B1 --output=avail /var | tail -n 1) /var/filler", timeout=600)
     try:
         assert re.search("nas2.*free", refusal(workstation, Exit.INVALID))
     finally:

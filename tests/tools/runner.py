@@ -67,9 +67,10 @@ SHORTEST_LAB_PARTS = (
     "faults_login", "lab", "incident",
 )  # fmt: skip
 # These run one at a time, because each of their emulated machines can occupy a whole processor.
-LAB_PARTS_WITH_GUESTS = frozenset(
-    {"ceph_mapping", "drbd_operations", "drbd_watching", "guests", "nfs_failover", "thin_lvm", "thin_pools"}
-)
+LAB_PARTS_WITH_GUESTS = frozenset({
+    "ceph_mapping", "drbd_operations", "drbd_watching", "file_restore_thin_lvm", "guests", "nfs_failover",
+    "power_services", "rebuild_drbd", "rebuild_thin_lvm", "restore_drbd", "thin_lvm", "thin_pools",
+})  # fmt: skip
 TIER_WORDS = {"quick": Tier.QUICK, "all": Tier.ALL}
 NOT_LONG = "not long"
 POLL_INTERVAL = 0.1  # seconds
