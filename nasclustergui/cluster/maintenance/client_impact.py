@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from nasclustergui.cluster.impact.engine import failure_effects
 from nasclustergui.core.events import Severity
@@ -15,8 +15,11 @@ from nasclustergui.session.state import ClusterState
 MAX_LISTED_EFFECTS = 4
 
 
-def client_consequence(state: ClusterState, nodes: Sequence[str]) -> Consequence:
-    """Summarize what clients would notice if the nodes went down now, one at a time."""
+def client_consequences(state: ClusterState, nodes: Sequence[str]) -> Iterator[Consequence]:
+    """Summarize what clients would notice if the nodes went down now, one at a time.
+
+    Lasting effects are named even while something blocks the maintenance, which goes ahead once that is resolved.
+    """
     found = [item for node in nodes for item in failure_effects(state, (node,))]
     # Clients do not use etcd or Consul, so their effects are listed only if something is wrong.
     effects = [
@@ -30,15 +33,17 @@ def client_consequence(state: ClusterState, nodes: Sequence[str]) -> Consequence
         title = (
             _("The effect on clients is unknown") if is_unknown else _("Taking a node down now would stop a service")
         )
-        return Consequence(Severity.UNKNOWN, title, _("No node is taken down until this is resolved."))
+        yield Consequence(Severity.UNKNOWN, title, _("No node is taken down until this is resolved."))
+        effects = [effect for effect in effects if effect.harm is Harm.DEGRADED]
     listed = list({effect.title: effect for effect in effects}.values())[:MAX_LISTED_EFFECTS]
     sentences = [sentence for effect in listed for sentence in (effect.title, effect.text)]
     direct = _("Clients that are connected to the node itself, for example over SMB or NFS, can be interrupted.")
     while_down = _("While a node is down: {effects}").format(effects=join_sentences(*dict.fromkeys(sentences)))
     text = join_sentences(while_down if listed else "", direct)
     if any(effect.harm is Harm.DEGRADED and not effect.temporary for effect in effects):
-        return Consequence(Severity.WARN, _("Some clients are affected while a node is down"), text)
-    return Consequence(Severity.OK, _("Volumes and services stay available to clients"), text)
+        yield Consequence(Severity.WARN, _("Some clients are affected while a node is down"), text)
+    elif worst < Harm.UNKNOWN:
+        yield Consequence(Severity.OK, _("Volumes and services stay available to clients"), text)
 
 
 def _switchover_effect(avoided: FailureEffect) -> FailureEffect:

@@ -16,7 +16,7 @@ from enum import StrEnum
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.cluster.maintenance.checks import MayGoDown, NewestKernelRuns, UpdatesInstalled
-from nasclustergui.cluster.maintenance.client_impact import client_consequence
+from nasclustergui.cluster.maintenance.client_impact import client_consequences
 from nasclustergui.cluster.maintenance.driver import DRIVER, REBOOT_COMMAND
 from nasclustergui.cluster.maintenance.model import (
     MaintenanceFacts,
@@ -397,7 +397,7 @@ def _consequences(
         decide_reboot(facts.state, (node,), LockStatus(), checked, after_switchover=bool(switchover.steps))
         for node, switchover in switchovers.items()
     ]
-    yield client_consequence(facts.state, nodes)
+    yield from client_consequences(facts.state, nodes)
     for switchover in switchovers.values():
         yield from switchover.consequences
     for decision in sorted(decisions, key=lambda decision: -decision.answer):

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
+from nasclustergui.cluster.maintenance import client_impact
 from nasclustergui.cluster.maintenance.driver import (
     MaintenanceDriver,
     PersistentCondition,
@@ -92,6 +93,19 @@ def test_plan_shows_the_current_reboot_decisions() -> None:
         (Severity.UNKNOWN, "Taking a node down now would stop a service"),
         (Severity.WARN, "Reboot check for node1: NO"), (Severity.OK, "Reboot check for node3: GO"),
     ]  # fmt: skip
+
+
+def test_end_of_an_obstacle_brings_no_new_warning(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A new warning would outdate a plan that was meant to wait for just this."""
+    effects = [
+        SubsystemEffect("share", FailureEffect(Harm.DEGRADED, "10.0.0.9 would move to another node")),
+        SubsystemEffect("share", FailureEffect(Harm.UNKNOWN, "CTDB is in recovery", temporary=True)),
+    ]
+    monkeypatch.setattr(client_impact, "failure_effects", lambda *_arguments: effects)
+    obstacle, warning = client_impact.client_consequences(STATE, ["node1"])
+    assert (obstacle.severity, warning.severity) == (Severity.UNKNOWN, Severity.WARN)
+    effects.pop()
+    assert list(client_impact.client_consequences(STATE, ["node1"])) == [warning]
 
 
 @pytest.mark.parametrize("work", [REBOOT, MaintenanceWork(upgrade=True)])
