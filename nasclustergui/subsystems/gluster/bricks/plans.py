@@ -30,6 +30,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 )
 from nasclustergui.subsystems.gluster.postconditions import lacks_bricks, no_removal
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
+from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 
 
 class RemovalAction(StrEnum):
@@ -64,7 +65,7 @@ def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState,
     bricks = _in_volume_order(volume, bricks)
     node = pick_command_node(state)
     consequences = _removal_consequences(volume, set_indices, bricks, state)
-    steps = [removal_step(volume, bricks, node, action) for action in (RemovalAction.START, RemovalAction.COMMIT)]
+    steps = _migrate_and_commit_steps(volume, bricks, node)
     return _removal_plan(
         volume, cluster, title=_("Remove bricks from {volume}"), steps=steps, consequences=consequences
     )
@@ -77,7 +78,7 @@ def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterStat
     return replace(
         full_plan,
         title=_("Migrate files from bricks of {volume}").format(volume=volume.name),
-        steps=full_plan.steps[:1],
+        steps=full_plan.steps[:-1],
     )
 
 
@@ -119,10 +120,7 @@ def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Pla
     bricks = _in_volume_order(volume, task.bricks)
     set_indices = _validate_removal(volume, bricks, state, is_retry=True)
     consequences = (_status_consequence(task), *_removal_consequences(volume, set_indices, bricks, state))
-    steps = [
-        removal_step(volume, bricks, node, action)
-        for action in (RemovalAction.STOP, RemovalAction.START, RemovalAction.COMMIT)
-    ]
+    steps = [removal_step(volume, bricks, node, RemovalAction.STOP), *_migrate_and_commit_steps(volume, bricks, node)]
     return _removal_plan(
         volume, cluster, title=_("Retry removing bricks from {volume}"), steps=steps, consequences=consequences
     )
@@ -245,6 +243,19 @@ def removal_step(
     return step.with_postconditions(lacks_bricks(volume.name, bricks, set_size=replica))
 
 
+def _migrate_and_commit_steps(volume: Volume, bricks: Sequence[str], node: str) -> list[Step]:
+    return [
+        *(safeguard_steps(volume, node) if _leaves_several_sets(volume, bricks) else ()),
+        removal_step(volume, bricks, node, RemovalAction.START),
+        removal_step(volume, bricks, node, RemovalAction.COMMIT),
+    ]
+
+
+def _leaves_several_sets(volume: Volume, bricks: Sequence[str]) -> bool:
+    """With one set left, the nodes cannot disagree about where a file belongs."""
+    return len(volume.bricks) - len(bricks) > volume.set_size
+
+
 def _removal_plan(
     volume: Volume, cluster: str, title: str, steps: Sequence[Step], consequences: tuple[Consequence, ...]
 ) -> Plan:
@@ -353,6 +364,7 @@ def _removal_consequences(
         *_unknown_status_consequences(volume),
         *_space_consequences(space),
         *_pending_heal_consequences(volume, set_indices),
+        *(safeguard_consequences(volume) if _leaves_several_sets(volume, bricks) else ()),
     ]
     text = _("The files remain readable and writable. Brick and network load is higher until the migration ends.")
     if files is not None and space.needed_bytes is not None:

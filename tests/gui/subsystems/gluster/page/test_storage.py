@@ -113,7 +113,11 @@ def test_deleting_selected_volume_selects_another_or_none(page: StoragePage) -> 
         ("archive", VolumeAction.STOP, ["volume stop archive"]),
         ("archive", VolumeAction.DELETE, ["volume stop archive", "volume delete archive"]),
         ("scratch", VolumeAction.DELETE, ["volume delete scratch"]),
-        ("data", VolumeAction.REBALANCE, ["volume rebalance data start"]),
+        (
+            "data",
+            VolumeAction.REBALANCE,
+            ["volume set data cluster.lookup-optimize off", "volume rebalance data start"],
+        ),
         ("data", VolumeAction.FIX_LAYOUT, ["volume rebalance data fix-layout start"]),
         ("media", VolumeAction.REBALANCE_STOP, ["volume rebalance media stop"]),
         ("vm-images", VolumeAction.HEAL, ["volume heal vm-images"]),

@@ -365,6 +365,7 @@ def test_add_bricks_adds_complete_sets_and_rebalances(page: StoragePage) -> None
     adding.accept()
     assert [str(step.command).split("--xml ")[1] for step in plans[0].steps] == [
         "volume add-brick data node4:/bricks/sdc/data node5:/bricks/sdc/data node6:/bricks/sdc/data",
+        "volume set data cluster.lookup-optimize off",
         "volume rebalance data start",
     ]
 

@@ -200,7 +200,7 @@ def test_offered_removal_actions_can_be_planned(found: Volume, finish: bool, ret
 def test_retry_stops_starts_and_commits() -> None:
     found = with_removal(DISTRIBUTED, TaskState.FAILED)
     assert [line.rsplit(" ", 1)[1] for line in command_lines(plan_retry_removal(found, state(found), "lab"))] == [
-        *("stop", "start", "commit")
+        *("stop", "off", "start", "commit")
     ]
 
 

@@ -295,17 +295,22 @@ def test_monitoring_changes_nothing() -> None:
 
 def test_orphan_is_terminated_on_its_node_before_new_start() -> None:
     plan = checked(plan_terminate_orphans(DISTRIBUTED, ("node2",), state(DISTRIBUTED), "lab"))
-    assert [step.node for step in plan.steps] == ["node2", "node1"]
+    assert [step.node for step in plan.steps] == ["node2", "node1", "node1"]
     assert plan.risk is Risk.CAUTION
     assert "rebalance_left_over" in plan.steps[0].precondition
-    assert str(plan.steps[1].command).endswith("volume rebalance data start")
+    assert str(plan.steps[-1].command).endswith("volume rebalance data start")
     with pytest.raises(InvalidInput):
         plan_terminate_orphans(DISTRIBUTED, (), state(DISTRIBUTED), "lab")
 
 
 def test_waiting_precedes_new_start() -> None:
     plan = checked(plan_wait_for_orphans(DISTRIBUTED, ("node2", "node3"), state(DISTRIBUTED), "lab"))
-    assert [step.background_task for step in plan.steps] == ["rebalance_left_over", "rebalance_left_over", "rebalance"]
+    assert [step.background_task for step in plan.steps] == [
+        "rebalance_left_over",
+        "rebalance_left_over",
+        "",
+        "rebalance",
+    ]
     assert plan.risk is Risk.SAFE
 
 

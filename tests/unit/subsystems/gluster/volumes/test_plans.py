@@ -166,10 +166,11 @@ def test_add_brick_requires_complete_sets_and_rebalances() -> None:
     plan = plans.plan_add_brick(two, bricks, state(two), "lab")
     assert checked_commands(plan) == [
         "volume add-brick data node1:/bricks/d9/x node2:/bricks/d9/x",
+        "volume set data cluster.lookup-optimize off",
         "volume rebalance data start",
     ]
-    assert plan.steps[1].background_task == "rebalance"
-    assert str(plan.steps[1].undo_command) == OPTIONS + "volume rebalance data stop"
+    assert plan.steps[-1].background_task == "rebalance"
+    assert str(plan.steps[-1].undo_command) == OPTIONS + "volume rebalance data stop"
     assert any("100.0" in m.title for m in plan.consequences)
     alone = plans.plan_add_brick(two, bricks, state(two), "lab", rebalance=False)
     assert len(alone.steps) == 1
@@ -188,8 +189,8 @@ def test_add_brick_to_stopped_volume_skips_rebalance() -> None:
 def test_rebalance() -> None:
     spread = volume(VolumeType.DISTRIBUTE)
     plan = plans.plan_rebalance(spread, state(), "lab")
-    assert checked_commands(plan) == ["volume rebalance data start"]
-    assert plan.steps[0].precondition == "volume_started no_task no_rebalance_left_over"
+    assert checked_commands(plan) == ["volume set data cluster.lookup-optimize off", "volume rebalance data start"]
+    assert plan.steps[-1].precondition == "volume_started no_task no_rebalance_left_over"
     assert plan.risk is Risk.SAFE
     assert checked_commands(plans.plan_rebalance(spread, state(), "lab", fix_layout=True)) == [
         "volume rebalance data fix-layout start"
