@@ -65,6 +65,10 @@ def can_enter(deadline: Deadline, path: str, user: list[int]) -> None:
         raise ProbeFailure(DENIED, f"User {user[0]} cannot enter {path} ({permissions(path)})")
 
 
+def can_list(deadline: Deadline, path: str) -> None:
+    os.listdir(path)
+
+
 def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]]) -> None:
     """Check that each user who can delete files can use a recycle bin. Otherwise Samba deletes them without an error.
 

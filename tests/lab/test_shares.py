@@ -377,6 +377,16 @@ def test_scheduled_snapshot_is_a_previous_version(cluster: Lab, run: CommandLine
     version = "@GMT-2026.01.31-02.00.00"
     assert wait_until(lambda: version in smb(cluster, "history", "allinfo report"), 60, pause=2)
     assert Path("/etc/debian_version").read_text() in smb(cluster, "history", f"get {version}/report -")
+    assert "snapshot directory" not in run("status")
+
+    unit = "nascluster-mount@files.snapshots.service"
+    cluster.exec(2, "sed", "-i", "s/--xlator-option=[^ ]*//", f"/etc/systemd/system/{unit}")  # As earlier releases did.
+    cluster.sh(2, f"systemctl daemon-reload && systemctl restart {unit}")
+    assert "snapshot directory of SMB share history" in run("status")
+    cluster.exec(2, "systemctl", "stop", unit)
+    run("share edit history --no-previous-versions --yes")
+    run("share edit history --previous-versions --yes")
+    assert wait_until(lambda: version in smb(cluster, "history", "allinfo report"), 60, pause=2)
 
 
 @pytest.mark.long

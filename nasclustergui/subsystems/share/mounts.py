@@ -21,8 +21,11 @@ LOCK_DIRECTORY = ".ctdb"  # In the root of the volume that has CTDB's cluster lo
 _UNIT_DIRECTORY = "/etc/systemd/system"
 _SNAPSHOT_SUFFIX = ".snapshots"  # The name of a volume cannot contain a dot.
 # Over TCP, a client leaves for the other peers when its glusterd stops, and never returns. `mount` cannot use a socket.
-# The transport must follow the server, which resets it.
-_CLIENT = "glusterfs --process-name fuse --volfile-server=/run/glusterd.socket --volfile-server-transport=unix"
+# The transport must follow the server, which resets it. The client would take the socket's path for snapd's host name.
+_CLIENT = (
+    "glusterfs --process-name fuse --volfile-server=/run/glusterd.socket --volfile-server-transport=unix "
+    "--xlator-option=*-snapd-client.remote-host=localhost"
+)
 # Unlike an entry in /etc/fstab, a service keeps trying. After a power cut, the bricks are not online at first.
 _UNIT = f"""\
 [Unit]

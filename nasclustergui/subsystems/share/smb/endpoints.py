@@ -13,6 +13,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
 from nasclustergui.subsystems.share.domain.endpoints import domain_probes
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
@@ -109,6 +110,9 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
             yield _vfs_probe(node, share)
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
         yield _unmounted_directory_probe(node, share)
+    volume = state.volumes.get(share.volume)
+    if volume and volume.serves_snapshots and node.is_on_mounted_volume(share.parameter_value("shadow:snapdir")):
+        yield from previous_versions_probes(node, share)
     yield from _preexec_probes(node, share)
 
 
@@ -187,6 +191,25 @@ def recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
             is_advisory=True,
             explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
             advice=advice.format(path=share.path),
+        )
+
+
+def previous_versions_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+    mount = snapshot_mount_name(share.volume)
+    path = share.parameter_value("shadow:snapdir")
+    if "shadow_copy2" in share.vfs_modules and path.startswith(f"{mount_point(mount)}/"):
+        advice = _(
+            "Check the volume's snapshot daemon. If it runs, stop {unit} on every node, "
+            "and turn the share's previous versions off and on again."
+        )
+        yield _program_probe(
+            "shares.can_list",
+            _("The snapshot directory of SMB share {name}").format(name=share.name),
+            {"path": path},
+            node=node.name,
+            is_advisory=True,
+            explained_by=(*_fault_causes(node, share), *volume_causes(share.volume)),
+            advice=advice.format(unit=mount_unit(mount)),
         )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -27,7 +27,7 @@ from nasclustergui.subsystems.share.smb.consequences import (
     mixed_macos_consequences,
     setting_consequences,
 )
-from nasclustergui.subsystems.share.smb.endpoints import recycle_bin_probes
+from nasclustergui.subsystems.share.smb.endpoints import previous_versions_probes, recycle_bin_probes
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
     INTENTION_MARKS,
@@ -110,7 +110,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="plus",
     )
-    return plan.with_postconditions(*_recycle_bins_work(node, created))
+    return plan.with_postconditions(*_modules_work(node, created, created.vfs_modules))
 
 
 @rebuildable_from_fresh_state
@@ -171,7 +171,7 @@ def plan_edit_share(
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="pencil",
     )
-    return plan.with_postconditions(*_recycle_bins_work(node, edited)) if "recycle" in added_modules else plan
+    return plan.with_postconditions(*_modules_work(node, edited, added_modules))
 
 
 @rebuildable_from_fresh_state
@@ -311,10 +311,15 @@ def _recycle_steps(state: ShareState, share: SmbShare) -> tuple[Step, ...]:
     return cleaner_steps(member.name for member in require_all_members(state))
 
 
-def _recycle_bins_work(node: ShareNode, share: SmbShare) -> Iterator[Postcondition]:
-    for probe in recycle_bin_probes(node, share):
-        check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
-        yield check.as_postcondition(_("The local users can use their recycle bins"), timeout=5.0, driver=DRIVER)
+def _modules_work(node: ShareNode, share: SmbShare, modules: Collection[str]) -> Iterator[Postcondition]:
+    """Verify those of these VFS modules that fail without an error for the client."""
+    for module, probes, description in (
+        ("recycle", recycle_bin_probes, _("The local users can use their recycle bins")),
+        ("shadow_copy2", previous_versions_probes, _("The share's snapshot directory can be read")),
+    ):
+        for probe in probes(node, share) if module in modules else ():
+            check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
+            yield check.as_postcondition(description, driver=DRIVER)
 
 
 def _by_severity(*consequences: Consequence) -> tuple[Consequence, ...]:
