@@ -29,7 +29,7 @@ def workstation(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Works
 def test_one_node_moves_while_clients_write(cluster: Lab, workstation: Workstation) -> None:
     change = ("node", "change-address", "node3=10.77.0.23")
     address = wait_for_floating_address(cluster, 1)
-    assert "does not have the host key" in refusal(workstation, "node", "change-address", f"node3={address}")
+    assert "has the host key of node1" in refusal(workstation, "node", "change-address", f"node3={address}")
     with writing_through_mount(cluster, "data", BRICK), WritingClient(cluster, address) as client:
         client.wait_for_writes(2)
         cluster.change_address(3, "10.77.0.23")
