@@ -60,7 +60,7 @@ def form_after_test(qtbot: QtBot, jobs: JobRunner, window: QWidget, *machines: D
     dialog = ProfileDialog(jobs, tester, profile=PROFILE, parent=window)
     dialog.open()
     dialog.test_connection()
-    qtbot.waitUntil(dialog.test_dialog.retry_button.isVisible)
+    qtbot.waitUntil(lambda: not dialog.test_dialog.runner.running and dialog.test_dialog.retry_button.isVisible())
     return dialog
 
 
