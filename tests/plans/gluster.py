@@ -203,6 +203,8 @@ def _snapshots() -> Iterator[Plan]:
     yield snapshots.plan_clone(snapshot, "copy", inventory, POOL, CLUSTER)
     yield snapshots.plan_delete(snapshot, POOL, CLUSTER)
     yield snapshots.plan_delete_all("data", inventory, POOL, CLUSTER)
+    on_lvm = state(with_bricks(DATA, {"device": "/dev/mapper/vg-brick"}))
+    yield snapshots.plan_delete(replace(snapshot, storage_id="a" * 32), on_lvm, CLUSTER)
     yield snapshots.plan_restore(snapshot, inventory, POOL, CLUSTER, backup_snapshot_name="before")
     yield snapshots.plan_config(
         "", snapshots.SnapshotConfigSpec(hard_limit=10, auto_delete=True), inventory, POOL, CLUSTER
