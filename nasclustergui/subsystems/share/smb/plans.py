@@ -110,7 +110,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="plus",
     )
-    return plan.with_postconditions(*_modules_work(node, created, created.vfs_modules))
+    return plan.with_postconditions(*_module_postconditions(node, created, created.vfs_modules))
 
 
 @rebuildable_from_fresh_state
@@ -171,7 +171,7 @@ def plan_edit_share(
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="pencil",
     )
-    return plan.with_postconditions(*_modules_work(node, edited, added_modules))
+    return plan.with_postconditions(*_module_postconditions(node, edited, added_modules))
 
 
 @rebuildable_from_fresh_state
@@ -311,8 +311,8 @@ def _recycle_steps(state: ShareState, share: SmbShare) -> tuple[Step, ...]:
     return cleaner_steps(member.name for member in require_all_members(state))
 
 
-def _modules_work(node: ShareNode, share: SmbShare, modules: Collection[str]) -> Iterator[Postcondition]:
-    """Verify those of these VFS modules that fail without an error for the client."""
+def _module_postconditions(node: ShareNode, share: SmbShare, modules: Collection[str]) -> Iterator[Postcondition]:
+    """Yield checks for the VFS modules whose failure clients would not notice."""
     for module, probes, description in (
         ("recycle", recycle_bin_probes, _("The local users can use their recycle bins")),
         ("shadow_copy2", previous_versions_probes, _("The share's snapshot directory can be read")),
