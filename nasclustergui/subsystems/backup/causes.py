@@ -70,6 +70,10 @@ _CAUSES = {
     ),
     "node-lost": (N_("A node was lost during the run"), _RUN_AGAIN),
     "interrupted": (N_("The run was interrupted"), _RUN_AGAIN),
+    "stalled": (
+        N_("restic made no progress for an hour"),
+        N_("Check that the target has free space, and that it and the volumes respond."),
+    ),
     "already-running": (N_("The job was already running"), _RUN_AGAIN),
     "no-good-backup": (N_("There is no good backup"), N_("Back up first.")),
     "restore-mismatch": (N_("A restored file differs from its backup"), _NEW_REPOSITORY),

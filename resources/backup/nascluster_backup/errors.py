@@ -35,6 +35,7 @@ class Cause(Enum):
     DAMAGED_LOCK = "damaged-lock"
     NODE_LOST = "node-lost"
     INTERRUPTED = "interrupted"
+    STALLED = "stalled"
     ALREADY_RUNNING = "already-running"
     NO_GOOD_BACKUP = "no-good-backup"
     RESTORE_MISMATCH = "restore-mismatch"

@@ -12,7 +12,7 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Any, NoReturn
 
@@ -22,14 +22,15 @@ from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.file_errors import unreadable_files
 from nascluster_backup.job import Job
 from nascluster_backup.target import open_target
+from nascluster_backup.watchdog import Watchdog
 
 _EXIT_UNREADABLE_FILES = 3
-_STOP_SECONDS = 20
-_QUERY_SECONDS = 600
 _QUERY_RETRIES = 3
 _SSH_SECONDS = 60
 # restic would retry these for up to 15 minutes.
 _PERMANENT_CAUSES = (Cause.TARGET_FULL, Cause.TARGET_DENIED, Cause.TARGET_UNTRUSTED)
+_FAILED_UPLOAD = re.compile(r"Save\(<data/\w+>\) failed")  # after the last attempt
+_PROGRESS_COUNTERS = ("total_files", "files_done", "bytes_done")
 
 
 def parse_message(line: bytes) -> dict[str, Any]:
@@ -44,9 +45,10 @@ def parse_message(line: bytes) -> dict[str, Any]:
 class ErrorReader(threading.Thread):
     """Collect restic's error messages, and stop it when retrying is pointless."""
 
-    def __init__(self, process: subprocess.Popen[bytes], *, is_query: bool) -> None:
+    def __init__(self, process: subprocess.Popen[bytes], watchdog: Watchdog, *, is_query: bool) -> None:
         super().__init__(daemon=True)
         self._process = process
+        self._watchdog = watchdog
         self._is_query = is_query
         self.lines: deque[str] = deque(maxlen=200)
         self.file_errors: list[dict[str, Any]] = []
@@ -65,8 +67,8 @@ class ErrorReader(threading.Thread):
                 continue
             if "retrying after" in line and (self._is_query or find_cause(line) in _PERMANENT_CAUSES):
                 retries += 1
-                if retries == _QUERY_RETRIES:
-                    self._process.send_signal(signal.SIGINT)
+            if retries == _QUERY_RETRIES or _FAILED_UPLOAD.search(line):
+                self._watchdog.stop_restic()
 
 
 class Restic:
@@ -79,6 +81,8 @@ class Restic:
         self.cache.mkdir(mode=0o700, parents=True, exist_ok=True)
         self._secrets = [secret for secret in (*target.secrets, job.secret("password")) if secret]
         self._ssh_command = target.ssh_command
+        self._disk = target.mount_point
+        self._progress: list[object] = []
         self._argv = [program, "--cache-dir", str(self.cache / "restic"), *target.options]
         if job.upload_limit_kib:
             self._argv.append(f"--limit-upload={job.upload_limit_kib}")
@@ -107,7 +111,9 @@ class Restic:
         """Run a command that prints one JSON object per line."""
         with self.open("--json", *arguments, cwd=cwd) as output:
             for line in output:
-                on_message(parse_message(line))
+                message = parse_message(line)
+                self._progress = [message.get(name) for name in _PROGRESS_COUNTERS]
+                on_message(message)
 
     @contextmanager
     def open(
@@ -124,19 +130,20 @@ class Restic:
             start_new_session=True,
         ) as process:
             assert process.stdout is not None
-            errors = ErrorReader(process, is_query=is_query)
+            watchdog = Watchdog(process, is_query=is_query, disk=self._disk, progress=lambda: self._progress)
+            errors = ErrorReader(process, watchdog, is_query=is_query)
+            watchdog.start()
             errors.start()
-            time_limit = threading.Timer(_QUERY_SECONDS, _time_out, (process, errors))
             try:
-                if is_query:
-                    time_limit.start()
                 yield process.stdout
                 process.wait()
             finally:
-                time_limit.cancel()
-                _stop(process)
+                watchdog.stop_restic()
+                watchdog.join()
                 errors.join()
-        self._check_exit(process.returncode, errors, default_cause)
+        if process.returncode < 0:
+            default_cause = Cause.INTERRUPTED
+        self._check_exit(process.returncode, errors, watchdog.cause or default_cause)
 
     def _check_exit(self, code: int, errors: ErrorReader, default_cause: Cause) -> None:
         if code == 0 or (code == _EXIT_UNREADABLE_FILES and errors.file_errors):
@@ -146,7 +153,7 @@ class Restic:
         messages = condense(errors.lines) or f"restic exited with {code}"
         if "unable to start the sftp session" in messages and "subprocess ssh:" not in messages:
             messages = f"{_ssh_error(self._ssh_command)}\n{messages}".strip()
-        cause = find_cause(messages, default=Cause.INTERRUPTED if code < 0 else default_cause)
+        cause = find_cause(messages, default=default_cause)
         for secret in self._secrets:
             messages = messages.replace(secret, "***")
         raise BackupError(cause, re.sub(r"://[^/\s]*@", "://", messages))
@@ -161,16 +168,3 @@ def _ssh_error(command: tuple[str, ...]) -> str:
     except (OSError, subprocess.TimeoutExpired):
         return ""
     return condense(result.stderr.decode("utf-8", "replace").splitlines())
-
-
-def _time_out(process: subprocess.Popen[bytes], errors: ErrorReader) -> None:
-    errors.lines.append("The connection timed out.")
-    process.kill()
-
-
-def _stop(process: subprocess.Popen[bytes]) -> None:
-    """End restic if it still runs. Version 0.14 removes its lock only on SIGINT."""
-    process.send_signal(signal.SIGINT)
-    with suppress(subprocess.TimeoutExpired):
-        process.wait(_STOP_SECONDS)
-    process.kill()

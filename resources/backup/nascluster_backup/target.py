@@ -32,6 +32,7 @@ class Target:
     environment: dict[str, str] = field(default_factory=dict)
     secrets: tuple[str, ...] = ()
     ssh_command: tuple[str, ...] = ()
+    mount_point: Path | None = None
 
 
 def open_target(job: Job) -> Target:
@@ -59,7 +60,7 @@ def _mount_disk(job: Job) -> Target:
     repository = (mount_point / path).resolve()
     if not repository.is_relative_to(mount_point):
         raise ValueError(f"{path} is a link that leaves the disk")
-    return Target(str(repository))
+    return Target(str(repository), mount_point=mount_point)
 
 
 def _file_system_uuid(directory: str) -> str:

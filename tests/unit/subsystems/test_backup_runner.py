@@ -1,9 +1,12 @@
 """The decisions of the program that runs backups on the nodes."""
 
+import itertools
 import random
+import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -13,7 +16,7 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
     patch.setattr(sys, "dont_write_bytecode", True)
-    from nascluster_backup import etcd_snapshot, gluster, restic, system
+    from nascluster_backup import etcd_snapshot, gluster, restic, system, watchdog
     from nascluster_backup.changes import Changes, is_unusual
     from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
     from nascluster_backup.diagnosis import condense, find_cause
@@ -189,17 +192,64 @@ def test_invalid_job_is_refused(fields: dict, message: str) -> None:
         parse_job("nightly", DEFINITION | fields)
 
 
-def test_cause_is_found_if_the_restic_stand_in_loses_the_message_of_ssh(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    program = tmp_path / "restic"
-    program.write_text("#!/bin/sh\necho 'Fatal: unable to start the sftp session, error: EOF' >&2\nexit 1\n")
-    program.chmod(0o755)
-    ssh = ("/bin/sh", "-c", "echo 'Host key verification failed.' >&2")
+@pytest.fixture
+def restic_stand_in(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    def create(script: str, **target_fields) -> restic.Restic:
+        program = tmp_path / "restic"
+        program.write_text(f"#!/bin/sh\n{script}\n")
+        program.chmod(0o755)
+        monkeypatch.setattr(restic, "open_target", lambda _job: Target("repository", **target_fields))
+        return restic.Restic(JOB)
+
     monkeypatch.setitem(system.ENVIRONMENT, "PATH", str(tmp_path))
     monkeypatch.setattr(system, "CACHE", tmp_path)
     monkeypatch.setattr(type(JOB), "secret", lambda _job, _name: "")
-    monkeypatch.setattr(restic, "open_target", lambda _job: Target("sftp:target:/backups", ssh_command=ssh))
+    monkeypatch.setattr(watchdog, "_POLL_SECONDS", 0.01)
+    monkeypatch.setattr(watchdog, "_STOP_SECONDS", 0.01)
+    return create
+
+
+def cause_of_failure(program: restic.Restic) -> str:
     with pytest.raises(BackupError) as raised:
-        restic.Restic(JOB).query("snapshots")
-    assert raised.value.cause.value == "target-untrusted"
+        program.query("snapshots")
+    return raised.value.cause.value
+
+
+def test_cause_is_found_if_the_restic_stand_in_loses_the_message_of_ssh(restic_stand_in) -> None:
+    script = "echo 'Fatal: unable to start the sftp session, error: EOF' >&2; exit 1"
+    ssh = ("/bin/sh", "-c", "echo 'Host key verification failed.' >&2")
+    assert cause_of_failure(restic_stand_in(script, ssh_command=ssh)) == "target-untrusted"
+
+
+def test_restic_stand_in_that_hangs_after_a_failed_upload_is_stopped(restic_stand_in) -> None:
+    script = "trap '' INT; echo 'Save(<data/8a>) failed: no space left on device' >&2; exec /bin/sleep 100"
+    assert cause_of_failure(restic_stand_in(script)) == "target-full"
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
+@pytest.mark.parametrize(
+    ("limit", "free_bytes", "cause"),
+    [
+        ("_STALL_SECONDS", 5 << 20, "target-full"),
+        ("_STALL_SECONDS", 5 << 30, "stalled"),
+        ("_QUERY_SECONDS", 5 << 30, "target-unreachable"),
+    ],
+)
+def test_restic_stand_in_that_hangs_silently_is_stopped(
+    restic_stand_in, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, limit: str, free_bytes: int, cause: str
+) -> None:
+    monkeypatch.setattr(watchdog, limit, 0)
+    monkeypatch.setattr(watchdog, "_FULL_DISK_STALL_SECONDS", 0)
+    monkeypatch.setattr(watchdog.shutil, "disk_usage", lambda _path: SimpleNamespace(free=free_bytes))
+    assert cause_of_failure(restic_stand_in("exec /bin/sleep 100", mount_point=tmp_path)) == cause
+
+
+def test_process_whose_counters_advance_is_not_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watchdog, "_POLL_SECONDS", 0.01)
+    monkeypatch.setattr(watchdog, "_STALL_SECONDS", 0)
+    with subprocess.Popen(["sleep", "0.3"]) as process:
+        watcher = watchdog.Watchdog(process, is_query=False, disk=None, progress=itertools.count().__next__)
+        watcher.start()
+    watcher.stop_restic()
+    watcher.join()
+    assert (process.returncode, watcher.cause) == (0, None)
