@@ -387,6 +387,8 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
         action=action,
         hidden_if_unreachable=hidden_if_unreachable,
     )
+    if worst and set(worst.silenced_with_nodes) == nodes:  # At worst, only redundancy is lost.
+        problem = replace(problem, silenced_with_nodes=worst.silenced_with_nodes)
     return [_with_causes(problem, nodes)]
 
 

@@ -112,6 +112,13 @@ def test_unknown_bricks_are_as_severe_as_offline_ones() -> None:
     assert "not valid UTF-8" in odd.advice[0]
 
 
+def test_unknown_bricks_are_silenced_with_their_node_only_if_clients_keep_access() -> None:
+    (one,) = find_problems(state(with_bricks(volume(), {"online": None})))
+    assert one.silenced_with_nodes == ("node1",)
+    (two,) = find_problems(state(with_bricks(volume(), {"online": None}, {"online": None})))
+    assert two.silenced_with_nodes == ()
+
+
 def test_pending_brick_status_is_not_critical() -> None:
     new = with_bricks(volume(), {"online": None, "status_pending": True})
     assert [(p.severity, p.key) for p in find_problems(state(new))] == [(Severity.UNKNOWN, "gluster/data/unknown")]
