@@ -90,6 +90,9 @@ def test_brick_failure_notifies_once_while_central_node_is_off(cluster: Lab) -> 
         cluster.poweron(CENTRAL)
     outdated = "node3 has outdated receivers"
     assert wait_until(lambda: outdated in printed(cluster, "monitoring", "nodes"), 90, pause=2.0)
+    # Prometheus lists its targets some seconds after it starts, which would outdate a plan made before.
+    preview = ("monitoring", "setup", "--dry-run")
+    assert wait_until(lambda: "Set the federation targets" not in printed(cluster, *preview), 90, pause=2.0)
     nas(cluster, "monitoring", "setup", "--yes")
     assert outdated not in printed(cluster, "monitoring", "nodes")
     assert wait_until(lambda: "brick-down" in cluster.exec(CENTRAL, *AMTOOL, "alert").stdout, 120, pause=2.0)
