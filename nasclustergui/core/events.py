@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import IntEnum, StrEnum
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.stored import stored_as
@@ -19,6 +20,19 @@ class Severity(IntEnum):
     UNKNOWN = 3
     WARN = 4
     CRITICAL = 5
+
+
+class _HasSeverity(Protocol):
+    @property
+    def severity(self) -> Severity: ...
+
+
+_Rated = TypeVar("_Rated", bound=_HasSeverity)
+
+
+def sort_by_severity(items: Iterable[_Rated]) -> tuple[_Rated, ...]:
+    """Return the most severe items first, keeping the order of equal ones."""
+    return tuple(sorted(items, key=lambda item: -item.severity))
 
 
 class Urgency(IntEnum):

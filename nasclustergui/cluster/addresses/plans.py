@@ -12,7 +12,7 @@ from nasclustergui.cluster.power.ups.checks import node_is_protected
 from nasclustergui.cluster.rebuild.driver import NodeServesClients, NothingLeftOut
 from nasclustergui.cluster.setup.steps.names import set_hostname_step
 from nasclustergui.core.command import Command
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
@@ -105,7 +105,7 @@ def _plan(
         title=title,
         cluster=profile.name,
         steps=tuple(steps),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=undo_text,
         locked_resources=all_resources(),
         cancel_effect_text=_("Completed steps are kept. Make the same change again to continue."),

@@ -13,7 +13,7 @@ from nasclustergui.cluster.backup.workstation import AUTHORITY_KEY
 from nasclustergui.cluster.rebuild.driver import NothingLeftOut
 from nasclustergui.cluster.rebuild.model import DRIVER as REBUILD_DRIVER
 from nasclustergui.core.command import Command
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.units import format_date
@@ -117,7 +117,7 @@ def _local_plan(title: str, backup: ClusterBackup, step: Step, consequences: Ite
         title=title.format(name=name),
         cluster=name,
         steps=(step,),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Delete the new files."),
         locked_resources=(DRIVER,),
         icon="save",

@@ -20,6 +20,7 @@ from nasclustergui.cluster.credentials.model import (
 )
 from nasclustergui.cluster.credentials.refusals import require_replaceable_authority, require_replaceable_keys
 from nasclustergui.cluster.credentials.workstation import STAMP_FORMAT, Replacement
+from nasclustergui.core.events import sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
@@ -31,7 +32,6 @@ from nasclustergui.subsystems.etcd.certificates.model import CertificateInventor
 from nasclustergui.subsystems.etcd.certificates.renewal import member_url, restart_steps
 from nasclustergui.subsystems.etcd.certificates.steps import served_postcondition
 from nasclustergui.subsystems.etcd.commands.node_etcdctl import READ_REGISTERED_ROLE
-from nasclustergui.subsystems.etcd.planning import sort_by_severity
 
 
 @rebuildable_from_fresh_state
@@ -70,7 +70,7 @@ def plan_replace_credentials(facts: CredentialFacts, spec: ReplacementSpec) -> P
         title=_("Replace the SSH key and the CA") if authority else _("Replace the SSH key"),
         cluster=profile.name,
         steps=tuple(plan_steps),
-        consequences=tuple(sort_by_severity(consequences)),
+        consequences=sort_by_severity(consequences),
         undo_text=_("The old credentials are not brought back."),
         cancel_effect_text=_("If you cancel, you keep your access. Run the plan again on this workstation to finish."),
         icon="key-round",

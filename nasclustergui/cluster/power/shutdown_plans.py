@@ -15,7 +15,7 @@ from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import Harm
 from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, in_parallel
@@ -49,12 +49,12 @@ def plan_cluster_shutdown(facts: ShutdownFacts, without: tuple[str, ...] = ()) -
     """Plan to stop what still runs and to power off. Nodes in `without` need not respond. Raises InvalidInput."""
     power = facts.power
     _require_nodes(power, without)
-    consequences = sorted(dict.fromkeys(_consequences(facts)), key=lambda consequence: -consequence.severity)
+    consequences = sort_by_severity(dict.fromkeys(_consequences(facts)))
     if consequences[0].severity is Severity.CRITICAL:
         raise InvalidInput(join_sentences(consequences[0].title), hint=consequences[0].text)
     tasks = [task for task in power_tasks(power.profile) if task.stage is not PowerStage.COORDINATION]
     steps = (*store_mac_addresses_steps(power), *_stop_steps(tasks, power.nodes))
-    last_part = replace(_plan_power_off(power.profile, power.nodes), consequences=tuple(consequences))
+    last_part = replace(_plan_power_off(power.profile, power.nodes), consequences=consequences)
     if not steps:
         return last_part
     return replace(

@@ -9,7 +9,7 @@ from functools import partial
 from nasclustergui.cluster.reboot.decision import RebootDecision
 from nasclustergui.cluster.reboot.probe import NodeProbe
 from nasclustergui.core.errors import AlreadyInEffect
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.plan import Consequence, Plan
@@ -157,7 +157,7 @@ def plan_prepare_reboot(decision: RebootDecision, cluster: str) -> Plan:
         _("Prepare the reboot of {nodes}").format(nodes=summarize_names(nodes)),
         cluster,
         steps=tuple(step for plan in plans for step in plan.steps),
-        consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(dict.fromkeys(consequences)),
         undo_text=" ".join(dict.fromkeys(plan.undo_text for plan in plans if plan.undo_text)),
         locked_resources=tuple(dict.fromkeys(resource for plan in plans for resource in plan.locked_resources)),
         confirmation_name=next((plan.confirmation_name for plan in plans if plan.confirmation_name), ""),

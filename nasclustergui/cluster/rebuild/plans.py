@@ -15,7 +15,7 @@ from nasclustergui.cluster.rebuild.driver import NodeServesClients, NothingLeftO
 from nasclustergui.cluster.rebuild.model import DRIVER, UNFINISHED_FILE, RebuildFacts, incomplete_subsystems
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.events import Problem, Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Step, as_bookkeeping
 from nasclustergui.core.resource_paths import resource_path
@@ -60,7 +60,7 @@ def plan_rebuild(facts: RebuildFacts) -> Plan:
         title=title.format(former=target.former.name, node=target.machine.name),
         cluster=facts.profile.name,
         steps=(*_opening_steps(facts), *base_steps(facts), *steps, *_closing_steps(facts)),
-        consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(dict.fromkeys(consequences)),
         undo_text=_("This cannot be undone as a whole. The node can be removed afterwards."),
         confirmation_name=target.former.name,
         locked_resources=("node", *(subsystem.id for subsystem in configured_subsystems(facts.profile))),

@@ -31,7 +31,7 @@ from nasclustergui.cluster.setup.steps.swarm import docker_steps, swarm_steps
 from nasclustergui.cluster.setup.steps.time_sync import time_steps, time_warnings
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
@@ -92,7 +92,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
         title=title.format(name=name),
         cluster=name,
         steps=steps,
-        consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(dict.fromkeys(consequences)),
         undo_text=_("The setup cannot be undone as a whole. Nodes, volumes and services can be removed one by one."),
         locked_resources=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
         cancel_effect_text=_("If you cancel, completed steps are kept. Run the setup again to continue."),

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import SECRET_MASK, is_secret_name, mask_secret_patterns
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
@@ -193,7 +193,7 @@ def _key_plan(
         title=store.plan_title(main_step.title),
         cluster=cluster,
         steps=(main_step,),
-        consequences=tuple(sorted((*consequences, guarded), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity((*consequences, guarded)),
         undo_text=undo_text,
         locked_resources=(store.keys_resource,),
         estimated_seconds=1,

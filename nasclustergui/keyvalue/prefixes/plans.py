@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
@@ -216,14 +216,14 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
         plan_undo = _("Import {file} with “Delete extra keys” (--delete-extra).").format(file=backup)
     title = _("Import {file}").format(file=name)
     cancel_text = _("If you cancel, keys that are already written are kept. Import the file again to see what remains.")
-    consequences = sorted(_import_consequences(preview, removed, extra), key=lambda consequence: -consequence.severity)
+    consequences = sort_by_severity(_import_consequences(preview, removed, extra))
     estimated_seconds = 1.0 + len(edits) / _KEYS_PER_SECOND
     confirm = printable(prefix)
     return Plan(
         title=store.plan_title(title),
         cluster=cluster,
         steps=tuple(steps),
-        consequences=tuple(consequences),
+        consequences=consequences,
         undo_text=plan_undo,
         cancel_effect_text=cancel_text,
         locked_resources=(store.keys_resource,),

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
@@ -61,7 +61,7 @@ def with_disk_preparation(
     return replace(
         plan,
         steps=(*in_parallel(_("Prepare the disks"), steps), *plan.steps),
-        consequences=tuple(sorted(dict.fromkeys((*plan.consequences, *consequences)), key=lambda item: -item.severity)),
+        consequences=sort_by_severity(dict.fromkeys((*plan.consequences, *consequences))),
         undo_text=join_sentences(plan.undo_text, kept),
         locked_resources=(*plan.locked_resources, *map(_mounts_resource, surveys)),
         estimated_seconds=None,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.events import Action, Problem, Severity, Urgency, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.balancer.certificates import expiry_problems
@@ -38,7 +38,7 @@ def problems(state: BalancerState) -> tuple[Problem, ...]:
         for balancer in state.balancers
         if (unassigned := ", ".join(state.unassigned_ips(balancer.binds)))
     ]
-    return tuple(sorted(result, key=lambda problem: -problem.severity))
+    return sort_by_severity(result)
 
 
 def shared_problems(state: BalancerState) -> list[Problem]:

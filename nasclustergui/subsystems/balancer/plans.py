@@ -14,7 +14,7 @@ from hashlib import sha256
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound, PartiallyCreated
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.ip_addresses import join_host_port
 from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step
@@ -90,14 +90,14 @@ def plan_deploy_config(
         *effects,
     )
     risk = Risk.CAUTION if any(note.severity >= WARN for note in effects) else Risk.SAFE
-    notes = sorted((*effects, *_config_consequences(state, new_config)), key=lambda note: -note.severity)
+    notes = sort_by_severity((*effects, *_config_consequences(state, new_config)))
     undo = _("Use “Roll back now” while it is pending confirmation; after that, restore the previous version.")
     steps = config_steps(state, new_config, title, risk)
     return Plan(
         title=title,
         cluster=cluster,
         steps=steps,
-        consequences=tuple(notes),
+        consequences=notes,
         undo_text=undo,
         locked_resources=(CONFIG,),
         estimated_seconds=10.0,

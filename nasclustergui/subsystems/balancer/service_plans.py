@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound, PartiallyCreated
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -92,7 +92,7 @@ def plan_stop(state: BalancerState, node: str, cluster: str) -> Plan:
         postconditions=(haproxy_state_is(node, running=False),),
         undo_postconditions=(haproxy_state_is(node, running=True),),
     )
-    consequences = tuple(sorted(_stop_consequences(state, node), key=lambda consequence: -consequence.severity))
+    consequences = sort_by_severity(_stop_consequences(state, node))
     undo = _("Start it again. It also starts at the next boot if its systemd unit is enabled.")
     return _service_plan(title, cluster, (step,), consequences, undo_text=undo, icon="circle-stop")
 

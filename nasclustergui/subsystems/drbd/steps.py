@@ -8,7 +8,7 @@ from typing import Concatenate, NamedTuple, ParamSpec
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, verified_by_task_waiter
@@ -229,7 +229,7 @@ def resource_plan(
         title=title,
         cluster=cluster,
         steps=tuple(steps),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=undo_text,
         confirmation_name=resource.name,
         locked_resources=(resource_path("drbd", resource.name),),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.keyvalue.nodes.health import node_problems
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm, root_login_hint
@@ -31,7 +31,7 @@ def problems(state: EtcdState, offline_nodes: Collection[str] = ()) -> tuple[Pro
         *_version_problems(state),
         *_certificate_problems(state),
     ]
-    return tuple(sorted(all_problems, key=lambda problem: -problem.severity))
+    return sort_by_severity(all_problems)
 
 
 def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterator[Problem]:

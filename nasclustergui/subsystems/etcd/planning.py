@@ -46,11 +46,6 @@ def etcd_step(
     return result.with_postconditions(*postconditions_of(command), after_undo=postconditions_of(undo_command))
 
 
-def sort_by_severity(consequences: Iterable[Consequence]) -> list[Consequence]:
-    """Sort consequences by descending severity, keeping the order of equal ones."""
-    return sorted(consequences, key=lambda consequence: -consequence.severity)
-
-
 def etcd_plan(
     cluster: str,
     step_or_steps: Step | Iterable[Step],

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD
-from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.events import Action, Problem, Severity, Urgency, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.bitrot.health import corruption_problem
@@ -74,7 +74,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
     detected += _no_pool_problems(state)
     detected += _version_problems(state)
     detected += status_read_problems(state)
-    return tuple(sorted(detected, key=lambda problem: -problem.severity))
+    return sort_by_severity(detected)
 
 
 def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:

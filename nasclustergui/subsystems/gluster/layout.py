@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import NoReturn
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, PartiallyCreated
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.model import (
@@ -273,7 +273,7 @@ def layout_findings(spec: VolumeSpec) -> tuple[LayoutFinding, ...]:
     if spec.type is VolumeType.REPLICATE and spec.set_size == 2 and not spec.thin_arbiter:
         text = _("Two replicas without an arbiter can end up in split-brain if the nodes lose contact.")
         findings.append(LayoutFinding(Severity.WARN, text))
-    return tuple(sorted(findings, key=lambda f: -f.severity))
+    return sort_by_severity(findings)
 
 
 def _brick_set_findings(spec: VolumeSpec, number: int, brick_set: Sequence[BrickSpec]) -> list[LayoutFinding]:

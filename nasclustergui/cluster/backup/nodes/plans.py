@@ -12,7 +12,7 @@ from nasclustergui.cluster.rebuild.model import DRIVER as REBUILD_DRIVER
 from nasclustergui.cluster.setup.steps.names import name_steps
 from nasclustergui.cluster.setup.steps.time_sync import time_packages, time_steps, time_warnings
 from nasclustergui.core.command import Command
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeeping, in_parallel
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
@@ -61,7 +61,7 @@ def plan_node_restore(facts: RestoreFacts) -> Plan:
         title=_("Restore cluster {name}").format(name=name),
         cluster=name,
         steps=tuple(steps),
-        consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(dict.fromkeys(consequences)),
         undo_text=_("To start again, reinstall the machines. No data disk is formatted."),
         locked_resources=("node",),
         cancel_effect_text=_("If you cancel, completed steps are kept. Start it again to continue."),

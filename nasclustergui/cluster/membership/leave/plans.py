@@ -30,7 +30,7 @@ from nasclustergui.cluster.membership.leave.model import (
 )
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
@@ -62,7 +62,7 @@ def draft_removal(facts: NodeRemovalFacts, selected: BrickDestinations, profile:
     steps = tuple(step for part in parts for step in part.steps)
     consequences = tuple(dict.fromkeys(line for part in parts for line in part.consequences))
     findings = tuple(dict.fromkeys(finding for part in parts for finding in part.findings))
-    return RemovalPlanPart(steps, tuple(sorted(consequences, key=lambda line: -line.severity)), findings)
+    return RemovalPlanPart(steps, sort_by_severity(consequences), findings)
 
 
 def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profile: Profile) -> Plan:
@@ -293,7 +293,7 @@ def plan_drain(facts: DrainFacts, reason: str, user: str, cluster: str) -> Plan:
         _("Drain {node}").format(node=facts.node),
         cluster,
         tuple(drain_node_steps(facts, DrainMarker(facts.node, user, wall_time(), sanitize_line(reason)))),
-        tuple(sorted(_drain_consequences(facts), key=lambda line: -line.severity)),
+        sort_by_severity(_drain_consequences(facts)),
         undo_text=_("Use “Undrain…” in the node's menu."),
         confirmation_name=facts.node,
         locked_resources=(*system_resource_paths(facts.node, ()), MEMBERS_RESOURCE),

@@ -21,7 +21,7 @@ from nasclustergui.cluster.power.ups.steps import (
 )
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
@@ -74,7 +74,7 @@ def plan_ups_setup(facts: UpsFacts, spec: AttachedUpsSpec | UpsLogin) -> Plan:
         title=_("Set up the UPS"),
         cluster=power.profile.name,
         steps=tuple(steps),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Remove the UPS setup."),
         locked_resources=_resources(facts),
         icon="plug",

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import astuple, replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
@@ -208,7 +208,7 @@ def _job_plan(
         title=title,
         cluster=cluster,
         steps=tuple(job_steps),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=undo,
         confirmation_name=name,
         locked_resources=(resource_path("backup", name),),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
@@ -48,7 +48,7 @@ def plan_change_flags(state: CephState, flags: Mapping[str, bool], cluster: str)
         title=steps[0].title if len(steps) == 1 else _("Change the cluster flags"),
         cluster=cluster,
         steps=steps,
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Set the previous values again."),
         locked_resources=("ceph/flags",),
         icon="sliders-horizontal",

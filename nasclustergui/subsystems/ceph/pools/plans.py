@@ -8,7 +8,7 @@ from typing import NamedTuple
 from nasclustergui.core import units
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
@@ -215,7 +215,7 @@ def plan_change_pool(state: CephState, name: str, changes: PoolChanges, cluster:
         title=_("Change pool {pool}").format(pool=name),
         cluster=cluster,
         steps=steps,
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Set the previous values again."),
         confirmation_name=name,
         locked_resources=(f"ceph/pools/{name}",),

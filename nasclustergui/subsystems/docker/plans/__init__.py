@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput, NotFound
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.resource_paths import resource_path
@@ -71,7 +71,7 @@ def docker_plan(
     name to type if confirmation is required.
     """
     names = tuple(locked_resource)
-    ordered = tuple(sorted(consequences, key=lambda consequence: -consequence.severity))
+    ordered = sort_by_severity(consequences)
     undo = undo or _("Make the reverse change.")
     cancel_effect = _("Even if you cancel, Docker continues what it has already started.")
     name = names[-1] if len(names) > 1 else ""

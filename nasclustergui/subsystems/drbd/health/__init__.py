@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.drbd.health.availability import availability_findings
 from nasclustergui.subsystems.drbd.health.connections import connection_findings
@@ -39,7 +39,7 @@ def healthy_count(state: DrbdState) -> int:
 def problems(state: DrbdState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:
     found = [finding.as_problem(resource) for resource in state.resources for finding in findings(resource)]
     found += [problem for node in state.nodes for problem in _node_problems(node)]
-    return tuple(sorted(found, key=lambda problem: -problem.severity))
+    return sort_by_severity(found)
 
 
 def _node_problems(node: DrbdNode) -> Iterator[Problem]:

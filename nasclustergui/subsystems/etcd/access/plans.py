@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -18,7 +18,7 @@ from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.subsystems.etcd.access import commands, model
 from nasclustergui.subsystems.etcd.access.checks import NoLockout, ReadyForAuth
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, EtcdUser
-from nasclustergui.subsystems.etcd.planning import etcd_plan, etcd_step, sort_by_severity
+from nasclustergui.subsystems.etcd.planning import etcd_plan, etcd_step
 
 # In a plan's `locked_resources`, "etcd" covers all below it.
 ACCESS_RESOURCE = "etcd/access"

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, location_label
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_active
@@ -31,7 +31,7 @@ from nasclustergui.subsystems.etcd.commands.node_etcdctl import etcdctl_script
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
 from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
 from nasclustergui.subsystems.etcd.node_roles.steps import ETCD_UNIT
-from nasclustergui.subsystems.etcd.planning import etcd_plan, sort_by_severity
+from nasclustergui.subsystems.etcd.planning import etcd_plan
 
 _ALL_HEALTHY = "etcdctl endpoint health --cluster"
 # "restart" would wait for a pending start, which cannot finish without quorum.

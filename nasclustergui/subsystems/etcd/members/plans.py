@@ -7,7 +7,7 @@ from functools import partial
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import verified_by_task_waiter
@@ -38,7 +38,7 @@ from nasclustergui.subsystems.etcd.model import (
     root_required_error,
     unknown_leader_reason,
 )
-from nasclustergui.subsystems.etcd.planning import etcd_plan, etcd_step, sort_by_severity
+from nasclustergui.subsystems.etcd.planning import etcd_plan, etcd_step
 
 MEMBERS_RESOURCE = "etcd/members"  # a plan that affects this path locks it against other plans
 _members_plan = partial(etcd_plan, locked_resources=(MEMBERS_RESOURCE,))
@@ -107,11 +107,10 @@ def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
         "Add it again as a new member. With an empty data directory, it copies all data from the leader."
     )
     cancel_text = _("Even if you cancel, the member may already have been removed.")
-    consequences = sort_by_severity(consequences)
     return _members_plan(
         cluster,
         main_step,
-        consequences,
+        sort_by_severity(consequences),
         plan_undo_text,
         cancel_text,
         icon="unplug",

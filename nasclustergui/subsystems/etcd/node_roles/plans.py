@@ -6,12 +6,12 @@ A "manager" is a node that is a voting member of etcd, and a "worker" is any oth
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import NodeRole, Profile
@@ -24,7 +24,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState, Member, QuorumCounts
 from nasclustergui.subsystems.etcd.node_roles import steps
 from nasclustergui.subsystems.etcd.node_roles.model import EtcdInstallation, PromotionCandidate, PromotionStage
 from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_DATA_DIR
-from nasclustergui.subsystems.etcd.planning import etcd_plan, sort_by_severity
+from nasclustergui.subsystems.etcd.planning import etcd_plan
 
 
 def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: Profile) -> Plan:
@@ -261,7 +261,7 @@ def _demotion_plan(
     profile: Profile,
     title: str,
     plan_steps: Sequence[Step],
-    consequences: list[Consequence],
+    consequences: Iterable[Consequence],
     undo_text: str,
     estimated_seconds: float,
     cancel_effect: str = "",

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, NotFound, PlanOutdated
+from nasclustergui.core.events import sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
@@ -35,7 +36,6 @@ from nasclustergui.subsystems.etcd.node_roles.firewall import add_firewall_chang
 from nasclustergui.subsystems.etcd.node_roles.model import (
     CertificateFiles,
     EtcdInstallation,
-    PreflightFinding,
     PromotionCandidate,
     PromotionStage,
 )
@@ -225,7 +225,7 @@ def _check_network_and_certificates(
     )
     return replace(
         candidate,
-        findings=_by_severity((*candidate.findings, *findings, *warnings)),
+        findings=sort_by_severity((*candidate.findings, *findings, *warnings)),
         uploads=uploads,
         inaccessible_paths=needs_access,
     )
@@ -233,7 +233,7 @@ def _check_network_and_certificates(
 
 def _with_findings(draft: PromotionCandidate) -> PromotionCandidate:
     draft = replace(draft, quorum_assessment=assess_promotion(draft.state, draft.node, draft.member))
-    return replace(draft, findings=_by_severity(run_preflight_checks(draft)))
+    return replace(draft, findings=sort_by_severity(run_preflight_checks(draft)))
 
 
 def assess_promotion(state: EtcdState, node: str, member: Member | None) -> QuorumAssessment | None:
@@ -243,10 +243,6 @@ def assess_promotion(state: EtcdState, node: str, member: Member | None) -> Quor
     others = tuple(other_member for other_member in state.members if other_member is not member)
     new = replace(member, healthy=True) if member else Member(id=0, name=node, node=node, healthy=True, is_learner=True)
     return assess_promote((*others, new), new)
-
-
-def _by_severity(findings: Sequence[PreflightFinding]) -> tuple[PreflightFinding, ...]:
-    return tuple(sorted(findings, key=lambda finding: -finding.severity))
 
 
 def _ports(draft: PromotionCandidate) -> tuple[int, int]:

@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.check_args import to_args
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -25,7 +25,6 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     pick_command_node,
     require_no_task,
     require_started,
-    sort_by_severity,
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import lacks_bricks, no_removal

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -31,7 +31,6 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     heal_step,
     pick_command_node,
     require_no_task,
-    sort_by_severity,
     volume_resources,
 )
 

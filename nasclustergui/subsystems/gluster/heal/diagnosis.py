@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import estimate_text, format_count, format_duration
 from nasclustergui.subsystems.gluster.heal import rules
@@ -85,7 +85,7 @@ def diagnose_heal(
     # a daemon that is down on one node says nothing about the progress of the others
     if all(finding.cause is HealCause.DAEMON_DOWN for finding in findings):
         findings.append(_trend_finding(context))
-    return tuple(sorted(findings, key=lambda finding: -finding.severity))
+    return sort_by_severity(findings)
 
 
 def is_converging(findings: tuple[HealFinding, ...]) -> bool | None:

@@ -268,10 +268,6 @@ def timestamp_suffix() -> str:
     return time.strftime("%Y%m%d-%H%M%S", time.localtime(plan_time()))
 
 
-def sort_by_severity(consequences: Iterable[Consequence]) -> tuple[Consequence, ...]:
-    return tuple(sorted(consequences, key=lambda consequence: -consequence.severity))
-
-
 def rebalance_consequence() -> Consequence:
     text = _("Files remain readable and writable. The bricks and the network are under higher load until it finishes.")
     return Consequence(Severity.BUSY, _("Files are moved until all sets are filled evenly"), text)

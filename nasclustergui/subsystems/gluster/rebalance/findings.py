@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import format_count, format_duration
 from nasclustergui.subsystems.gluster.model import (
@@ -65,7 +65,7 @@ def rebalance_findings(
 
     `progress` is the progress measured so far. `survey` is None until the nodes have been queried.
     """
-    return tuple(sorted(_collect_findings(volume, state, progress, survey, now=now), key=lambda f: -f.severity))
+    return sort_by_severity(_collect_findings(volume, state, progress, survey, now=now))
 
 
 def _collect_findings(

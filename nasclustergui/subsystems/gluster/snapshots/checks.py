@@ -134,7 +134,7 @@ class SnapshotDevicesGone(Check[Pool], postcondition="snapshot_devices_gone"):
         command = Command(("find", "/dev", "-xdev", "-maxdepth", "2", "-path", "/dev/mapper/*"))
         remaining = []
         for node in sorted(set(self.nodes) & set(pool.nodes.online_names())):
-            devices = check_result(node, command, pool.nodes[node].run(command, job)).stdout.split()
+            devices = check_result(node, command, pool.run_on_node(node, command, job)).stdout.split()
             for storage_id in self.storage_ids:
                 remaining += [f"{node}:{device}" for device in devices if f"-{storage_id}_" in device]
         if not remaining:

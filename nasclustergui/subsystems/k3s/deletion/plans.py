@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.check_args import to_args
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -40,7 +40,7 @@ def plan_delete(state: K3sState, key: str, cluster: str) -> Plan:
         title=step.title,
         cluster=cluster,
         steps=(step,),
-        consequences=tuple(sorted(_consequences(state, item), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(_consequences(state, item)),
         confirmation_name=item.name,
         locked_resources=(object_resource_path(item.ref),),
         cancel_effect_text=_("Even if you cancel, a deletion that has started continues."),

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
@@ -90,7 +90,7 @@ def plan_drain(
         title=_("Drain {node}").format(node=node.display_name),
         cluster=cluster,
         steps=tuple(steps),
-        consequences=tuple(sorted(_consequences(node, fates), key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(_consequences(node, fates)),
         undo_text=_("Uncordon the node. Pods that have moved do not move back."),
         confirmation_name=node.display_name,
         locked_resources=(DRIVER,),

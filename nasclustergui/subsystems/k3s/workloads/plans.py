@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
@@ -261,7 +261,7 @@ def _plan(
         title=step.title,
         cluster=cluster,
         steps=(step,),
-        consequences=tuple(sorted(listed, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(listed),
         undo_text=undo,
         confirmation_name=workload.name,
         locked_resources=(object_resource_path(workload.ref),),

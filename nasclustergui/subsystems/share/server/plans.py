@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
@@ -74,7 +74,7 @@ def plan_change_smb_server(
         title=_("Change the SMB server settings"),
         cluster=cluster,
         steps=tuple(steps),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Restore the previous value."),
         locked_resources=("share/smb", *(f"node/{node}/system" for node in members if announce is not None)),
         icon="settings",

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Plan, Step, in_parallel, sharing_earlier_undo
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -83,7 +84,7 @@ def smb_setup_steps(
             *_cluster_steps(facts, spec, joining, domain),
             *profile_steps,
         ),
-        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+        consequences=sort_by_severity(consequences),
     )
 
 

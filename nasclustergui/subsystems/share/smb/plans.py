@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
@@ -104,7 +104,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         title=_("Create share {name}").format(name=spec.name),
         cluster=cluster,
         steps=steps,
-        consequences=_by_severity(*consequences),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Delete the share. Its files are kept."),
         confirmation_name=spec.name,
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
@@ -165,7 +165,7 @@ def plan_edit_share(
         title=_("Change share {name}").format(name=share.name),
         cluster=cluster,
         steps=steps,
-        consequences=_by_severity(*consequences),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Edit the share again."),
         confirmation_name=share.name,
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
@@ -196,7 +196,7 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
         title=_("Delete share {name}").format(name=share.name),
         cluster=cluster,
         steps=steps,
-        consequences=_by_severity(*consequences),
+        consequences=sort_by_severity(consequences),
         undo_text=_("Create the share again. Share permissions that were set from Windows are not restored."),
         confirmation_name=share.name,
         locked_resources=_LOCKED_RESOURCES,
@@ -320,7 +320,3 @@ def _module_postconditions(node: ShareNode, share: SmbShare, modules: Collection
         for probe in probes(node, share) if module in modules else ():
             check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
             yield check.as_postcondition(description, driver=DRIVER)
-
-
-def _by_severity(*consequences: Consequence) -> tuple[Consequence, ...]:
-    return tuple(sorted(consequences, key=lambda consequence: -consequence.severity))

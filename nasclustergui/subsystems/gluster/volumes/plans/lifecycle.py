@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -34,7 +34,6 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     require_no_task,
     require_started,
     running_rebalance,
-    sort_by_severity,
     start_step,
     stop_rebalance_steps,
     stop_step,
