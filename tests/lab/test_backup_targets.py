@@ -98,6 +98,14 @@ def test_disk(lab: Lab) -> None:
     assert lab.exec(1, "find", "/run/nascluster-backup", "-type", "f").stdout == ""
 
 
+def test_disk_that_fills_during_the_last_uploads(lab: Lab) -> None:
+    """restic then waits forever. The limit keeps both of its connections busy until it has read everything."""
+    job = LabJob(lab, disk_target(lab, size_mb=24), "data/large")
+    job.edit(upload_limit_kib=1500)
+    job.fails_with("target-full")
+    assert job.good() == []
+
+
 def test_sftp(lab: Lab) -> None:
     host_key = lab.sh(2, "cat /etc/ssh/ssh_host_ed25519_key.pub").stdout
     files = {"ssh_key": Path(lab.ssh_key).read_text(), "known_hosts": f"node2 {host_key}"}
