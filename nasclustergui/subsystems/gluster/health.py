@@ -36,6 +36,7 @@ from nasclustergui.subsystems.gluster.model import (
 )
 from nasclustergui.subsystems.gluster.options.health import write_restriction_notices
 from nasclustergui.subsystems.gluster.quota.health import quota_problems
+from nasclustergui.subsystems.gluster.rebalance.health import hidden_files_notice
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
 from nasclustergui.subsystems.gluster.snapshot_devices import is_snapshot_device
 from nasclustergui.subsystems.gluster.snapshots.health import schedule_problems, unread_schedule_problems
@@ -54,6 +55,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             candidates = (
                 _with_heal_causes(_heal_problem(volume, state), offline_brick_problems),
                 *(task_problem(volume, task) for task in volume.tasks),
+                hidden_files_notice(volume),
                 space_problem(volume),
                 corruption_problem(volume),
                 _thin_arbiter_problem(volume),

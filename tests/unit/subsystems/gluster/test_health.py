@@ -169,6 +169,17 @@ def test_unknown_backlog() -> None:
     assert (found.severity, found.text) == (Severity.UNKNOWN, "node2: no answer")
 
 
+def test_rebalanced_volume_has_a_notice_while_lookups_are_optimized() -> None:
+    single_set = volume(tasks=(task(TaskKind.REBALANCE, TaskState.COMPLETED),))
+    added = tuple(replace(brick, path=f"{brick.path}-added") for brick in single_set.bricks)
+    rebalanced = replace(single_set, bricks=single_set.bricks + added)
+    assert titles(state(rebalanced)) == [
+        (Severity.INFO, "Volume data: clients may not find some files after the rebalance")
+    ]
+    assert titles(state(replace(rebalanced, options={"cluster.lookup-optimize": "off"}))) == []
+    assert titles(state(replace(rebalanced, tasks=()))) == []
+
+
 def test_task_problems() -> None:
     def title(kind: TaskKind, status: TaskState) -> list[tuple[Severity, str]]:
         return titles(state(replace(volume(), tasks=(task(kind, status),))))
