@@ -37,6 +37,8 @@ sub examine_files {
                 my $path = "$internal/$first/$second/$gfid";
                 # A directory is a symbolic link to its parent's GFID. A link file of DHT has only the sticky bit.
                 next if -l $path && readlink($path) !~ m{^\.\./\.\./\w\w/\w\w/};
+                # The self-heal daemon keeps its own directory on the bricks that it reaches, and never heals it.
+                next if -l $path && readlink($path) =~ m{/[0-]+1/\.glusterfs-anonymous-inode-};
                 my ($mode, $modified, $changed) = (stat $path)[2, 9, 10];
                 next if !$mode || ($mode & 07777) == 01000;
                 my $is_file = -f _;

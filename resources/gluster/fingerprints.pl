@@ -40,6 +40,8 @@ sub newest_entries {
                 my $path = handle($gfid);
                 # A directory's handle is a symbolic link to its parent's. A link file of DHT has only the sticky bit.
                 next if -l $path && $gfid !~ /^00000000-0000/ && readlink($path) !~ m{^\.\./\.\./\w\w/\w\w/};
+                # The self-heal daemon keeps its own directory on the bricks that it reaches, and never heals it.
+                next if -l $path && readlink($path) =~ m{/[0-]+1/\.glusterfs-anonymous-inode-};
                 my ($mode, $links, $mtime, $ctime) = (stat $path)[ 2, 3, 9, 10 ];
                 next unless -d _ || (-f _ && $links > 1 && ($mode & 07777) != 01000);
                 next if $ctime > $settled_before || is_pending($gfid);
