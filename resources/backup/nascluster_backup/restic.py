@@ -151,8 +151,9 @@ class Restic:
                 raise BackupError(Cause.SOURCE_UNREADABLE, "\n".join(unreadable))
             return
         messages = condense(errors.lines) or f"restic exited with {code}"
-        if "unable to start the sftp session" in messages and "subprocess ssh:" not in messages:
-            messages = f"{_ssh_error(self._ssh_command)}\n{messages}".strip()
+        if "unable to start the sftp session" in messages and find_cause(messages) is Cause.TARGET_UNREACHABLE:
+            lost_lines = [line for line in _ssh_error(self._ssh_command).splitlines() if line not in messages]
+            messages = "\n".join((*lost_lines, messages))
         cause = find_cause(messages, default=default_cause)
         for secret in self._secrets:
             messages = messages.replace(secret, "***")
@@ -160,7 +161,7 @@ class Restic:
 
 
 def _ssh_error(command: tuple[str, ...]) -> str:
-    """Connect again and return why that fails. restic can exit before it has passed on ssh's message."""
+    """Connect again and return why that fails. restic can exit before it has passed on all of ssh's message."""
     try:
         result = subprocess.run(
             command, input=b"", capture_output=True, env=system.ENVIRONMENT, timeout=_SSH_SECONDS, check=False

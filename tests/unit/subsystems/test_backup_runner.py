@@ -215,8 +215,9 @@ def cause_of_failure(program: restic.Restic) -> str:
     return raised.value.cause.value
 
 
-def test_cause_is_found_if_the_restic_stand_in_loses_the_message_of_ssh(restic_stand_in) -> None:
-    script = "echo 'Fatal: unable to start the sftp session, error: EOF' >&2; exit 1"
+@pytest.mark.parametrize("passed_on", ["", "subprocess ssh: No ED25519 host key is known for node2\n"])
+def test_cause_is_found_if_the_restic_stand_in_loses_the_message_of_ssh(restic_stand_in, passed_on: str) -> None:
+    script = f"echo '{passed_on}Fatal: unable to start the sftp session, error: EOF' >&2; exit 1"
     ssh = ("/bin/sh", "-c", "echo 'Host key verification failed.' >&2")
     assert cause_of_failure(restic_stand_in(script, ssh_command=ssh)) == "target-untrusted"
 
