@@ -9,6 +9,7 @@ from probe_programs import last_line, run_program
 from probe_runner import CANNOT_RUN, LOGIN, Deadline, ProbeFailure
 
 MAX_NETBIOS_NAME_LENGTH = 15
+WITHOUT_NTLM = "--option=gensec:ntlmssp=no"  # --machine-pass overrides --use-kerberos, and would fall back to NTLM.
 
 
 def use_private_tickets() -> None:
@@ -30,9 +31,14 @@ def login(deadline: Deadline, name: str, host: str, port: int) -> None:
     name = name or os.uname().nodename.partition(".")[0][:MAX_NETBIOS_NAME_LENGTH]
     target = [f"//{name}/IPC$", f"--ip-address={host}", f"--port={port}"]
     options = ["--machine-pass", "--use-kerberos=required", "--client-protection=sign", "--command=exit"]
-    result = run_program(deadline, ["smbclient", *target, *options])
+    argv = ["smbclient", *target, *options]
+    available_seconds = deadline.remaining()
+    result = run_program(deadline, [*argv, WITHOUT_NTLM])
     output = (result.stdout + result.stderr).decode(errors="replace")
     refusal = re.search("session setup failed.*", output)
+    # Compare with NTLM only if there is ample time for a second login.
+    if refusal and deadline.remaining() > 0.6 * available_seconds and not run_program(deadline, argv).returncode:
+        raise ProbeFailure(LOGIN, f"Only Kerberos fails, NTLM works ({refusal[0]})")
     if refusal:
         raise ProbeFailure(LOGIN, refusal[0])
     if result.returncode and "tree connect failed" not in output:

@@ -13,11 +13,13 @@ import re
 import shutil
 import subprocess
 import sys
+import time
 import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 TIMEOUT = float(sys.argv[2])
 DIRECTORY_TIMEOUT = 5
+WSDD_START_SECONDS = 15
 LISTENERS = "ss -Hltn sport = :445"
 GLUSTERD = "/var/lib/glusterd"
 os.environ["PATH"] += ":/usr/sbin:/usr/local/samba/bin:/usr/local/samba/sbin"
@@ -238,7 +240,20 @@ def recycle_cleaner():
 def announcer_states():
     """Return the states of the announcer and of its two daemons, or nothing if systemd does not tell."""
     units = "nascluster-announce nascluster-announce-wsd nascluster-announce-mdns"
-    return run(f"systemctl is-active {units}")["stdout"].split()
+    states = run(f"systemctl is-active {units}")["stdout"].split()
+    if states[1:2] == ["active"] and wsdd_lacks_port():
+        states[1] = "failed"
+    return states
+
+
+def wsdd_lacks_port():
+    """wsdd2 keeps running if it cannot open its port."""
+    unit = run("systemctl show --property=MainPID,ActiveEnterTimestampMonotonic nascluster-announce-wsd")
+    values = dict(line.split("=") for line in unit["stdout"].split())
+    if not values or time.monotonic() - int(values["ActiveEnterTimestampMonotonic"]) / 10**6 < WSDD_START_SECONDS:
+        return False
+    sockets = run("ss -lunp sport = :3702")["stdout"]  # It has a header unless ss fails.
+    return bool(sockets) and f"pid={values['MainPID']}," not in sockets
 
 
 def config():

@@ -21,12 +21,17 @@ from tests.lab.package_source import PackageSource
 from tests.lab.procs import wait_until
 from tests.lab.services.shares import FLOATING_ADDRESSES, VOLUME
 from tests.lab.smb_cluster import SETUP, floating_addresses_on, run_app
+from tests.lab.test_domain import assert_status_reports
 from tests.lab.test_shares_from_bare import run_form
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 2, "disks": 1, "disk_mb": 300, "etcd": False, "shares_installed": True}
 PACKAGES = PackageSource("announcements", ("wsdd2", "avahi-daemon"))
 TIMEOUT = 600
+OCCUPY_PORT = """import signal, socket
+listener = socket.socket(type=socket.SOCK_DGRAM)
+listener.bind(("", 3702))
+signal.pause()"""
 
 
 def browse(lab: Lab) -> Any:
@@ -88,6 +93,12 @@ def test_cluster_appears_once_also_through_a_node_that_joined_later(cluster: Lab
     cluster.exec(1, "ctdb", "disable")
     assert wait_until(lambda: not floating_addresses_on(cluster, 1), 120, pause=1)
     assert announced_computer(cluster, 2) == computer
+
+    cluster.exec(2, "systemctl", "stop", "nascluster-announce")
+    cluster.exec(2, "systemd-run", "python3", "-c", OCCUPY_PORT)
+    assert wait_until(lambda: "python3" in cluster.sh(2, "ss -lunp sport = :3702").stdout, 60)
+    cluster.exec(2, "systemctl", "start", "nascluster-announce")
+    assert_status_reports(cluster, "The announcement service does not run on node2")
 
     run_app(cluster, "share", "server", "set", "--no-announce", "--yes")
     assert not any(browse(cluster).values())

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import JSON
-from nasclustergui.core.errors import NasError
+from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
@@ -92,6 +92,12 @@ class NodeProbeSucceeds(Check[Nodes], postcondition="share-probe"):
         if observed.outcome is ProbeOutcome.NOT_CHECKED:
             raise NasError(observed.detail)
         return join_sentences(f"{observed.detail or observed.failure}.", self.advice) if observed.failure else ""
+
+
+@dataclass(frozen=True)
+class ListedAccountsExist(NodeProbeSucceeds, precondition="share-accounts-exist"):
+    def refusal(self, difference: str) -> NasError:
+        return InvalidInput(difference)
 
 
 @dataclass(frozen=True)

@@ -79,6 +79,7 @@ class PoolVolume:
         lacks_previous_versions: Whether it is known to have no activated, scheduled snapshot.
         lacks_snapshot_support: Whether a brick on this node rules out snapshots. A poll does not find that out.
         retains_writes: Whether a probe's file would outlast it: in the trash, as WORM or through geo-replication.
+        resolves_groups: Its option `server.manage-gids`.
     """
 
     name: str
@@ -89,6 +90,7 @@ class PoolVolume:
     lacks_previous_versions: bool = False
     lacks_snapshot_support: bool = False
     retains_writes: bool = False
+    resolves_groups: bool = False
 
 
 class AnnouncerFault(StrEnum):

@@ -13,6 +13,7 @@ import re
 import shutil
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 
@@ -20,7 +21,13 @@ SID = r"S-1-\d+(?:-\d+)+"
 UNIX_USER = "S-1-22-1-"
 UNIX_GROUP = "S-1-22-2-"
 LOGIN_SIDS = ("S-1-1-0", "S-1-5-2", "S-1-5-11")  # Everyone, Network and Authenticated Users
+BUILTIN = "S-1-5-32-"
 USER_TYPE = "1"
+ACCOUNT_FLAGS = {"disabled": 0x2, "locked": 0x10, "password-expired": 0x800000}
+STATUS_ATTRIBUTES = ("userAccountControl", "msDS-User-Account-Control-Computed", "accountExpires")
+WINDOWS_EPOCH = -11644473600  # The year 1601, in Unix time
+CONTROLLER_TIMEOUT = "30"
+os.environ["KRB5CCNAME"] = "MEMORY:nascluster"
 os.environ["PATH"] += ":/usr/sbin:/usr/local/samba/bin"
 os.environ["LC_ALL"] = "C.UTF-8"
 
@@ -87,13 +94,30 @@ def sid_of(name):
 
 
 def winbind_group_ids(sids):
+    """Never ask for a Unix SID: winbind would cache it as the ID's owner, in place of the domain's group."""
+    sids = [sid for sid in sids if not sid.startswith((UNIX_USER, UNIX_GROUP))]
     if not shutil.which("wbinfo"):
         return set()
     output = run("wbinfo", "--sids-to-unix-ids", ",".join(sorted(sids)), required=False)
     return set(map(int, re.findall(r"gid (\d+)", output)))
 
 
-def identity_of(name):
+def ask_controller(sid):
+    """Return the status of a domain account and the SIDs of its groups, or None if no controller tells both."""
+    query = ("net", "ads", "dn", "--machine-pass", f"<SID={sid}>", "tokenGroups", *STATUS_ATTRIBUTES)
+    output = run("timeout", CONTROLLER_TIMEOUT, *query, required=False)
+    groups = re.findall(rf"^tokenGroups: ({SID})", output, re.MULTILINE)
+    numbers = dict(re.findall(r"^(\S+): (-?\d+)$", output, re.MULTILINE))
+    if not groups or not all(name in numbers for name in STATUS_ATTRIBUTES):
+        return None
+    flags, computed_flags, expiry = (int(numbers[name]) for name in STATUS_ATTRIBUTES)
+    has_expired = expiry > 0 and WINDOWS_EPOCH + expiry / 10**7 <= time.time()
+    refusals = (name for name, bit in ACCOUNT_FLAGS.items() if (flags | computed_flags) & bit)
+    status = next(refusals, "expired" if has_expired else "active")
+    return status, {group for group in groups if not group.startswith(BUILTIN)}  # Those are the controller's own.
+
+
+def identity_of(name, *, logs_in=True):
     """Return the IDs and SIDs of a user's session, or None if there is no such user."""
     user = unix_user(name)
     if user is None:
@@ -101,20 +125,32 @@ def identity_of(name):
     gids = set(os.getgrouplist(user.pw_name, user.pw_gid))
     account = run("pdbedit", "-Lv", f"--user={user.pw_name}", required=False)
     sids = set(re.findall(rf"^(?:User|Primary Group) SID: *({SID})", account, re.MULTILINE))
+    domain_status = None
     if not account and (sid := sid_of(user.pw_name)) and not sid.startswith(UNIX_USER):
         sids = {sid, *run("wbinfo", f"--user-sids={sid}").split()}
+        domain_status = "unknown"
+        if logs_in and (answer := ask_controller(sid)):  # winbind keeps the groups of the last login on this node.
+            domain_status, groups = answer
+            gids = (gids - winbind_group_ids(sids)) | {user.pw_gid}
+            sids = {sid, *groups}
     can_log_in = bool(sids) and not re.search(r"^Account Flags: *\[.*[DL]", account, re.MULTILINE)
     sids.update(LOGIN_SIDS, (group["sid"] for group in mapped_groups() if int(group["gid"]) in gids))
     sids.update(f"{UNIX_GROUP}{gid}" for gid in gids)
     aliases = (group for group in mapped_groups() if group["type"] != "Domain Group")
-    for alias in sorted(aliases, key=lambda group: group["sid"].startswith("S-1-5-32-")):  # BUILTIN is expanded last.
+    for alias in sorted(aliases, key=lambda group: group["sid"].startswith(BUILTIN)):  # BUILTIN is expanded last.
         if sids.intersection(run("net", "groupmap", "listmem", alias["sid"]).split()):
             sids.add(alias["sid"])
             gids.add(int(alias["gid"]))
     gids |= winbind_group_ids(sids)
     trustees = {f"user:{user.pw_uid}", f"{UNIX_USER}{user.pw_uid}", *sids}
     trustees.update(f"{prefix}{gid}" for gid in gids for prefix in ("group:", UNIX_GROUP))
-    return {"name": user.pw_name, "trustees": sorted(trustees), "can_log_in": can_log_in}
+    return {
+        "name": user.pw_name,
+        "trustees": sorted(trustees),
+        "can_log_in": can_log_in,
+        "primary_group": f"group:{user.pw_gid}",
+        "domain_status": domain_status,
+    }
 
 
 def listed_trustee(entry):
@@ -128,7 +164,7 @@ def listed_trustee(entry):
         return found["sid"] if found and is_group != (found["type"] == USER_TYPE) else None
     if not is_group:
         return id_of(name)
-    own_groups = (group for group in mapped_groups() if not group["sid"].startswith("S-1-5-32-"))
+    own_groups = (group for group in mapped_groups() if not group["sid"].startswith(BUILTIN))
     return next((group["sid"] for group in own_groups if group["name"].lower() == name.lower()), id_of(f"@{name}"))
 
 
@@ -151,7 +187,7 @@ def login(share, user, force_user, force_group, *entries):
     forced = [f"group:{group.gr_gid}", f"{UNIX_GROUP}{group.gr_gid}", sid_of(f"@{force_group}")] if group else []
     return {
         "user": identity_of(user),
-        "forced_user": identity_of(force_user) if force_user else None,
+        "forced_user": identity_of(force_user, logs_in=False) if force_user else None,
         "forced_group": list(filter(None, forced)),
         "listed": look_up_all(listed_trustee, entries),
         "share_acl": share_acl(share),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.probes import Probe, ProbeSite
 from nasclustergui.subsystems.share.domain import settings
 from nasclustergui.subsystems.share.model import ShareNode
@@ -50,5 +50,19 @@ def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
             LOGIN_PROBE,
             _("SMB with an account of {domain}").format(domain=node.domain),
             {"name": node.global_parameters.get("netbios name", ""), "host": host, "port": smb_port},
-            advice=_("Check the trust, the ID range, and that /etc/nsswitch.conf lists winbind."),
+            advice=_login_advice(node),
         )
+
+
+def _login_advice(node: ShareNode) -> str:
+    method = node.global_parameters.get("kerberos method", "")
+    if "keytab" in method.lower():
+        text = _("With “{setting}”, Kerberos needs the computer account's current keys in the keytab.")
+        kerberos = text.format(setting=f"kerberos method = {method}")
+    else:
+        kerberos = _(
+            "If only Kerberos fails, check the clock, and look for missing or duplicate service principal names."
+        )
+    return join_sentences(
+        kerberos, _("Otherwise, check the trust, the ID range, and that /etc/nsswitch.conf lists winbind.")
+    )

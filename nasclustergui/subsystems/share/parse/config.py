@@ -170,6 +170,7 @@ def _parse_volume(name: str, lines: list[str], data: Mapping[str, Any]) -> PoolV
         caches_lookups="performance.nl-cache" in enabled
         or values.get("performance.md-cache-timeout", "1") not in ("0", "1"),
         write_restrictions=tuple(option for option in _WRITE_RESTRICTIONS if option in enabled),
+        resolves_groups="server.manage-gids" in enabled,
         retains_writes=not enabled.isdisjoint(_RETAINING_OPTIONS),
         lacks_previous_versions=name not in data.get("versioned_volumes", [name]),
         lacks_snapshot_support=name in data.get("without_snapshot_support", ()),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import PurePosixPath
 
 from nasclustergui.core.errors import NotFound
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.share.model import parse_smb_bool
 from nasclustergui.subsystems.share.permissions.acl_evaluation import check_posix_acl, check_windows_acl
 from nasclustergui.subsystems.share.permissions.model import (
@@ -26,6 +26,7 @@ from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 
 _FOLDER_OPERATIONS = (Operation.LIST, Operation.CREATE_FILES, Operation.CREATE_FOLDERS)
 _FILE_OPERATIONS = (Operation.READ, Operation.WRITE, Operation.DELETE)
+_MAX_BRICK_GROUPS = 87  # What fits into the 400 bytes of an RPC credential; measured with GlusterFS 10
 _READ_DATA = 0x1
 _WRITE_DATA = 0x2
 _DELETE_CHILD = 0x40
@@ -68,6 +69,7 @@ class _AccessEvaluation:
         self._permissions = permissions
         self._identity = rules.file_identity(login, user)
         *self._ancestors, self._path = permissions.posix_acls
+        self._dropped_groups = self._find_dropped_groups()
 
     def decide(self, operation: Operation) -> AccessDecision:
         """Return the first refusal, or else the last check, which is the most specific one."""
@@ -163,4 +165,25 @@ class _AccessEvaluation:
 
     def _posix(self, path: str, rights: int) -> AccessDecision:
         acl = self._permissions.posix_acls[path]
-        return check_posix_acl(acl, self._identity.trustees, rights, names=self._permissions.names, path=path)
+        trustees = self._identity.trustees
+        names = self._permissions.names
+        on_node = check_posix_acl(acl, trustees, rights, names=names, path=path)
+        on_bricks = check_posix_acl(acl, trustees - self._dropped_groups, rights, names=names, path=path)
+        if on_bricks.is_allowed or not on_node.is_allowed:
+            return on_node
+        text = _(
+            "But GlusterFS ignores that group: without the volume option server.manage-gids, "
+            "only the user's {count} groups with the lowest IDs count."
+        )
+        reason = join_sentences(on_node.reason, text.format(count=_MAX_BRICK_GROUPS))
+        return AccessDecision(is_allowed=False, reason=reason)
+
+    def _find_dropped_groups(self) -> set[str]:
+        """Return the user's groups that the mount does not send to the bricks."""
+        if any(
+            volume.name == self._rules.share.volume and volume.resolves_groups for volume in self._rules.node.volumes
+        ):
+            return set()
+        groups = [trustee for trustee in self._identity.trustees if trustee.startswith(OWNING_GROUP)]
+        groups.sort(key=lambda group: int(group.removeprefix(OWNING_GROUP)))
+        return set(groups[_MAX_BRICK_GROUPS:]) - (self._login.forced_group or {self._identity.primary_group})

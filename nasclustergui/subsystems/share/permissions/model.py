@@ -144,6 +144,17 @@ class Permissions:
         return posixpath.join(self.share, self.path).rstrip("/")
 
 
+class DomainAccountStatus(StrEnum):
+    """What a domain controller says about an account."""
+
+    ACTIVE = "active"
+    DISABLED = "disabled"
+    LOCKED = "locked"
+    EXPIRED = "expired"
+    PASSWORD_EXPIRED = "password-expired"
+    UNKNOWN = "unknown"
+
+
 @dataclass(frozen=True)
 class UserIdentity:
     """A user, with all trustees that stand for the user or for one of the user's groups."""
@@ -151,6 +162,8 @@ class UserIdentity:
     name: str
     trustees: frozenset[str]
     can_log_in: bool = True
+    primary_group: str = ""
+    domain_status: DomainAccountStatus | None = None
 
 
 @dataclass(frozen=True)

@@ -16,6 +16,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.share.domain.faults import require_usable_domain
+from nasclustergui.subsystems.share.domain.read import look_up_domain
+from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import (
     BINDINGS_MISSING_STATUS,
@@ -86,6 +89,8 @@ def read_effective_access(
     assert share_node is not None
     rules = ShareRules(state.require_share(share_name), share_node, user)
     login = read_login(node, rules, job)
+    if login.user is None and is_active_directory_member(share_node):  # Without a controller, every user is unknown.
+        require_usable_domain({node.name: look_up_domain(node, share_node.domain, job)})
     groups = (trustee for trustee in (login.user.trustees if login.user else ()) if trustee.startswith("group:"))
     names = _read_names(node, {*groups, *(entry.trustee for entry in login.share_acl)}, job)
     return effective_access(rules, login, replace(permissions, names={**permissions.names, **names}))

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.permissions.model import AccessDecision, ShareLogin, UserIdentity
-from nasclustergui.subsystems.share.smb.parameters import parse_list
+from nasclustergui.subsystems.share.permissions.model import (
+    AccessDecision,
+    DomainAccountStatus,
+    ShareLogin,
+    UserIdentity,
+)
+from nasclustergui.subsystems.share.smb.parameters import USER_LISTS, parse_list
 
-_USER_LISTS = ("invalid users", "valid users", "read list", "write list", "admin users")
 # Their effect depends on the client, on the time or on a program.
 _UNEVALUATED = (
     "hosts allow",
@@ -45,7 +49,7 @@ class ShareRules:
             raise self._unsupported("guest only")
         if not {"readonly", "worm"}.isdisjoint(self.share.vfs_modules):
             raise self._unsupported("vfs objects")
-        entries = (entry for parameter in _USER_LISTS for entry in self._entries(parameter))
+        entries = (entry for parameter in USER_LISTS for entry in self._entries(parameter))
         forced = (self._expanded("force user"), self._expanded("force group").removeprefix("+"))
         return (self.share.name, self.user_name, *forced, *entries)
 
@@ -81,6 +85,8 @@ class ShareRules:
     def _refusals(self, login: ShareLogin, user: UserIdentity) -> Iterator[str]:
         if not user.can_log_in:
             yield _("{name} has no enabled SMB account.").format(name=user.name)
+        if reason := _domain_refusal(user):
+            yield reason
         if not parse_smb_bool(self.value("available", "yes")):
             yield _("The share has “{setting}”.").format(setting=self.setting("available"))
         if reason := self.listing_reason("invalid users", login, user):
@@ -103,10 +109,10 @@ class ShareRules:
         identity = login.forced_user or user
         if self.value("force group").startswith("+"):  # It applies only to those who are members anyway.
             return identity
-        return UserIdentity(identity.name, identity.trustees | login.forced_group)
+        return replace(identity, trustees=identity.trustees | login.forced_group)
 
     def notes(self, login: ShareLogin) -> Iterator[str]:
-        entries = dict.fromkeys(entry for parameter in _USER_LISTS for entry in self._entries(parameter))
+        entries = dict.fromkeys(entry for parameter in USER_LISTS for entry in self._entries(parameter))
         if unknown := [entry for entry in entries if entry not in login.listed]:
             text = _("These entries of the share's user lists cannot be looked up now, and were ignored: {names}.")
             yield text.format(names=", ".join(unknown))
@@ -116,5 +122,18 @@ class ShareRules:
             yield _("Not taken into account: {settings}.").format(settings="; ".join(settings))
         if parse_smb_bool(self.value("guest ok")):
             yield _("Anybody can also connect as a guest, with the rights of the guest account.")
-        if self.node.domain:
+        if login.user and login.user.domain_status is DomainAccountStatus.UNKNOWN:
+            yield _("The account could not be read from a domain controller.")
             yield _("A domain user's groups may be those of the last login. The account's status is not checked.")
+        elif login.user and login.user.domain_status:
+            yield _("A client with an earlier Kerberos ticket keeps its earlier access until the ticket expires.")
+
+
+def _domain_refusal(user: UserIdentity) -> str:
+    texts = {
+        DomainAccountStatus.DISABLED: _("The domain account {name} is disabled."),
+        DomainAccountStatus.LOCKED: _("The domain account {name} is locked out."),
+        DomainAccountStatus.EXPIRED: _("The domain account {name} has expired."),
+        DomainAccountStatus.PASSWORD_EXPIRED: _("The password of the domain account {name} must be changed first."),
+    }
+    return texts.get(user.domain_status, "").format(name=user.name) if user.domain_status else ""

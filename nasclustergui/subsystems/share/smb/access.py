@@ -72,6 +72,14 @@ def decisive_windows_names(node: ShareNode, share: SmbShare) -> list[str]:
     return [entry.lstrip(GROUP_PREFIXES) for entry in valid if _NOT_A_UNIX_NAME.search(entry)]
 
 
+def needs_domain_lookup(node: ShareNode, entry: str) -> bool:
+    """Return whether an entry of a user list is a name that only winbind can confirm."""
+    name = entry.lstrip(GROUP_PREFIXES)
+    if not node.is_domain_member or not name or _NOT_A_NAME.search(entry):
+        return False
+    return not (node.user(name) if name == entry else node.group(name))
+
+
 def unknown_forced_names(node: ShareNode, share: SmbShare) -> dict[str, str]:
     """Return the `force user` and `force group` that are no local accounts, on a server without a domain."""
     user = share.parameter_value("force user")

@@ -31,6 +31,7 @@ from nasclustergui.subsystems.share.smb.access import (
     unknown_forced_names,
     writer_identities,
 )
+from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list, preset_modules
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle, volume_root
@@ -99,6 +100,7 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
         yield from domain_probes(node, smb_port(node))
     if node.name in share.differing_nodes or lacks_mount(node, share):
         return
+    yield from domain_name_probes(node, share)
     if names := decisive_windows_names(node, share):
         yield _names_probe(node, share, "valid users", names)
     for parameter, name in unknown_forced_names(node, share).items():

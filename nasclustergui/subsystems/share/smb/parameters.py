@@ -21,6 +21,7 @@ INTENDED_NETWORKS = "nascluster:networks"
 INTENTION_MARKS = (INTENDED_READ_ONLY, INTENDED_NETWORKS)
 RECYCLE_DAYS = "nascluster:recycledays"  # See resources/share/recycle_bins.py
 SIZE_LIMIT = "nascluster:sizelimit"  # In bytes. The quota of the volume enforces it.
+USER_LISTS = ("invalid users", "valid users", "read list", "write list", "admin users")
 ENCRYPTION = "server smb encrypt"
 AUDIT_TAG = "smb-audit"
 _LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
@@ -13,7 +14,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystem.quotas import VolumeQuotas
-from nasclustergui.subsystems.share.checks import NodeProbeSucceeds
+from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbeSucceeds
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
@@ -27,6 +28,7 @@ from nasclustergui.subsystems.share.smb.consequences import (
     mixed_macos_consequences,
     setting_consequences,
 )
+from nasclustergui.subsystems.share.smb.domain_names import domain_entries, lookup_probe
 from nasclustergui.subsystems.share.smb.endpoints import previous_versions_probes, recycle_bin_probes
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
@@ -92,7 +94,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         consequences.append(volume_options_consequence(spec.volume))
     steps = (
         *mounting,
-        directory_step(node.name, mount, created.path, spec),
+        _with_name_check(directory_step(node.name, mount, created.path, spec), node, created),
         *limit.steps,
         *(_macos_steps(state, node) if spec.macos else ()),
         *(_snapshot_steps(state, created, node) if spec.previous_versions else ()),
@@ -154,12 +156,13 @@ def plan_edit_share(
         consequences.append(Consequence(Severity.INFO, title, connected_clients_text(sessions)))
     sets_age = spec.recycle_days not in (0, current.recycle_days)
     risk = Risk.CAUTION if sets_age or spec.macos != current.macos or (spec.guest and not current.guest) else Risk.SAFE
+    store = registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk)
     steps = (
         *limit.steps,
         *(_macos_steps(state, node) if "fruit" in added_modules else ()),
         *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
         *(_recycle_steps(state, edited) if sets_age else ()),
-        registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk),
+        _with_name_check(store, node, edited, known=domain_entries(node, share)),
     )
     plan = Plan(
         title=_("Change share {name}").format(name=share.name),
@@ -229,6 +232,15 @@ def _with_admins_admitted(current: ShareSpec, spec: ShareSpec) -> ShareSpec:
     """Add new administrators to the list of users, which Samba applies to them too."""
     added = (name for name in spec.admins if name not in current.admins)
     return replace(spec, users=(*spec.users, *added)) if spec.users else spec
+
+
+def _with_name_check(step: Step, node: ShareNode, share: SmbShare, *, known: Collection[str] = ()) -> Step:
+    """Stop before the step if the share names a further domain account that does not exist."""
+    entries = [entry for entry in domain_entries(node, share) if entry not in known]
+    if not entries:
+        return step
+    probe = lookup_probe(node, share, entries, needs_all=True)
+    return with_preconditions(step, ListedAccountsExist(node.name, probe.kind, probe.arguments, probe.advice))
 
 
 def _refuse_foreign_audit(vfs_objects: str) -> None:

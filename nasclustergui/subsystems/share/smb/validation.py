@@ -126,7 +126,7 @@ def _validate_text(text: str, *, field: str, forbidden: str, max_bytes: int = MA
 def _validate_user_or_group(entry: str, field: str, node: ShareNode) -> None:
     _validate_text(entry, field=field, forbidden='",;[]=')
     name = entry.lstrip(GROUP_PREFIXES)
-    if node.domain and name and not name.endswith("\\"):  # The domain's accounts are not known here.
+    if node.domain and name and not name.endswith("\\"):  # A precondition of the plan looks it up.
         return
     if not (node.samba_account(name) if name == entry else node.group(name)):
         text = _("There is no SMB user or group named “{name}”.").format(name=entry)

@@ -20,6 +20,8 @@ from nasclustergui.subsystems.share.domain.validation import parse_realm
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
+from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
+from nasclustergui.subsystems.share.smb.plans import plan_edit_share
 from tests.plans.domain import (
     CONTROLLER,
     FACTS,
@@ -35,7 +37,7 @@ from tests.plans.domain import (
     join_spec,
 )
 from tests.plans.smb_setup import SPEC, TWO_MEMBERS, changed
-from tests.support.shares import NODES, with_nodes
+from tests.support.shares import NODES, share, with_nodes
 
 STOPPED = replace(CONTROLLER, closed_ports=("88/tcp", "135/tcp", "389/tcp", "445/tcp", "389/udp"))
 EXISTING_RANGE = "idmap config AD : range = 10000-999999"
@@ -206,3 +208,25 @@ def test_unreadable_configuration_is_not_taken_for_a_standalone_server() -> None
     assert not read_domain_status(Mock(), UNJOINED, Job("status")).domain
     with pytest.raises(NasError, match="cannot be read on any node"):
         read_domain_status(Mock(), with_nodes(UNJOINED, *NODES, config_error="timed out"), Job("status"))
+
+
+@pytest.mark.parametrize(
+    ("users", "advisory"),
+    [
+        (("@AD\\staff",), [False]),
+        (("@AD\\staff", "AD\\carol"), [False, True]),
+        (("@AD\\staff", "alice"), [True]),
+        (("alice", "%S"), []),
+    ],
+)
+def test_unknown_name_fails_a_share_only_if_nobody_else_is_admitted(
+    users: tuple[str, ...], advisory: list[bool]
+) -> None:
+    probes = domain_name_probes(JOINED.nodes[0], share("office", users=users))
+    assert [probe.is_advisory for probe in probes] == advisory
+
+
+def test_only_new_names_can_stop_an_edit() -> None:
+    state = replace(JOINED, shares=(share("office", users=("AD\\gone",)),))
+    assert not plan_edit_share(state, "office", {"comment": "Office"}, "lab").steps[-1].precondition
+    assert plan_edit_share(state, "office", {"readers": ("AD\\new",)}, "lab").steps[-1].precondition

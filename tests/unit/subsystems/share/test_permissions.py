@@ -15,6 +15,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.core.undo import undo_plan
+from nasclustergui.subsystems.share.model import PoolVolume
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.commands import acl_command
 from nasclustergui.subsystems.share.permissions.driver import run_propagation
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.share.permissions.model import (
     Acl,
     AclEntry,
     AclKind,
+    DomainAccountStatus,
     Operation,
     ShareLogin,
     ShareStorage,
@@ -83,6 +85,30 @@ def test_folder_that_can_be_listed_does_not_protect_its_files(mode: str, can_rea
     access = effective_access(ShareRules(share("sales", common_group=False), NODE, "alice"), login, file)
     assert access.decisions[Operation.READ].is_allowed is can_read
     assert "x on /s/a" in access.notes[0]
+
+
+@pytest.mark.parametrize("status", DomainAccountStatus)
+def test_status_of_a_domain_account_decides(status: DomainAccountStatus) -> None:
+    user = UserIdentity("carol", frozenset({SALES_SID}), domain_status=status)
+    login = ShareLogin(user, share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
+    access = effective_access(ShareRules(share("sales", common_group=False), NODE, "carol"), login, POSIX_FOLDER)
+    assert access.decisions[Operation.CONNECT].is_allowed is (status in ("active", "unknown"))
+    assert ("could not be read" in access.notes[0]) is (status == "unknown")
+
+
+@pytest.mark.parametrize(
+    ("lower_groups", "primary", "resolves_groups", "is_allowed"),
+    [(86, 1, False, True), (87, 1, False, False), (87, 100, False, True), (87, 1, True, True)],
+)
+def test_bricks_get_a_limited_number_of_groups(
+    lower_groups: int, primary: int, resolves_groups: bool, is_allowed: bool
+) -> None:
+    trustees = frozenset({SALES_SID, "group:100", *(f"group:{gid}" for gid in range(lower_groups))})
+    user = UserIdentity("alice", trustees, primary_group=f"group:{primary}")
+    login = ShareLogin(user, share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
+    node = replace(NODE, volumes=(PoolVolume("files", resolves_groups=resolves_groups),))
+    access = effective_access(ShareRules(share("sales", common_group=False), node, "alice"), login, POSIX_FOLDER)
+    assert access.decisions[Operation.CREATE_FILES].is_allowed is is_allowed
 
 
 @pytest.mark.parametrize("entry", ["&netgroup", "%D\\%S"])
