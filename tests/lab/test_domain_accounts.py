@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from typing import Any
 
 import pytest
@@ -90,10 +89,11 @@ def test_wrong_names_are_refused_and_reported(cluster: Lab, controller: DomainCo
 
 def test_login_probe_does_not_fall_back_to_ntlm(cluster: Lab, controller: DomainController) -> None:
     run_app(cluster, *STATUS)
-    for name in re.findall(r"\S+/\S+", controller.samba_tool("spn", "list", "NAS$")):
-        controller.samba_tool("spn", "delete", name)
-    assert controller.smbclient(MEMBER, cluster.address(1), "office", "ls", kerberos=True).returncode
-    assert "service principal names" in run_app(cluster, *STATUS, status=Exit.FAILED)
+    cluster.exec(1, "net", "conf", "setparm", "global", "dedicated keytab file", "/etc/missing.keytab")
+    set_method = "net conf setparm global 'kerberos method' '{}' && smbcontrol smbd reload-config"
+    with fault(cluster, 1, set_method.format("dedicated keytab"), set_method.format("secrets only")):
+        assert "current keys in the keytab" in run_app(cluster, *STATUS, status=Exit.FAILED)
+        assert controller.smbclient(MEMBER, cluster.address(1), "office", "ls", kerberos=True).returncode
 
 
 def test_stopped_controller_is_not_taken_for_an_unknown_user(cluster: Lab, controller: DomainController) -> None:
