@@ -426,7 +426,7 @@ RULES: tuple[tuple[str, str, str], ...] = (
 )
 
 
-def explain(reason: str, errno: int = 0) -> GlusterRefusal:
+def explain(reason: str, errno: int = 0, *, command: str = "") -> GlusterRefusal:
     """Explain a rejection. `reason` is opErrstr or a line of plain output; `errno` is opErrno, or 0 if unknown."""
     if errno == LOCK_ERRNO or LOCK_PATTERN.search(reason):
         hint = _(
@@ -448,6 +448,12 @@ def explain(reason: str, errno: int = 0) -> GlusterRefusal:
             "See /var/log/glusterfs/glusterd.log on that node for the reason. "
             "Check the current state before trying again."
         )
+        if failed_phase.group(1) == "Commit" and re.search(r" snapshot (create|clone) ", command):
+            lvm_hint = _(
+                "If the log says “Failed to take snapshot of brick”, LVM or ZFS has refused, and its message is not "
+                "logged. Check with “nasclustergui gluster thin-pool list” whether the pool is nearly full."
+            )
+            hint = f"{hint} {lvm_hint}"
         text = _("the operation failed on the node that ran it")
         if failed_phase.group(2) != "localhost":
             text = _("the operation failed on {node}").format(node=failed_phase.group(2))

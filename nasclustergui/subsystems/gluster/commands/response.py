@@ -135,7 +135,7 @@ def rejection_error(response: GlusterResponse, reason: str = "", errno: int = 0,
     `reason` is GlusterFS's message and defaults to its first output line.
     """
     reason = reason or _first_line(response)
-    refusal = refusals.explain(reason, errno)
+    refusal = refusals.explain(reason, errno, command=str(response.command))
     error_class = refusal.error_class
     return error_class(
         response.node,

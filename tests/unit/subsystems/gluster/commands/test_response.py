@@ -326,3 +326,9 @@ def test_response_knows_whether_command_is_a_change() -> None:
 def test_name_is_not_taken_for_a_subcommand(name: str, arguments: str, is_change: bool) -> None:
     command = commands.gluster(*arguments.format(name).split())
     assert GlusterResponse(command, Result(0, "")).is_change is is_change
+
+
+@pytest.mark.parametrize(("words", "expected"), [("snapshot create one d", True), ("volume start d", False)])
+def test_failed_snapshot_commit_points_to_the_thin_pool(words: str, expected: bool) -> None:
+    error = error_of(make_response(f"gluster {words}", "", 1, "Commit failed on node2. Please check log file."))
+    assert ("thin-pool list" in error.hint) == expected
