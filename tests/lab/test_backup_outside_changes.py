@@ -56,3 +56,12 @@ def test_run_fails_if_the_target_has_lost_data_that_it_reuses(cluster: Lab, run:
     cluster.exec(1, "mv", "/root/pack", pack)
     run("backup drill expired --yes")
     run("backup run expired --yes")
+
+
+@pytest.mark.parametrize(("name", "removed"), [("forgotten", "snapshots/*"), ("deleted", "*")])
+def test_backups_removed_on_the_server_are_missed(cluster: Lab, run: CommandLine, name: str, removed: str) -> None:
+    run(create_command(cluster, name))
+    run(f"backup run {name} --yes")
+    assert run.data(f"backup show {name}")["problems"] == []
+    cluster.sh(1, f"rm -r /srv/targets/rest/nas/{name}/{removed}")
+    assert "Backup missing" in run(f"backup show {name}")

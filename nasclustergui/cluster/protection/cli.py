@@ -17,6 +17,7 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.backup.cli.common import refresh_repositories
 from nasclustergui.subsystems.backup.cli.settings import creation_plan, edit_plan
 from nasclustergui.subsystems.backup.model import BackupSource
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -25,6 +26,7 @@ from nasclustergui.ui.tables.columns import build_text_rows
 
 def show_protection(session: Session, options: Namespace) -> Exit:
     """Exit with UNREACHABLE if the list may be incomplete."""
+    refresh_repositories(session)
     state = run_query(session, _("Protection"), session.read_all_with_details)
     try:
         snapshots = run_query(session, _("Snapshots"), partial(read_snapshots, session, state))

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import glob
+import re
+from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
@@ -9,7 +12,7 @@ from pathlib import PurePosixPath
 from nasclustergui.cluster.protection.model import Protection, ProtectionLevel
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.backup.health import DAMAGE_CAUSES, job_problems
-from nasclustergui.subsystems.backup.model import BackupSource, BackupState, JobStatus, RunKind
+from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState, JobStatus, RunKind, SavedSource
 from nasclustergui.subsystems.backup.texts import sources_text
 
 _LOST_CAUSES = (*DAMAGE_CAUSES, "repository-missing", "saved-after-failed-drill")
@@ -34,8 +37,7 @@ def _rank(item: Protection) -> tuple[int, bool, float, bool]:
 
 def _with_job(item: Protection, source: BackupSource, backups: BackupState, status: JobStatus) -> Protection:
     job = status.job
-    covering = next((candidate for candidate in job.sources if candidate.contains(source)), None)
-    if covering is None:
+    if not any(candidate.contains(source) for candidate in job.sources):
         saved_locations = {saved.location for saved in status.repository.sources}
         if parts := [part for part in job.sources if source.contains(part) and part.location in saved_locations]:
             details = _("Only these parts are backed up: {sources}").format(sources=sources_text(parts))
@@ -43,9 +45,9 @@ def _with_job(item: Protection, source: BackupSource, backups: BackupState, stat
         return item
     exclusions = _("Excluded: {patterns}").format(patterns=", ".join(job.excludes)) if job.excludes else ""
     item = replace(item, job=job.name, details=exclusions)
-    if any(_excludes(pattern, covering, source) for pattern in job.excludes):
-        return item
     copies = [saved for saved in status.repository.sources if saved.contains(source)]
+    if any(_is_excluded(source, saved, job) for saved in copies):
+        return item
     if copies:
         last_backup = max(saved.backup_time for saved in copies)
         last_drill = max(saved.drill_time or 0 for saved in copies) or None
@@ -65,12 +67,29 @@ def _is_lost(status: JobStatus) -> bool:
     return any(failed.cause in _LOST_CAUSES for kind in RunKind if (failed := status.failure(kind)))
 
 
-def _excludes(pattern: str, root: BackupSource, source: BackupSource) -> bool:
-    """Return whether a pattern may leave out the whole source, which is at or below the job's source `root`."""
-    is_anchored = pattern.startswith("/")
-    location = PurePosixPath(source.location)
-    folder = "/" / (location.relative_to(root.location) if is_anchored else location)
-    while pattern.endswith(("/", "/*", "/**")):
-        pattern = pattern.rpartition("/")[0]
-    pattern = (pattern if is_anchored else f"*/{pattern}").replace("**/", "*")
-    return any(fnmatchcase(str(path), pattern) for path in (folder, *folder.parents))
+def _is_excluded(source: BackupSource, saved: SavedSource, job: BackupJob) -> bool:
+    """Return whether the last backup of `saved` has left out the whole source. The job may have been edited since."""
+    if saved.excludes is not None:
+        return any(_matches(pattern, PurePosixPath(source.location)) for pattern in saved.excludes)
+    folders = [
+        PurePosixPath(source.location).relative_to(root.location) for root in job.sources if root.contains(source)
+    ]
+    patterns = (pattern if pattern.startswith("/") else f"**/{pattern}" for pattern in job.excludes)
+    return any(_matches(pattern, folder) for pattern in patterns for folder in folders)
+
+
+def _matches(pattern: str, folder: PurePosixPath) -> bool:
+    """Return whether restic's pattern matches the folder, one above it, or everything in it."""
+    pattern = re.sub(r"\\(.)|\[\^", lambda found: glob.escape(found[1]) if found[1] else "[!", pattern)  # for fnmatch
+    return _matches_names(PurePosixPath(pattern.lstrip("/")).parts, folder.parts)
+
+
+def _matches_names(patterns: Sequence[str], names: Sequence[str]) -> bool:
+    if not patterns:
+        return True
+    first, *rest = patterns
+    if first == "**":
+        return any(_matches_names(rest, names[skipped:]) for skipped in range(len(names) + 1))
+    if not names:
+        return first == "*" and set(rest) <= {"**"}
+    return fnmatchcase(names[0], first) and _matches_names(rest, names[1:])

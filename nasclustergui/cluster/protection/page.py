@@ -11,7 +11,7 @@ from nasclustergui.cluster.protection.report import lacks_alerts, report_gaps
 from nasclustergui.cluster.protection.sources import with_snapshot_safety
 from nasclustergui.cluster.protection.view import ProtectionTable
 from nasclustergui.core.events import Problem
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.actions import SHEET_ACTION
@@ -23,9 +23,13 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Banner
+
+_REPOSITORY_INTERVAL_MS = 3_600_000
+_REPOSITORY_TIMEOUT_MS = 120_000
 
 
 class ProtectionPage(ServicePage):
@@ -41,6 +45,10 @@ class ProtectionPage(ServicePage):
         self.jobs = JobsTable(backup_reader, profile, extend_plan=with_snapshot_safety)
         self.runs = RunsTable(backup_reader, profile)
         self.connect_sections(self.data, self.jobs, self.runs)
+        self._repository_gaps = ""
+        if self._has_jobs_tab:
+            self._watch_repositories(self.data, session)
+            self._watch_repositories(self.jobs, session)
         self.create_button = self.jobs.action_set.create_button("create", "primary")
         self.gaps_banner = Banner(DisplayState.UNKNOWN, _("This page may be incomplete"))
         self.alerts_banner = Banner(
@@ -74,6 +82,7 @@ class ProtectionPage(ServicePage):
 
     def reload_data(self) -> None:
         self.data.reader.invalidated.emit()
+        self.jobs.reader.invalidated.emit()
 
     def refresh_now(self) -> None:
         self.reload_data()
@@ -92,13 +101,25 @@ class ProtectionPage(ServicePage):
             self.jobs.start_action(plan_install_runner)
         return True
 
+    def _watch_repositories(self, section: Section, session: Session) -> None:
+        def show_gaps() -> None:
+            self._repository_gaps = str(query.error or query.value or "")
+            self._show_state()
+
+        query = section.add_polled_query(
+            lambda _handle, job: session.require_manager(BACKUP).refresh_repositories(job),
+            show_gaps,
+            interval_ms=_REPOSITORY_INTERVAL_MS,
+            timeout_ms=_REPOSITORY_TIMEOUT_MS,
+        )
+
     def _show_state(self) -> None:
         state = self._state
         self.data.show_cluster(state)
         self.jobs.source_choices = [item.source for item in self.data.items if item.source]
         for table in (self.jobs, self.runs):
             table.show_state(state.state_of(BACKUP), state.read_errors.get(BACKUP.id))
-        gaps = report_gaps(state)
+        gaps = join_sentences(report_gaps(state), self._repository_gaps)
         self.gaps_banner.set_message(DisplayState.UNKNOWN, _("This page may be incomplete"), gaps)
         self.gaps_banner.setVisible(bool(gaps))
         self.alerts_banner.setVisible(lacks_alerts(state))

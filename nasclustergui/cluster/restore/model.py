@@ -80,6 +80,7 @@ class RestorePoint:
         folders: The folders of the volume that it contains.
         is_in_doubt: Whether it has failed a drill, or was saved to a damaged repository and has not passed one.
         is_confirmed: Whether it is known to be complete. A prune on an append-only server can drop that record.
+        is_future: Whether a wrong clock has dated it in the future, so that its age is unknown.
     """
 
     id: str
@@ -93,6 +94,7 @@ class RestorePoint:
     has_failed_drill: bool = False
     is_in_doubt: bool = False
     is_confirmed: bool = True
+    is_future: bool = False
 
     @property
     def name(self) -> str:
@@ -115,8 +117,9 @@ def newest_first(points: Iterable[RestorePoint]) -> list[RestorePoint]:
 
 
 def default_point(points: Iterable[RestorePoint]) -> RestorePoint | None:
-    """Return the newest restore point that is known to be complete."""
-    return next((point for point in newest_first(points) if point.is_confirmed), None)
+    """Return the newest restore point that is known to be complete. One of unknown age is the last choice."""
+    confirmed = (point for point in points if point.is_confirmed)
+    return max(confirmed, key=lambda point: (not point.is_future, point.time), default=None)
 
 
 class FileEntry(NamedTuple):

@@ -23,12 +23,13 @@ from nasclustergui.cluster.restore.model import (
 )
 from nasclustergui.cluster.restore.plans import plan_restore_files
 from nasclustergui.cluster.restore.program import parse_answer, playback_command, program_command
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, JobStatus, StoredBackup
+from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, JobStatus, StoredBackup, is_future
 from nasclustergui.subsystems.backup.read import read_backups
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
@@ -72,7 +73,12 @@ class RestoreReader:
         node = pick_command_node(pool.read_volumes_and_peers(job))
         return [
             RestorePoint(
-                id=snapshot.name, volume=location.volume, time=snapshot.created_at or 0.0, node=node, snapshot=snapshot
+                id=snapshot.name,
+                volume=location.volume,
+                time=snapshot.created_at or 0.0,
+                node=node,
+                snapshot=snapshot,
+                is_future=is_future(snapshot.created_at or 0.0, wall_time()),
             )
             for snapshot in inventory.of_volume(location.volume)
             if snapshot.name and not snapshot.name.startswith(TEMPORARY_SNAPSHOT_PREFIX)
@@ -162,6 +168,7 @@ def _backup_point(backup: StoredBackup, volume: str, job_name: str, node: str) -
         job=job_name,
         folders=tuple(source.path for source in backup.sources if source.volume == volume),
         is_confirmed=backup.good,
+        is_future=is_future(backup.time, wall_time()),
         is_unusual=backup.unusual,
         has_failed_drill=backup.has_failed_drill,
         is_in_doubt=backup.is_in_doubt,

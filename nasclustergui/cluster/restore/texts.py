@@ -24,6 +24,8 @@ def point_remark(point: RestorePoint) -> str:
         return _("May be damaged")
     if point.is_unusual:
         return _("Unusual changes")
+    if point.is_future:
+        return _("Wrong clock")
     return "" if point.is_readable else _("Inactive")
 
 

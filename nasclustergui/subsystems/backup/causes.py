@@ -43,6 +43,10 @@ _CAUSES = {
         N_("The target's server reports an error"),
         N_("Check its log, and that its user can read the repository's files, such as after a prune by root."),
     ),
+    "target-file-system": (
+        N_("The repository's folders or the target's file system are damaged"),
+        N_("Check the file system with fsck, and the path in restic's message. Then run a drill."),
+    ),
     "retention-denied": (
         N_("The backup was saved, but the target refuses to remove older ones"),
         N_(
@@ -100,7 +104,9 @@ def _with_subject(text: str, fault: RunFault) -> str:
 
 def cause_text(fault: RunFault) -> str:
     text = _with_subject(_(_CAUSES.get(fault.cause, _OTHER_CAUSE)[0]), fault)
-    return text if fault.cause in _CAUSES else join_sentences(text, printable(fault.detail))
+    lines = fault.detail.splitlines()
+    verdict = next((line for line in lines if line.startswith("Fatal: ")), fault.detail)
+    return text if fault.cause in _CAUSES else join_sentences(text, printable(verdict))
 
 
 def cause_advice(fault: RunFault) -> str:

@@ -65,6 +65,16 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         if failed.fault.cause != "saved-after-failed-drill":  # The last backup is the one in doubt.
             text = join_sentences(text, last_backup)
         yield _("Failed"), problem("failed", _("Backup job {name} failed"), text, cause_advice(failed.fault))
+    if status.nodes_ahead:
+        title = _("Backup job {name} has results that are dated in the future")
+        text = _("They do not count. The clock is or was ahead on {nodes}, or this workstation's clock is behind.")
+        advice = _("Correct the clocks. If the warning stays, run “nasclustergui backup install”.")
+        yield _("Wrong clock"), problem("clock", title, text.format(nodes=", ".join(status.nodes_ahead)), advice)
+    if missing := status.missing_backup:
+        title = _("The last backup of {name} is missing")
+        text = _("The target has no good backup from the run of {time}.").format(time=short_time(missing.started))
+        advice = _("Unless you have changed the target, find out what removed the backup. Then run the job again.")
+        yield _("Backup missing"), problem("missing", title, join_sentences(text, last_backup), advice)
     if not status.ready_nodes:
         advice = _("Bring one of them back, or edit the job.")
         yield _("Cannot run"), problem("nodes", _("Backup job {name} cannot run"), no_ready_node_text(status), advice)

@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 
-from nasclustergui.core.clock import wall_time
+from nasclustergui.core.clock import is_playback, wall_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, NasError, ServiceDown, Unreachable
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise, time_limited_job
 from nasclustergui.core.plan import Step
@@ -19,14 +19,15 @@ from nasclustergui.execution.checks import CheckTable
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command
+from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command, runner_command
 from nasclustergui.subsystems.backup.driver import wait_for_run
-from nasclustergui.subsystems.backup.model import BackupNode, BackupState
+from nasclustergui.subsystems.backup.model import BackupNode, BackupState, JobStatus
 from nasclustergui.subsystems.backup.read import parse_node, run_explained
 
 # Seconds between two readings of a node, unless a job is running there
 JOB_NODE_INTERVAL = 30.0
 IDLE_NODE_INTERVAL = 300.0
+REFRESH_TIMEOUT = 45.0
 
 
 class BackupManager(Manager[BackupState]):
@@ -77,6 +78,34 @@ class BackupManager(Manager[BackupState]):
             job.raise_if_cancelled()
             return replace(last, error=str(Unreachable(name)), has_runner_failed=False)
         return replace(node, reports=last.reports) if node.error else node
+
+    def refresh_repositories(self, job: Job, name: str = "") -> str:
+        """Have the nodes list all repositories, or that of one job, because others may have changed them.
+
+        The next reading has the result. Return a text about those that cannot be listed, or "".
+        """
+        if is_playback():
+            return ""
+        tasks = {
+            status.name: partial(self._refresh_repository, status)
+            for status in self.read(job).jobs
+            if name in ("", status.name) and status.ready_nodes and not status.running  # A run lists it itself.
+        }
+        if not tasks:
+            return ""
+        failures = gather_or_raise(tasks, job)
+        self.invalidate_cache()
+        return join_sentences(*failures.values())
+
+    def _refresh_repository(self, status: JobStatus, job: Job) -> str:
+        command = replace(runner_command("snapshots", status.name), timeout=REFRESH_TIMEOUT, include_in_recording=False)
+        try:
+            self.run(status.ready_nodes[0], command, job)
+        except NasError as error:
+            return join_sentences(
+                _("The repository of {name} cannot be checked now.").format(name=status.name), str(error)
+            )
+        return ""
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         return run_explained(self.nodes[node], command, job)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import astuple, dataclass
+from dataclasses import astuple, dataclass, replace
 from enum import StrEnum
 from functools import cached_property
 from pathlib import PurePosixPath
@@ -12,6 +12,12 @@ from nasclustergui.core.i18n import _
 
 FORMAT_VERSION = 1
 TEMPORARY_SNAPSHOT_PREFIX = "nascluster-backup_"  # Of the GlusterFS snapshots from which a backup reads
+_CLOCK_TOLERANCE = 900
+
+
+def is_future(moment: float, now: float) -> bool:
+    """Return whether only a wrong clock can explain this time."""
+    return moment > now + _CLOCK_TOLERANCE
 
 
 class TargetKind(StrEnum):
@@ -249,10 +255,15 @@ class RunResult:
 
 @dataclass(frozen=True)
 class SavedSource(BackupSource):
-    """A source with the times of its last good backup and its last passed drill."""
+    """A source with the times of its last good backup and its last passed drill.
+
+    Attributes:
+        excludes: restic's patterns in that backup, starting with the volume. None if the runner is too old to say.
+    """
 
     backup_time: float = 0
     drill_time: float | None = None
+    excludes: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True)
@@ -279,6 +290,12 @@ class JobReport:
 
     def last_result(self, kind: RunKind) -> RunResult | None:
         return next((result for result in reversed(self.results) if result.kind is kind), None)
+
+    def without_future_records(self, now: float) -> JobReport:
+        """Leave out what would pass for the latest success, and hide every failure until its date."""
+        results = (run for run in self.results if run.outcome is RunOutcome.FAILED or not is_future(run.finished, now))
+        is_ahead = self.repository and is_future(self.repository.time, now)
+        return replace(self, results=tuple(results), repository=None if is_ahead else self.repository)
 
 
 @dataclass(frozen=True)
@@ -322,6 +339,7 @@ class JobStatus:
     Attributes:
         ready_nodes: Those of its nodes that respond and have its newest settings, in the job's order.
         results: Oldest first.
+        nodes_ahead: The nodes with records that are dated in the future. Of those records, only failures count.
     """
 
     job: BackupJob
@@ -330,6 +348,7 @@ class JobStatus:
     results: tuple[RunResult, ...]
     repository: RepositorySummary
     read_at: float
+    nodes_ahead: tuple[str, ...] = ()
 
     @property
     def name(self) -> str:
@@ -359,6 +378,14 @@ class JobStatus:
         if kind is RunKind.BACKUP:
             return self.repository.last_good.time if self.repository.last_good else None
         return max((source.drill_time for source in self.repository.sources if source.drill_time), default=None)
+
+    @property
+    def missing_backup(self) -> RunResult | None:
+        """The last successful run, if the repository has been read since and does not have its backup."""
+        run = self.last_result(RunKind.BACKUP, RunOutcome.SUCCEEDED)
+        if not run or self.repository.time <= run.finished:
+            return None
+        return run if (self.last_success(RunKind.BACKUP) or 0) < run.started else None
 
     def is_overdue(self, kind: RunKind) -> bool:
         limit = self.job.schedule_of(kind).overdue_seconds
@@ -403,8 +430,9 @@ class BackupState:
         }
         fresh = {node.name: reports[node.name] for node in self.readable_nodes if node.name in reports}
         running = (report.running for report in fresh.values() if report.running)
-        results = (result for report in reports.values() for result in report.results)
-        repositories = (report.repository for report in reports.values() if report.repository)
+        credible = {name: report.without_future_records(self.read_at) for name, report in reports.items()}
+        results = (result for report in credible.values() for result in report.results)
+        repositories = (report.repository for report in credible.values() if report.repository)
         return JobStatus(
             job=job,
             ready_nodes=tuple(name for name in job.node_names if name in fresh and fresh[name].job == job),
@@ -412,4 +440,5 @@ class BackupState:
             results=tuple(sorted(results, key=lambda result: result.finished)),
             repository=max(repositories, key=lambda summary: summary.time, default=RepositorySummary()),
             read_at=self.read_at,
+            nodes_ahead=tuple(name for name in reports if credible[name] != reports[name]),
         )

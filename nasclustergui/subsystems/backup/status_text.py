@@ -8,6 +8,8 @@ from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.backup.columns import job_columns
 from nasclustergui.subsystems.backup.health import job_problems
 from nasclustergui.subsystems.backup.model import BackupState, JobStatus, RunKind
@@ -38,3 +40,6 @@ def print_status(state: BackupState | None, error: NasError | None) -> None:
     if state is not None and state.jobs:
         print_line()
         print_table(build_text_rows(job_columns(state), state.jobs))
+        if times := [status.repository.time for status in state.jobs if status.repository.time]:
+            text = _("Repositories as of {time}. “nasclustergui backup list” checks them now.")
+            print_line(text.format(time=short_time(min(times))))

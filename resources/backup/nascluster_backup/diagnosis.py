@@ -31,14 +31,15 @@ _PATTERNS = (
         Cause.REPOSITORY_DAMAGED,
         r"repository contains errors|ciphertext verification failed|invalid data returned|not found in (repo|index)",
     ),
+    (Cause.TARGET_FILE_SYSTEM, r"Save\(<.*: ((not|is) a directory|structure needs cleaning|bad message)"),
 )
 _STACK_FRAME = re.compile(r"(github\.com/|golang\.org/|main\.|runtime[./])\S+")
-_RETRY_DELAY = re.compile(r", retrying after [^:]+")
+_PER_ATTEMPT = re.compile(r", retrying after [^:]+|-(tmp|restic-temp)-[0-9a-f]+(?=:)")
 
 
 def condense(lines: Iterable[str]) -> str:
     """Join restic's messages without its stack traces and repeated attempts, which would displace the cause."""
-    return "\n".join(dict.fromkeys(_RETRY_DELAY.sub("", line) for line in lines if not _STACK_FRAME.fullmatch(line)))
+    return "\n".join(dict.fromkeys(_PER_ATTEMPT.sub("", line) for line in lines if not _STACK_FRAME.fullmatch(line)))
 
 
 def find_cause(messages: str, *, default: Cause = Cause.ERROR) -> Cause:

@@ -25,6 +25,7 @@ class Cause(Enum):
     TARGET_UNTRUSTED = "target-untrusted"
     TARGET_FULL = "target-full"
     TARGET_ERROR = "target-error"
+    TARGET_FILE_SYSTEM = "target-file-system"
     RETENTION_DENIED = "retention-denied"
     REPOSITORY_MISSING = "repository-missing"
     REPOSITORY_DAMAGED = "repository-damaged"

@@ -39,6 +39,8 @@ class Records:
         results, progress = self._read_results()
         definition = system.read_json(system.JOBS / self._name / "job.json")
         repository = self._read("repository")
+        if repository and _is_future(repository["time"]):
+            repository = None
         return {"name": self._name, "job": definition, "running": progress, "repository": repository, **results}
 
     def save_progress(self, progress: dict[str, Any], result: dict[str, Any]) -> None:
@@ -64,6 +66,7 @@ class Records:
         is_alive = running and (running["boot"], running["start"]) == (_boot_id(), _start_time(running["pid"]))
         results: dict[str, Any] = {kind + suffix: None for kind in KINDS for suffix in ("", "_success", "_failure")}
         results |= self._read("results") or {"history": []}
+        results = _without_future_results(results)
         if not running or any(result["id"] == running["result"]["id"] for result in results["history"]):
             return results, None
         if is_alive:
@@ -80,6 +83,18 @@ class Records:
     def _write(self, name: str, value: dict[str, Any]) -> None:
         self._directory.mkdir(parents=True, exist_ok=True)
         system.replace_file(self._directory / f"{name}.json", json.dumps(value))
+
+
+def _is_future(moment: int) -> bool:
+    return moment > time.time() + system.CLOCK_TOLERANCE
+
+
+def _without_future_results(results: dict[str, Any]) -> dict[str, Any]:
+    """Drop what a wrong clock has dated in the future, since it would hide later runs. An unresolved failure stays."""
+    history = [result for result in results["history"] if not _is_future(result["finished"])]
+    keys = (kind + suffix for kind in KINDS for suffix in ("", "_success"))
+    dropped = {key: None for key in keys if results[key] and _is_future(results[key]["finished"])}
+    return {**results, **dropped, "history": history}
 
 
 def _with_result(results: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:

@@ -74,7 +74,12 @@ class Repository:
 
     def refresh(self) -> None:
         now = int(time.time())
-        self.snapshots = list_snapshots(self.restic)
+        try:
+            self.snapshots = list_snapshots(self.restic)
+        except BackupError as error:
+            if error.cause is Cause.REPOSITORY_MISSING:
+                self._records.save_repository(summarize(self.job, (), now))
+            raise
         self._records.save_repository(summarize(self.job, self.snapshots, now))
 
     def create_if_missing(self) -> bool:

@@ -10,7 +10,7 @@ from typing import Any
 from nascluster_backup.job import Job, Source
 from nascluster_backup.restic import Restic
 from nascluster_backup.restic_syntax import parse_time
-from nascluster_backup.system import SOURCE_ROOT
+from nascluster_backup.system import CLOCK_TOLERANCE, SOURCE_ROOT
 
 HOST = "nascluster"
 GOOD = "good"
@@ -18,7 +18,6 @@ UNUSUAL = "unusual"
 SUSPECT = "suspect"
 DRILL_PASSED = "drill-passed"
 DRILL_FAILED = "drill-failed"
-CLOCK_TOLERANCE = 60
 
 
 @dataclass(frozen=True)
@@ -32,6 +31,7 @@ class Snapshot:
     unusual: bool = False
     suspect: bool = False  # Saved to a damaged repository, so it may refer to damaged data
     sources: tuple[Source, ...] = ()
+    excludes: tuple[str, ...] = ()  # restic's patterns, starting with the volume
     files: int = 0
     bytes: int = 0
     changed: int = 0
@@ -67,6 +67,7 @@ def parse_snapshot(data: dict[str, Any]) -> Snapshot:
         unusual=UNUSUAL in tags,
         suspect=SUSPECT in tags,
         sources=tuple(Source(*name.split("/", 1)) for name in names),
+        excludes=tuple(pattern.removeprefix(prefix) for pattern in data.get("excludes") or ()),
         files=numbers.get("files", 0),
         bytes=numbers.get("bytes", 0),
         changed=numbers.get("changed", 0),
@@ -110,8 +111,16 @@ def summarize(job: Job, snapshots: Sequence[Snapshot], now: int) -> dict[str, An
     sources = []
     for source in job.sources or (good[-1].sources if good else ()):
         if covering := [snapshot for snapshot in good if snapshot.covers(source)]:
-            drill_time = max(snapshot.drill_passed for snapshot in covering)
-            sources.append({**asdict(source), "backup_time": covering[-1].time, "drill_time": drill_time or None})
+            drills = (snapshot.drill_passed for snapshot in covering)
+            drill_time = max((moment for moment in drills if moment <= now + CLOCK_TOLERANCE), default=0)
+            sources.append(
+                {
+                    **asdict(source),
+                    "backup_time": covering[-1].time,
+                    "drill_time": drill_time or None,
+                    "excludes": covering[-1].excludes,
+                }
+            )
     return {
         "time": now,
         "good_count": len(good),

@@ -16,6 +16,7 @@ STATE = Path("/var/lib/nascluster-backup")
 CACHE = Path("/var/cache/nascluster-backup")
 PRIVATE = Path("/run/nascluster-backup/private")
 SOURCE_ROOT = PRIVATE / "source"
+CLOCK_TOLERANCE = 60
 ENVIRONMENT = {"PATH": SEARCH_PATH, "LC_ALL": "C", "HOME": "/root"}
 
 

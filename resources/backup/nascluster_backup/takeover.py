@@ -10,7 +10,7 @@ from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.gluster import lost_nodes
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Lock, Repository
-from nascluster_backup.snapshots import CLOCK_TOLERANCE
+from nascluster_backup.system import CLOCK_TOLERANCE
 
 _POLLS_PER_TURN = 6
 _UNRENEWED_SECONDS = 600  # restic renews a lock every 5 minutes, and calls it stale after 30.

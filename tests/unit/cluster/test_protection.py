@@ -53,3 +53,24 @@ def test_the_snapshot_of_a_running_backup_does_not_count():
     ]
     item = next(item for item in protection_report(cluster_scenes.healthy(), snapshots) if item.name == "archive")
     assert (item.level, item.last_snapshot) == ("snapshots-only", 10)
+
+
+@pytest.mark.parametrize("pattern", ["data", "shares", "team"])
+def test_exclusions_apply_only_below_the_source(pattern):
+    assert with_backups(SHARE, state(replace(JOB, sources=(SHARE.source,), excludes=(pattern,)))).level == "proven"
+
+
+@pytest.mark.parametrize(
+    ("stored", "level"),
+    [
+        ("data/**/team", "none"),
+        ("data/**/[^x]e\\am/*", "none"),
+        ("data/**/data", "proven"),
+        ("data/s*m", "proven"),
+        ("data/shares/team/*/*", "proven"),
+        ("data/shares/te\\*", "proven"),
+    ],
+)
+def test_exclusions_of_the_backup_count_and_not_those_of_the_job(stored, level):
+    saved = replace(repository().sources[0], excludes=(stored,))
+    assert with_backups(SHARE, state(repository=replace(repository(), sources=(saved,)))).level == level

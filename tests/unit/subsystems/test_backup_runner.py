@@ -23,6 +23,7 @@ with pytest.MonkeyPatch.context() as patch:
     from nascluster_backup.errors import BackupError
     from nascluster_backup.file_errors import has_vanished
     from nascluster_backup.job import RETENTION_RULES, Source, parse_job
+    from nascluster_backup.records import Records
     from nascluster_backup.repository import Lock
     from nascluster_backup.retention import reasons_to_keep
     from nascluster_backup.snapshots import Snapshot, summarize
@@ -254,3 +255,26 @@ def test_process_whose_counters_advance_is_not_stopped(monkeypatch: pytest.Monke
     watcher.stop_restic()
     watcher.join()
     assert (process.returncode, watcher.cause) == (0, None)
+
+
+def test_of_records_from_the_future_only_a_failure_stays(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(system, "STATE", tmp_path)
+    records = Records("nightly")
+    failure = {"id": "1", "kind": "drill", "outcome": "failed", "finished": 2**40}
+    records.save_result(failure)
+    records.save_result({**failure, "id": "2", "kind": "backup", "outcome": "succeeded"})
+    records.save_repository({"time": 2**40})
+    assert {key for key, value in records.status().items() if value} == {"name", "drill_failure"}
+    records.save_result({**failure, "id": "3", "outcome": "succeeded", "finished": 1})
+    assert records.status()["drill_failure"] is None
+
+
+def test_drill_from_the_future_does_not_count() -> None:
+    snapshots = [snapshot(2, drill_passed=NOW - DAY), snapshot(1, drill_passed=NOW + DAY)]
+    assert summarize(JOB, snapshots, NOW)["sources"][0]["drill_time"] == NOW - DAY
+
+
+def test_broken_folder_on_the_target_is_named_once() -> None:
+    attempt = "Save(<data/b6>) returned error, retrying after {0}s: open /u/data/b6/b6-tmp-{0}: not a directory"
+    (message,) = condense(map(attempt.format, range(9))).splitlines()
+    assert find_cause(message).value == "target-file-system"

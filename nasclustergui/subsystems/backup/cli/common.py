@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from argparse import Namespace
+from contextlib import suppress
 from dataclasses import asdict, replace
 from functools import partial
 
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.terminal import print_stderr
+from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.backup.commands import JobCredentials
@@ -17,6 +20,16 @@ from nasclustergui.subsystems.backup.subsystem import BACKUP
 
 def read_state(session: Session) -> BackupState:
     return run_query(session, _("Read the backup jobs"), session.require_manager(BACKUP).read)
+
+
+def refresh_repositories(session: Session, name: str = "") -> None:
+    """List the repositories before their state is shown, and warn of those that cannot be listed."""
+    if manager := session.manager(BACKUP):
+        with suppress(ServiceDown):  # Reading the state reports this.
+            if warning := run_query(
+                session, _("Read the backup jobs"), partial(manager.refresh_repositories, name=name)
+            ):
+                print_stderr(warning)
 
 
 def read_stored_credentials(session: Session, status: JobStatus) -> JobCredentials:

@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.backup import columns
-from nasclustergui.subsystems.backup.cli.common import read_state, retention_from_options
+from nasclustergui.subsystems.backup.cli.common import read_state, refresh_repositories, retention_from_options
 from nasclustergui.subsystems.backup.read import preview_retention, read_target_disks
 from nasclustergui.subsystems.backup.recovery_sheet import save_recovery_sheet, saved_sheet_text
 from nasclustergui.subsystems.backup.status_text import job_data
@@ -25,6 +25,7 @@ from nasclustergui.ui.tables.columns import build_text_rows
 
 
 def list_jobs(session: Session, options: Namespace) -> Exit:
+    refresh_repositories(session)
     state = read_state(session)
     if warning := unread_nodes_text(state):
         print_stderr(warning)
@@ -33,6 +34,7 @@ def list_jobs(session: Session, options: Namespace) -> Exit:
 
 
 def show_job(session: Session, options: Namespace) -> Exit:
+    refresh_repositories(session, options.job)
     state = read_state(session)
     if warning := unread_nodes_text(state):
         print_stderr(warning)

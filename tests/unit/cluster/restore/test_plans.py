@@ -94,3 +94,9 @@ def test_each_cause_has_a_sentence_of_its_own():
 def test_broken_answer_is_no_success(result):
     with pytest.raises(UnexpectedOutput):
         parse_answer("node1", result, lambda answer: answer["files"])
+
+
+def test_backup_from_the_future_is_the_last_choice():
+    future = replace(BACKUP, time=BACKUP.time + 10**7, is_future=True)
+    assert default_point([future, BACKUP]) == BACKUP
+    assert default_point([future]) == future

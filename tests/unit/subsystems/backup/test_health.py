@@ -16,7 +16,19 @@ from nasclustergui.subsystems.backup.health import problems
 from nasclustergui.subsystems.backup.manager import BackupManager
 from nasclustergui.subsystems.backup.model import BackupState, JobReport, RunKind, RunOutcome
 from nasclustergui.subsystems.backup.read import parse_node, parse_target_disks
-from tests.support.backup_jobs import HOUR, JOB, NO_JOBS, NOW, TROUBLES, failed, result, state, with_node
+from tests.support.backup_jobs import (
+    HOUR,
+    JOB,
+    LAST_GOOD,
+    NO_JOBS,
+    NOW,
+    TROUBLES,
+    failed,
+    repository,
+    result,
+    state,
+    with_node,
+)
 
 
 def keys(backups: BackupState) -> list[str]:
@@ -73,3 +85,26 @@ def test_no_partition_of_the_system_disk_is_offered():
 def test_backup_after_a_failed_drill_is_not_named_as_the_last_good_one(cause, is_named):
     (problem,) = problems(failed(RunKind.BACKUP, cause), ())
     assert ("Last good backup" in repr(problem)) == is_named
+
+
+def test_success_from_the_future_does_not_hide_a_failure():
+    ahead = NOW + 9000 * HOUR
+    summary = replace(repository(drill_time=ahead), time=ahead)
+    report = JobReport(JOB.name, JOB, results=(result(RunKind.BACKUP, ahead),), repository=summary)
+    backups = with_node(failed(RunKind.BACKUP, "target-full"), "node2", reports=(report,))
+    assert keys(backups) == ["failed", "clock"]
+    assert backups.jobs[0].repository == repository()
+
+
+@pytest.mark.parametrize(
+    ("last_good", "expected"), [(LAST_GOOD, []), (None, ["missing"]), (replace(LAST_GOOD, time=1), ["missing"])]
+)
+def test_repository_must_have_the_backup_of_the_last_run(last_good, expected):
+    assert keys(state(repository=replace(repository(), time=NOW, last_good=last_good))) == expected
+
+
+def test_repository_that_cannot_be_listed_is_named():
+    node = Mock(run=Mock(side_effect=[status_output(to_json_data(JOB)), Result(1, '{"cause": "target-absent"}')]))
+    node.name = "node1"
+    warning = BackupManager(Mock(nodes={"node1": node})).refresh_repositories(Job("read"))
+    assert warning == "The repository of nightly cannot be checked now. node1: The backup disk is not connected."
