@@ -28,7 +28,7 @@ _EXIT_UNREADABLE_FILES = 3
 _QUERY_RETRIES = 3
 _SSH_SECONDS = 60
 # restic would retry these for up to 15 minutes.
-_PERMANENT_CAUSES = (Cause.TARGET_FULL, Cause.TARGET_DENIED, Cause.TARGET_UNTRUSTED)
+_PERMANENT_CAUSES = (Cause.TARGET_FULL, Cause.TARGET_DENIED, Cause.TARGET_UNTRUSTED, Cause.TARGET_FILE_SYSTEM)
 _FAILED_UPLOAD = re.compile(r"Save\(<data/\w+>\) failed")  # after the last attempt
 _PROGRESS_COUNTERS = ("total_files", "files_done", "bytes_done")
 
