@@ -228,6 +228,13 @@ def test_restic_stand_in_that_hangs_after_a_failed_upload_is_stopped(restic_stan
     assert cause_of_failure(restic_stand_in(script)) == "target-full"
 
 
+def test_restic_stand_in_does_not_keep_retrying_on_a_damaged_target(restic_stand_in) -> None:
+    retry = "echo 'Save(<data/8a>) returned error, retrying after 1s: open /r/data/8a/8a-tmp: not a directory' >&2; "
+    with pytest.raises(BackupError) as raised:
+        restic_stand_in(retry * 3 + "exec /bin/sleep 100").run("backup")
+    assert raised.value.cause.value == "target-file-system"
+
+
 @pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
 @pytest.mark.parametrize(
     ("limit", "free_bytes", "cause"),
