@@ -256,6 +256,13 @@ def wsdd_lacks_port():
     return bool(sockets) and f"pid={values['MainPID']}," not in sockets
 
 
+def own_announcers():
+    """Return the running services that announce the node under its own name."""
+    units = ("avahi-daemon", "wsdd2", "wsdd", "wsdd-server")
+    listing = run("systemctl list-units --plain --state=active " + " ".join(f"{unit}.service" for unit in units))
+    return [unit for unit in units if f"{unit}.service" in listing["stdout"].split()]
+
+
 def config():
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
     data["versioned_volumes"] = volumes_with_previous_versions()
@@ -270,7 +277,11 @@ def config():
             accounts="pdbedit -L -v",
             build="smbd -b",
             addresses="hostname -I",
+            journal="systemd-analyze cat-config systemd/journald.conf",
+            unit="systemctl show --property=LogLevelMax smbd",
         )
+        logging = "\n".join(data["samba"].pop(name)["stdout"] for name in ("journal", "unit"))
+        data["journal"] = dict(re.findall(r"^ *(Storage|MaxLevelStore|LogLevelMax) *= *(\S*)", logging, re.MULTILINE))
         data["addresses"] = data["samba"].pop("addresses")["stdout"].split()
         effective = data["samba"]["effective"]
         data["rejected"] = rejected_line(effective["stderr"]) if effective["status"] > 0 else None
@@ -280,6 +291,7 @@ def config():
             data["recycle_cleaner"] = recycle_cleaner()
         if "nascluster:announce" in effective["stdout"]:
             data["announcer"] = announcer_states()
+            data["own_announcers"] = own_announcers()
         accounts = data["samba"]["accounts"]
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))

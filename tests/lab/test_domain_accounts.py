@@ -96,7 +96,19 @@ def test_login_probe_does_not_fall_back_to_ntlm(cluster: Lab, controller: Domain
         assert controller.smbclient(MEMBER, cluster.address(1), "office", "ls", kerberos=True).returncode
 
 
+def test_missing_name_service_is_named(cluster: Lab, controller: DomainController) -> None:
+    cause = "winbind is missing from /etc/nsswitch.conf on node1"
+    explain = ("share", "permissions", "explain", "office", "--user", f"LAB\\{MEMBER}")
+    with fault(
+        cluster, 1, "sed -i.bak 's/ winbind//' /etc/nsswitch.conf", "mv /etc/nsswitch.conf.bak /etc/nsswitch.conf"
+    ):
+        assert cause in run_app(cluster, *explain, status=Exit.INVALID)
+        assert_status_reports(cluster, cause)
+
+
 def test_stopped_controller_is_not_taken_for_an_unknown_user(cluster: Lab, controller: DomainController) -> None:
     controller.stop()
     explain = ("share", "permissions", "explain", "office", "--user", "LAB\\Administrator")
     assert "No domain controller" in run_app(cluster, *explain, status=Exit.INVALID)
+    allow = ("share", "permissions", "set", "office", "--allow", "LAB\\Guest=read", "--dry-run")
+    assert "No domain controller" in run_app(cluster, *allow, status=Exit.INVALID)

@@ -137,6 +137,16 @@ WITH_ROUND_TRIPS = with_nodes(
 )
 LIMITED = replace(share("team"), parameters={**share("team").parameters, "max connections": "1"})
 SIZE_LIMITED = replace(OFFICE, shares=(share("team", size_limit=2**30),))
+SHARDED = with_nodes(
+    replace(SIZE_LIMITED, usage=(ShareUsage("team", used=0, total=2**30),)),
+    *NODES,
+    volumes=(PoolVolume("files", is_sharded=True),),
+)
+WITHOUT_NAME_SERVICE = with_nodes(
+    with_nodes(DOMAIN_MEMBERS, "node2", lacks_domain_name_service=True),
+    *NODES,
+    global_parameters={**DOMAIN_MEMBERS.nodes[0].global_parameters, "idmap config * : backend": "autorid"},
+)
 ANNOUNCED = with_nodes(OFFICE, *NODES, global_parameters={**NODE.global_parameters, "nascluster:announce": "yes"})
 # Each state by the title of a problem that it has.
 TROUBLES = {
@@ -202,6 +212,12 @@ TROUBLES = {
     "The announcement service does not run on node2": with_nodes(
         ANNOUNCED, "node2", announcer_fault=AnnouncerFault.STOPPED
     ),
+    "These nodes also announce themselves: node2": with_nodes(ANNOUNCED, "node2", own_announcers=("wsdd2",)),
+    "node2 cannot log who deletes files in these shares: team": with_nodes(
+        replace(OFFICE, shares=(share("team", audit=True),)), "node2", journal_filter="Storage=none"
+    ),
+    "Share team can grow beyond its size limit": SHARDED,
+    "winbind is missing from /etc/nsswitch.conf on node2": WITHOUT_NAME_SERVICE,
     "winbind is stopped on node2": with_nodes(DOMAIN_MEMBERS, "node2", is_winbind_stopped=True),
     "CTDB nodes cannot reach each other: node2 ↔ node3": with_nodes(
         with_nodes(OFFICE, "node2", disconnected_peers=("node3",)), "node3", disconnected_peers=("node2",)

@@ -8,6 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.probes import ProbesState
 from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.subsystems.share.domain.faults import name_service_fault
 from nasclustergui.subsystems.share.model import (
     CtdbFlag,
     PublicAddress,
@@ -94,6 +95,8 @@ def takeover_fault(state: ShareState, address: PublicAddress, node: ShareNode) -
         return _("Samba is stopped.")
     if node.is_domain_member and node.is_winbind_stopped and not holder.is_winbind_stopped:
         return _("winbind is stopped.")
+    if (fault := name_service_fault(node)) and not name_service_fault(holder):
+        return f"{fault.title}."
     if node.accounts_error and not holder.accounts_error:
         return _("Samba's password database cannot be read.")
     faults = _share_faults(state)

@@ -8,11 +8,12 @@ from nasclustergui.core.events import Problem
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.announcements.health import announcement_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
-from nasclustergui.subsystems.share.domain.health import membership_problems
+from nasclustergui.subsystems.share.domain.health import membership_problems, name_service_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.size_limits.health import size_limit_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
+from nasclustergui.subsystems.share.smb.prerequisites import prerequisite_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
 
@@ -25,7 +26,9 @@ def _sorted_problems(state: ShareState) -> list[Problem]:
     found = [
         *ctdb_problems(state),
         *membership_problems(state),
+        *name_service_problems(state),
         *share_problems(state),
+        *prerequisite_problems(state, state.shares),
         *size_limit_problems(state),
         *announcement_problems(state),
         *nfs_problems(state),

@@ -79,6 +79,9 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         probe_shares=config.probe_shares,
         recycle_cleaner=config.recycle_cleaner,
         announcer_fault=config.announcer_fault,
+        own_announcers=config.own_announcers,
+        journal_filter=config.journal_filter,
+        lacks_domain_name_service=config.lacks_domain_name_service,
     )
 
 

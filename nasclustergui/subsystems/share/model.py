@@ -91,6 +91,7 @@ class PoolVolume:
     lacks_snapshot_support: bool = False
     retains_writes: bool = False
     resolves_groups: bool = False
+    is_sharded: bool = False
 
 
 class AnnouncerFault(StrEnum):
@@ -225,6 +226,9 @@ class ShareNode:
         disconnected_peers: The CTDB members that it has no connection to.
         has_directory_service: Whether it may have users and groups besides `users` and `groups`, such as from LDAP.
         probe_shares: The hidden shares for round trips.
+        own_announcers: The running services that announce it under its own name. Read only if the cluster is announced.
+        journal_filter: The setting, such as "MaxLevelStore=warning", that keeps Samba's notices out of the journal.
+        lacks_domain_name_service: Whether nsswitch.conf names only local sources for users or for groups.
     """
 
     name: str
@@ -260,6 +264,9 @@ class ShareNode:
     has_passdb_failed: bool = False
     recycle_cleaner: RecycleCleaner = RecycleCleaner()
     announcer_fault: AnnouncerFault | None = None
+    own_announcers: tuple[str, ...] = ()
+    journal_filter: str = ""
+    lacks_domain_name_service: bool = False
 
     @property
     def refuses_logins(self) -> bool:

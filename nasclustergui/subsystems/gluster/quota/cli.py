@@ -8,8 +8,9 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_by_json_names, print_result
+from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import format_count
 from nasclustergui.session.session import Session
@@ -17,7 +18,7 @@ from nasclustergui.subsystems.gluster.cli.pool import read_pool_without_status, 
 from nasclustergui.subsystems.gluster.quota import plans
 from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, QuotaLimit
 from nasclustergui.subsystems.gluster.quota.read import read_quota
-from nasclustergui.subsystems.gluster.quota.text import quota_columns, status_labels
+from nasclustergui.subsystems.gluster.quota.text import quota_columns, sharding_problem, status_labels
 from nasclustergui.ui.tables.columns import Column, build_text_rows
 
 USAGE = "gluster volume quota NAME limit-usage /PATH SIZE [PERCENT]"
@@ -54,6 +55,8 @@ def _print_limits(target: plans.QuotaTarget, options: Namespace) -> Exit:
         empty_text = _("Quotas are disabled on {volume}.")
     elif not quota.daemons:
         empty_text = _("Volume {volume} is not started, so gluster reports no limits.")
+    if not options.json and (problem := sharding_problem(quota, target.volume.options)):
+        print_line(join_sentences(problem.title, problem.text))
     limits = [_directory_json(directory) for directory in quota.limits]
     data = {"enabled": quota.enabled, "settings": dict(quota.settings), "limits": limits}
     return print_result(

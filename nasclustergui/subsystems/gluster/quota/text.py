@@ -8,6 +8,7 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, short_time
+from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.quota.model import (
     QUOTA_SETTINGS,
@@ -148,7 +149,7 @@ class QuotaProblem(NamedTuple):
     can_start_daemon: bool = False
 
 
-def worst_problem(quota: VolumeQuota) -> QuotaProblem | None:
+def worst_problem(quota: VolumeQuota, options: Mapping[str, str] = {}) -> QuotaProblem | None:
     """Return the most severe problem, or None if there is none."""
     without_daemon = sorted(node for node, daemons in quota.daemons.items() if daemons.quotad_running is False)
     full = [limit for limit in quota.limits if limit.status is LimitStatus.FULL]
@@ -167,4 +168,12 @@ def worst_problem(quota: VolumeQuota) -> QuotaProblem | None:
     if counting:
         text = _("Until counting finishes on {nodes}, reported usage is too low and limits are enforced late.")
         return QuotaProblem("busy", _("Files are still being counted"), text.format(nodes=", ".join(counting)))
+    return sharding_problem(quota, options)
+
+
+def sharding_problem(quota: VolumeQuota, options: Mapping[str, str]) -> QuotaProblem | None:
+    limits_directories = any(limit.size_limit and limit.path != "/" for limit in quota.limits)
+    if limits_directories and is_on(options.get("features.shard", "off")):
+        text = _("With features.shard, a directory's quota counts only the first shard of each file.")
+        return QuotaProblem("warn", _("Large files are not counted in full"), text)
     return None

@@ -23,6 +23,18 @@ def announcement_problems(state: ShareState) -> Iterator[Problem]:
             advice=(advice.format(unit=ANNOUNCER),),
             action=Action("share.smb.server", subject="", label=_("SMB server settings…")),
         )
+    if separate := [node for node in nodes if node.own_announcers and not node.error]:
+        units = sorted({unit for node in separate for unit in node.own_announcers})
+        title = _("These nodes also announce themselves: {nodes}")
+        text = _("Because of {units}, clients can see further servers, whose addresses do not fail over.")
+        yield Problem(
+            key="share/own-announcements",
+            severity=Severity.WARN,
+            title=title.format(nodes=summarize_names(node.name for node in separate)),
+            text=text.format(units=", ".join(units)),
+            advice=(_("“share server set --announce” disables these services."),),
+            action=Action("share.smb.server", subject="", label=_("SMB server settings…")),
+        )
 
 
 def _cannot_announce(node: ShareNode, state: ShareState) -> bool:

@@ -22,8 +22,9 @@ class AnnouncerFacts:
     firewalls: Mapping[str, FirewallFacts] = field(default_factory=dict)
 
     def failing_nodes(self, state: ShareState) -> list[str]:
+        """Include the nodes whose own services would take the ports."""
         nodes = state.clustered_nodes if is_announced(state) else ()
-        return [node.name for node in nodes if node.name not in self.working_nodes]
+        return [node.name for node in nodes if node.name not in self.working_nodes or node.own_announcers]
 
 
 def is_announced(state: ShareState) -> bool:

@@ -1,4 +1,4 @@
-"""Why a node cannot use a domain: DNS, the controllers, their ports or the clock. No I/O."""
+"""Why a node cannot use a domain: DNS, the controllers, their ports, the clock or nsswitch.conf. No I/O."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.units import format_duration
+from nasclustergui.subsystems.share.domain import settings
 from nasclustergui.subsystems.share.domain.model import DomainLookup
+from nasclustergui.subsystems.share.model import ShareNode
 
 MAX_CLOCK_OFFSET = 300  # Seconds that Kerberos tolerates by default
 _ESSENTIAL_PORTS = {"389/tcp", "389/udp"}
@@ -20,6 +22,7 @@ class DomainFaultKind(StrEnum):
     CONTROLLER = "controller"
     PORTS = "ports"
     CLOCK = "clock"
+    NAME_SERVICE = "name-service"
 
 
 class DomainFault(NamedTuple):
@@ -54,6 +57,19 @@ def find_fault(lookup: DomainLookup) -> DomainFault | None:
             _("Kerberos tolerates 5 minutes. Give the nodes and the domain controllers the same time source."),
         )
     return None
+
+
+def name_service_fault(node: ShareNode) -> DomainFault | None:
+    """With other ID backends, such as nss or the default, domain users may be mapped to local accounts on purpose."""
+    if not (node.is_domain_member and node.lacks_domain_name_service):
+        return None
+    if settings.domain_id_option(node, "backend") not in ("rid", "autorid", "hash", "ad"):
+        return None
+    return DomainFault(
+        DomainFaultKind.NAME_SERVICE,
+        _("winbind is missing from /etc/nsswitch.conf on {node}").format(node=node.name),
+        _("Add “winbind” to the lines “passwd” and “group”, and restart Samba."),
+    )
 
 
 def _dns_fault(lookup: DomainLookup) -> DomainFault:

@@ -1,4 +1,4 @@
-"""The problem of clustered nodes that disagree about the domain."""
+"""The problems in the configuration of a domain's members."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.subsystems.share.domain.faults import name_service_fault
 from nasclustergui.subsystems.share.domain.settings import id_mapping
 from nasclustergui.subsystems.share.model import ShareState
 
@@ -31,3 +32,18 @@ def membership_problems(state: ShareState) -> Iterator[Problem]:
             action=domain_status_action(),
             subject=member.domain,
         )
+
+
+def name_service_problems(state: ShareState) -> Iterator[Problem]:
+    for node in state.nodes:
+        if node.smbd_running and (fault := name_service_fault(node)):
+            yield Problem(
+                key=f"share/nodes/{node.name}/winbind/nsswitch",
+                severity=Severity.CRITICAL if state.receives_clients(node.name) else Severity.WARN,
+                title=fault.title,
+                text=_("Logins of domain users can fail on {nodes}.").format(nodes=node.name),
+                advice=(fault.advice,),
+                action=domain_status_action(),
+                subject=node.name,
+                silenced_with_nodes=(node.name,),
+            )

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import partial
 
-from nasclustergui.core.errors import NasError
+from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
@@ -15,7 +15,7 @@ from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystems.share.domain import settings
 from nasclustergui.subsystems.share.domain.endpoints import CONNECTION_PROBE, LOGIN_PROBE, TRUST_PROBE, domain_probes
-from nasclustergui.subsystems.share.domain.faults import find_fault
+from nasclustergui.subsystems.share.domain.faults import find_fault, name_service_fault, require_usable_domain
 from nasclustergui.subsystems.share.domain.read import look_up_domain
 from nasclustergui.subsystems.share.domain.validation import require_domain_member
 from nasclustergui.subsystems.share.guards import config_read_error
@@ -74,6 +74,22 @@ def read_domain_status(nodes: Nodes, state: ShareState, job: Job) -> DomainStatu
     )
 
 
+def require_working_membership(connection: Node, node: ShareNode, job: Job) -> None:
+    """Raise InvalidInput with the cause if the node is a domain member that cannot look up the domain's accounts."""
+    if not settings.is_active_directory_member(node):
+        return
+    if fault := name_service_fault(node):
+        raise InvalidInput(f"{fault.title}.", hint=fault.advice)
+    if node.is_winbind_stopped:
+        raise InvalidInput(f"{node.name}: {_('winbind is stopped.')}")
+    require_usable_domain({node.name: look_up_domain(connection, node.domain, job)})
+    probes = {probe.kind: probe for probe in domain_probes(node, smb_port(node))}
+    for probe in (probes[TRUST_PROBE], probes[CONNECTION_PROBE]):  # A broken trust also fails the connection.
+        (result,) = probe_from_node(connection, [probe], _PROBE_TIMEOUT, job)
+        if result.outcome is ProbeOutcome.FAILED:
+            raise InvalidInput(f"{node.name}: {probe.target}: {result.detail or _('No response')}", hint=probe.advice)
+
+
 def _read_node(connection: Node, node: ShareNode, state: ShareState, job: Job) -> DomainNodeStatus:
     if node.error or node.config_error or not node.domain:
         raise NasError(node.error or node.config_error or join_sentences(_("Samba is in no domain")))
@@ -81,7 +97,7 @@ def _read_node(connection: Node, node: ShareNode, state: ShareState, job: Job) -
     lookup = look_up_domain(connection, account.realm, job, host=account.dns_name)
     probes = list(domain_probes(node, smb_port(node)))
     results = list(zip(probes, probe_from_node(connection, probes, _PROBE_TIMEOUT, job), strict=True))
-    if fault := find_fault(lookup):
+    if fault := find_fault(lookup) or name_service_fault(node):
         problems = [join_sentences(fault.title, fault.advice)]
     else:
         problems = [

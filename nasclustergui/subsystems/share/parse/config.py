@@ -30,6 +30,7 @@ _CLUSTERING = re.compile(r"\s*clustering\s*=\s*(\w+)", re.IGNORECASE)
 _NO_FREE_BLOCKS = re.compile(r" 0 [1-9]\d*$")
 _LOCAL_FILE_SYSTEMS = ("ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlayfs")  # As `stat` names them
 _LOCAL_NAME_SERVICES = {"files", "compat", "systemd"}
+_LEVELS_ABOVE_NOTICE = ("emerg", "alert", "crit", "err", "warning", "0", "1", "2", "3", "4")
 _WRITE_RESTRICTIONS = ("features.read-only", "features.worm", "server.all-squash", "server.root-squash")
 _RETAINING_OPTIONS = ("features.trash", "features.worm", "features.worm-file-level", "geo-replication.indexing")
 # From source3/lib/smbldap.c, which then retries until the listing times out.
@@ -85,6 +86,9 @@ class NodeConfig:
     has_passdb_failed: bool = False
     recycle_cleaner: RecycleCleaner = field(default_factory=RecycleCleaner)
     announcer_fault: AnnouncerFault | None = None
+    own_announcers: tuple[str, ...] = ()
+    journal_filter: str = ""
+    lacks_domain_name_service: bool = False
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
@@ -97,7 +101,8 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         return NodeConfig(users, groups, volumes)
     results = {name: Result(**result) for name, result in data["samba"].items()}
     version = re.search(r"\d+(\.\d+)+", results["version"].stdout)
-    name_services = {word for line in data.get("name_services", ()) for word in line.partition("#")[0].split()[1:]}
+    name_services = [set(line.partition("#")[0].split()[1:]) for line in data.get("name_services", ())]
+    only_local = [sources <= _LOCAL_NAME_SERVICES for sources in name_services]
     config = replace(
         previous,
         users=users,
@@ -106,7 +111,10 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         version=version[0] if version else "?",
         addresses=tuple(data.get("addresses", ())),
         rejected_setting=RejectedSetting(**data["rejected"]) if data.get("rejected") else None,
-        has_directory_service=not name_services or not name_services <= _LOCAL_NAME_SERVICES,
+        has_directory_service=not any(name_services) or not all(only_local),
+        lacks_domain_name_service=any(only_local),
+        own_announcers=tuple(data.get("own_announcers", ())),
+        journal_filter=parse_journal_filter(data.get("journal", {})),
         has_passdb_failed=False,
     )
     if error := failure_text(results["effective"], results["registry"]):
@@ -170,6 +178,7 @@ def _parse_volume(name: str, lines: list[str], data: Mapping[str, Any]) -> PoolV
         caches_lookups="performance.nl-cache" in enabled
         or values.get("performance.md-cache-timeout", "1") not in ("0", "1"),
         write_restrictions=tuple(option for option in _WRITE_RESTRICTIONS if option in enabled),
+        is_sharded="features.shard" in enabled,
         resolves_groups="server.manage-gids" in enabled,
         retains_writes=not enabled.isdisjoint(_RETAINING_OPTIONS),
         lacks_previous_versions=name not in data.get("versioned_volumes", [name]),
@@ -205,3 +214,9 @@ def parse_announcer_fault(unit_states: list[str]) -> AnnouncerFault | None:
     if unit_states[:1] != ["active"]:
         return AnnouncerFault.STOPPED
     return AnnouncerFault.DAEMON_FAILED if "failed" in unit_states else None
+
+
+def parse_journal_filter(settings: Mapping[str, str]) -> str:
+    """Return which of Storage, MaxLevelStore and LogLevelMax drops notices, or ""."""
+    dropping = (f"{name}={value}" for name, value in settings.items() if value in ("none", *_LEVELS_ABOVE_NOTICE))
+    return next(dropping, "")

@@ -39,7 +39,9 @@ def set_permissions(session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
     folder = _read(session, state, options)
     names = [*options.remove, *options.owner, *(name for name, _level in (*options.allow, *options.deny))]
-    trustees = run_query(session, _("Read the permissions"), partial(find_trustees, session.nodes, folder, names))
+    trustees = run_query(
+        session, _("Read the permissions"), partial(find_trustees, session.nodes, state, folder, names)
+    )
     folder = replace(folder, names={**{trustee: name for name, trustee in trustees.items()}, **folder.names})
     acl = _edited_acl(folder, trustees, options)
     plan = plan_set_permissions(state, folder, acl, session.profile.name, recursive=options.recursive)

@@ -226,7 +226,9 @@ class PermissionsDialog(FormDialog):
         self._editor.setEnabled(False)
         self.refresh()
         self._query.start(
-            lambda manager, job: find_trustees(manager.nodes, folder, [name], job), finish, on_failed=finish
+            lambda manager, job: find_trustees(manager.nodes, self._state, folder, [name], job),
+            finish,
+            on_failed=finish,
         )
 
     def _set_entry(self) -> None:

@@ -69,6 +69,8 @@ class _AccessEvaluation:
         self._permissions = permissions
         self._identity = rules.file_identity(login, user)
         *self._ancestors, self._path = permissions.posix_acls
+        parts = PurePosixPath(permissions.path).parts
+        self._depth = len(parts[1:] if rules.share.has_user_directories else parts)  # Below the client's top folder
         self._dropped_groups = self._find_dropped_groups()
 
     def decide(self, operation: Operation) -> AccessDecision:
@@ -108,14 +110,16 @@ class _AccessEvaluation:
         is_windows = self._permissions.acl.kind is AclKind.WINDOWS
         if is_windows:
             yield self._windows(self._permissions.acl, _WINDOWS_RIGHTS[operation], self._path)
-        posix = self._posix(self._path, _POSIX_RIGHTS[operation])
+        rights = _POSIX_RIGHTS[operation]
+        if not self._depth:  # Samba changes into the top folder before it serves any request.
+            rights |= stat.S_IXOTH
+        posix = self._posix(self._path, rights)
         if not is_windows or not posix.is_allowed:
             yield posix
 
     def _can_list(self, folder: str) -> bool:
         """GlusterFS checks x only when it looks up a name, and a listing puts all names into the kernel's cache."""
-        depth = len(PurePosixPath(self._permissions.path).parts)
-        below_top_folder = self._ancestors[len(self._ancestors) - depth + 1 :]
+        below_top_folder = self._ancestors[len(self._ancestors) - self._depth + 1 :]
         return folder in below_top_folder and self._posix(folder, stat.S_IROTH).is_allowed
 
     def traversal_notes(self) -> Iterator[str]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any
 
@@ -16,9 +17,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
-from nasclustergui.subsystems.share.domain.faults import require_usable_domain
-from nasclustergui.subsystems.share.domain.read import look_up_domain
-from nasclustergui.subsystems.share.domain.settings import is_active_directory_member
+from nasclustergui.subsystems.share.domain.status import require_working_membership
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import (
     BINDINGS_MISSING_STATUS,
@@ -31,6 +30,7 @@ from nasclustergui.subsystems.share.permissions.model import (
     SPECIAL_NAMES,
     AclKind,
     BindingsMissing,
+    DomainAccountStatus,
     EffectiveAccess,
     Permissions,
     ShareLogin,
@@ -50,7 +50,8 @@ def read_permissions(nodes: Nodes, state: ShareState, share_name: str, path: str
     found = read_acls(node, share_storage(source, share), normalize_path(path), job)
     acls = filter(None, (found.acl, found.parent_acl, *found.posix_acls.values()))
     trustees = {trustee for acl in acls for trustee in acl.trustees}
-    return replace(found, share=share.name, names=_read_names(node, trustees, job))
+    with _naming_domain_faults(node, state, job):
+        return replace(found, share=share.name, names=_read_names(node, trustees, job))
 
 
 def read_acls(node: Node, storage: ShareStorage, path: str, job: Job) -> Permissions:
@@ -60,7 +61,9 @@ def read_acls(node: Node, storage: ShareStorage, path: str, job: Job) -> Permiss
     return found
 
 
-def find_trustees(nodes: Nodes, permissions: Permissions, names: Iterable[str], job: Job) -> dict[str, str]:
+def find_trustees(
+    nodes: Nodes, state: ShareState, permissions: Permissions, names: Iterable[str], job: Job
+) -> dict[str, str]:
     """Return the trustee for each user or @group. Raises InvalidInput if one is unknown."""
     kind = permissions.acl.kind
     known = {
@@ -70,13 +73,15 @@ def find_trustees(nodes: Nodes, permissions: Permissions, names: Iterable[str], 
     trustees = {
         name: name if re.fullmatch(_TRUSTEE_PATTERNS[kind], name) else known.get(name.lower(), "") for name in names
     }
-    if missing := [name for name, trustee in trustees.items() if not trustee and name.lstrip("@")]:
-        command = accounts_command("ids" if kind is AclKind.POSIX else "sids", *missing)
-        trustees |= _query(nodes[permissions.node], command, Mapping[str, str], job)
-    for name, trustee in trustees.items():
-        if not trustee:
-            text = _("{node} knows no user or group “{name}”.").format(node=permissions.node, name=name)
-            raise InvalidInput(text, hint=_("Write a group as @NAME."))
+    node = nodes[permissions.node]
+    with _naming_domain_faults(node, state, job):
+        if missing := [name for name, trustee in trustees.items() if not trustee and name.lstrip("@")]:
+            command = accounts_command("ids" if kind is AclKind.POSIX else "sids", *missing)
+            trustees |= _query(node, command, Mapping[str, str], job)
+        for name, trustee in trustees.items():
+            if not trustee:
+                text = _("{node} knows no user or group “{name}”.").format(node=permissions.node, name=name)
+                raise InvalidInput(text, hint=_("Write a group as @NAME."))
     return trustees
 
 
@@ -88,9 +93,10 @@ def read_effective_access(
     share_node = state.node(node.name)
     assert share_node is not None
     rules = ShareRules(state.require_share(share_name), share_node, user)
-    login = read_login(node, rules, job)
-    if login.user is None and is_active_directory_member(share_node):  # Without a controller, every user is unknown.
-        require_usable_domain({node.name: look_up_domain(node, share_node.domain, job)})
+    with _naming_domain_faults(node, state, job):
+        login = read_login(node, rules, job)
+    if login.user is None or login.user.domain_status is DomainAccountStatus.UNKNOWN:
+        require_working_membership(node, share_node, job)
     groups = (trustee for trustee in (login.user.trustees if login.user else ()) if trustee.startswith("group:"))
     names = _read_names(node, {*groups, *(entry.trustee for entry in login.share_acl)}, job)
     return effective_access(rules, login, replace(permissions, names={**permissions.names, **names}))
@@ -99,6 +105,17 @@ def read_effective_access(
 def read_login(node: Node, rules: ShareRules, job: Job) -> ShareLogin:
     login: ShareLogin = _query(node, accounts_command("login", *rules.lookup_arguments()), ShareLogin, job)
     return login
+
+
+@contextmanager
+def _naming_domain_faults(node: Node, state: ShareState, job: Job) -> Iterator[None]:
+    """If a lookup fails or times out, report a fault of the domain membership instead, if there is one."""
+    try:
+        yield
+    except NasError:
+        if share_node := state.node(node.name):
+            require_working_membership(node, share_node, job)
+        raise
 
 
 def _read_names(node: Node, trustees: set[str], job: Job) -> dict[str, str]:

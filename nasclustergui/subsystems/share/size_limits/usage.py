@@ -25,10 +25,18 @@ def has_differing_size(state: ShareState, share: SmbShare) -> bool:
     return usage is not None and abs(usage.total - size_limit(share)) >= _MAX_BLOCK_BYTES
 
 
+def is_on_sharded_volume(state: ShareState, share: SmbShare) -> bool:
+    """All shards but the first are stored outside the share's directory, so its quota misses them."""
+    volume = state.volumes.get(share.volume)
+    return volume is not None and volume.is_sharded
+
+
 def used_bytes(state: ShareState, share: SmbShare) -> int | None:
-    """Return None without a limit, if the usage is unknown, or if it may be that of the whole volume."""
+    """Return None without a limit, if the usage is unknown or incomplete, or if it may be that of the whole volume."""
     usage = observed_usage(state, share)
-    return None if usage is None or has_differing_size(state, share) else usage.used
+    if usage is None or has_differing_size(state, share) or is_on_sharded_volume(state, share):
+        return None
+    return usage.used
 
 
 def usage_text(state: ShareState, share: SmbShare) -> str:

@@ -39,6 +39,7 @@ from nasclustergui.subsystems.share.smb.parameters import (
     share_spec,
     size_limit,
 )
+from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
 from nasclustergui.subsystems.share.smb.steps import (
@@ -81,6 +82,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     _refuse_existing(state, spec.name, parameters)
     created = SmbShare(spec.name, parameters, volume=spec.volume)
     _require_modules(state, created.vfs_modules)
+    require_prerequisites(state, created)
     limit = size_limit_change(spec, quotas) if spec.size_limit else SizeLimitChange()
     consequences = [
         *setting_consequences(blank, spec, node),
@@ -143,6 +145,7 @@ def plan_edit_share(
     edited = replace(share, parameters=parameters)
     added_modules = set(edited.vfs_modules) - set(share.vfs_modules)
     _require_modules(state, sorted(added_modules))
+    require_prerequisites(state, edited)
     consequences = [*setting_consequences(current, spec, node), *limit.consequences]
     if spec.macos != current.macos:
         consequences += [macos_change_consequence(enabled=spec.macos), *mixed_macos_consequences(state, spec)]

@@ -87,6 +87,15 @@ def test_folder_that_can_be_listed_does_not_protect_its_files(mode: str, can_rea
     assert "x on /s/a" in access.notes[0]
 
 
+@pytest.mark.parametrize(("path", "can_list"), [("", False), ("2027", True)])
+def test_listing_the_top_folder_needs_x(path: str, can_list: bool) -> None:
+    acl = editing.with_mode(POSIX_ACL, "776")
+    folder = replace(POSIX_FOLDER, path=path, acl=acl, posix_acls={"/": POSIX_ACL, "/folder": acl})
+    login = ShareLogin(UserIdentity("alice", frozenset({SALES_SID})), share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
+    access = effective_access(ShareRules(share("sales", common_group=False), NODE, "alice"), login, folder)
+    assert access.decisions[Operation.LIST].is_allowed is can_list
+
+
 @pytest.mark.parametrize("status", DomainAccountStatus)
 def test_status_of_a_domain_account_decides(status: DomainAccountStatus) -> None:
     user = UserIdentity("carol", frozenset({SALES_SID}), domain_status=status)

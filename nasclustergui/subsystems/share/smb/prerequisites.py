@@ -1,0 +1,65 @@
+"""What the settings of a share need outside Samba. The plans and the status apply the same rules."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.size_limits.usage import is_on_sharded_volume
+from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
+
+
+def prerequisite_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:
+    yield from _audit_problems(state, shares)
+    yield from _size_limit_problems(state, shares)
+
+
+def require_prerequisites(state: ShareState, planned: SmbShare) -> None:
+    """Refuse to turn on a setting that would not work. A problem that the share already has blocks no change."""
+    current = [share for share in state.shares if share.name == planned.name]
+    known = {problem.key for problem in prerequisite_problems(state, current)}
+    for problem in prerequisite_problems(state, [planned]):
+        if problem.key not in known:
+            raise InvalidInput(join_sentences(problem.title, problem.text), hint=join_sentences(*problem.advice))
+
+
+def _audit_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:
+    for node in state.clustered_nodes:
+        if node.error or not node.journal_filter:
+            continue
+        if audited := [share.name for share in shares if _logs_notices(share)]:
+            title = _("{node} cannot log who deletes files in these shares: {shares}")
+            advice = _("Change that in journald.conf or in the unit smbd, and restart the service.")
+            yield Problem(
+                key=f"share/audit/{node.name}",
+                severity=Severity.WARN,
+                title=title.format(node=node.name, shares=summarize_names(audited)),
+                text=_("With “{setting}”, the journal drops entries of the level “notice”.").format(
+                    setting=node.journal_filter
+                ),
+                advice=(advice,),
+                action=Action("share.smb", subject=audited[0], label=_("Show share")),
+                subject=node.name,
+            )
+
+
+def _logs_notices(share: SmbShare) -> bool:
+    return share_spec(share).audit and share.parameter_value("full_audit:priority", "notice").lower() == "notice"
+
+
+def _size_limit_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:
+    for share in filter(size_limit, shares):
+        if is_on_sharded_volume(state, share):
+            advice = _("Use a volume without sharding, or no size limit. Never turn sharding off.")
+            yield Problem(
+                key=f"share/smb/{share.name}/size/sharded",
+                severity=Severity.WARN,
+                title=_("Share {name} can grow beyond its size limit").format(name=share.name),
+                text=_("With features.shard, a directory's quota counts only the first shard of each file."),
+                advice=(advice,),
+                action=Action("share.smb", subject=share.name, label=_("Show share")),
+                subject=share.name,
+            )
