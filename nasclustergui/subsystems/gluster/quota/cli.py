@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.cli.pool import read_pool_without_status, 
 from nasclustergui.subsystems.gluster.quota import plans
 from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, QuotaLimit
 from nasclustergui.subsystems.gluster.quota.read import read_quota
-from nasclustergui.subsystems.gluster.quota.text import quota_columns, sharding_problem, status_labels
+from nasclustergui.subsystems.gluster.quota.text import quota_columns, sharding_problem, status_label
 from nasclustergui.ui.tables.columns import Column, build_text_rows
 
 USAGE = "gluster volume quota NAME limit-usage /PATH SIZE [PERCENT]"
@@ -55,7 +55,7 @@ def _print_limits(target: plans.QuotaTarget, options: Namespace) -> Exit:
         empty_text = _("Quotas are disabled on {volume}.")
     elif not quota.daemons:
         empty_text = _("Volume {volume} is not started, so gluster reports no limits.")
-    if not options.json and (problem := sharding_problem(quota, target.volume.options)):
+    if not options.json and (problem := sharding_problem(quota)):
         print_line(join_sentences(problem.title, problem.text))
     limits = [_directory_json(directory) for directory in quota.limits]
     data = {"enabled": quota.enabled, "settings": dict(quota.settings), "limits": limits}
@@ -73,7 +73,7 @@ def _columns() -> tuple[Column[DirectoryQuota], ...]:
             quota.object_limit and f"{format_count(quota.object_limit.used)} / {format_count(quota.object_limit.hard)}"
         ),
     )
-    state = Column[DirectoryQuota](_("Status"), lambda quota: status_labels()[quota.status][1])
+    state = Column[DirectoryQuota](_("Status"), lambda quota: status_label(quota)[1])
     return directory, used_percent, used_bytes, limit, free, soft._replace(title=_("Soft")), files, state
 
 

@@ -58,11 +58,16 @@ UNCOUNTED_LIMIT = QuotaLimit(
 
 @dataclass(frozen=True)
 class DirectoryQuota:
-    """A directory with a size limit, an object limit, or both. `path` starts with "/"."""
+    """A directory with a size limit, an object limit, or both. `path` starts with "/".
+
+    Attributes:
+        is_undercounted: Whether the usage of its size limit leaves out all but the first shard of each file.
+    """
 
     path: str
     size_limit: QuotaLimit | None = None
     object_limit: QuotaLimit | None = None
+    is_undercounted: bool = False
 
     @property
     def status(self) -> LimitStatus:
@@ -71,7 +76,7 @@ class DirectoryQuota:
         for status in (LimitStatus.FULL, LimitStatus.SOFT_EXCEEDED, LimitStatus.UNKNOWN):
             if status in statuses:
                 return status
-        return LimitStatus.BELOW
+        return LimitStatus.UNKNOWN if self.is_undercounted else LimitStatus.BELOW
 
 
 @dataclass(frozen=True)

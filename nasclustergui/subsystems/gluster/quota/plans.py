@@ -20,7 +20,6 @@ from nasclustergui.subsystems.gluster.checks import Preconditions, VolumeStarted
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.options.checks import OptionUnchanged
 from nasclustergui.subsystems.gluster.options.read import set_option_command
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.plans.change import plan_change
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is, option_is_off
@@ -32,6 +31,7 @@ from nasclustergui.subsystems.gluster.quota.model import (
     VolumeQuota,
     is_quota_enabled,
 )
+from nasclustergui.subsystems.gluster.quota.read import omits_shards
 
 DISABLE_PROMPT = "Disabling quota will delete all the quota configuration. Do you want to continue?"
 MAX_LIMIT = 2**63 - 1
@@ -278,7 +278,7 @@ def _limit_consequences(
     if not objects and path != "/" and volume.usable_bytes is not None and hard > volume.usable_bytes:
         title = _("The limit is larger than the entire volume ({size})").format(size=format_size(volume.usable_bytes))
         consequences.append(Consequence(Severity.WARN, title))
-    if not objects and path != "/" and is_on(volume.options.get("features.shard", "off")):
+    if not objects and omits_shards(volume, path):
         text = _("With features.shard, a directory's quota counts only the first shard of each file.")
         consequences.append(Consequence(Severity.WARN, _("Large files are not counted in full"), text))
     if any(0xDC80 <= ord(char) <= 0xDCFF for char in path):  # bytes that surrogateescape could not decode

@@ -26,6 +26,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
 )
 from nasclustergui.subsystems.gluster.commands.values import required_integer, required_text
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.quota.model import (
     QUOTA_SETTINGS,
@@ -227,7 +228,12 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
         job=job,
     )
     paths = sorted({*sizes, *objects}, key=lambda path: path.split("/"))
-    limits = tuple(DirectoryQuota(path, sizes.get(path), objects.get(path)) for path in paths)
+    limits = tuple(
+        DirectoryQuota(
+            path, sizes.get(path), objects.get(path), is_undercounted=path in sizes and omits_shards(volume, path)
+        )
+        for path in paths
+    )
     return VolumeQuota(
         enabled=True,
         limits=limits,
@@ -235,6 +241,11 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
         daemons=read_daemons(pool, volume, job),
         read_at=oldest_response_timestamp(),
     )
+
+
+def omits_shards(volume: Volume, path: str) -> bool:
+    """Return whether the usage of this directory lacks shards, which GlusterFS keeps in /.shard."""
+    return path != "/" and is_on(volume.options.get("features.shard", "off"))
 
 
 def with_stored_limits(

@@ -8,7 +8,6 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, short_time
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.quota.model import (
     QUOTA_SETTINGS,
@@ -34,9 +33,14 @@ def status_labels() -> Mapping[LimitStatus, tuple[str, str]]:
     }
 
 
+def status_label(directory: DirectoryQuota) -> tuple[str, str]:
+    if directory.is_undercounted and directory.status is LimitStatus.UNKNOWN:
+        return DisplayState.UNKNOWN, _("Unknown")
+    return status_labels()[directory.status]
+
+
 def quota_columns() -> tuple[Column[DirectoryQuota], ...]:
     """Return the columns of the quota table in the window."""
-    states = status_labels()
     below = LimitStatus.BELOW
     used = _("{used} of {limit} used")
     files = _("{used} of {limit} files and directories")
@@ -49,7 +53,7 @@ def quota_columns() -> tuple[Column[DirectoryQuota], ...]:
             icon="folder",
             bold=lambda directory: directory.status is not below,
         ),
-        Column(_("Status"), lambda directory: states[directory.status], ColumnKind.STATE),
+        Column(_("Status"), status_label, ColumnKind.STATE),
         Column(
             _("Usage"),
             lambda directory: _usage_meter(directory.size_limit),
@@ -149,7 +153,7 @@ class QuotaProblem(NamedTuple):
     can_start_daemon: bool = False
 
 
-def worst_problem(quota: VolumeQuota, options: Mapping[str, str] = {}) -> QuotaProblem | None:
+def worst_problem(quota: VolumeQuota) -> QuotaProblem | None:
     """Return the most severe problem, or None if there is none."""
     without_daemon = sorted(node for node, daemons in quota.daemons.items() if daemons.quotad_running is False)
     full = [limit for limit in quota.limits if limit.status is LimitStatus.FULL]
@@ -168,12 +172,11 @@ def worst_problem(quota: VolumeQuota, options: Mapping[str, str] = {}) -> QuotaP
     if counting:
         text = _("Until counting finishes on {nodes}, reported usage is too low and limits are enforced late.")
         return QuotaProblem("busy", _("Files are still being counted"), text.format(nodes=", ".join(counting)))
-    return sharding_problem(quota, options)
+    return sharding_problem(quota)
 
 
-def sharding_problem(quota: VolumeQuota, options: Mapping[str, str]) -> QuotaProblem | None:
-    limits_directories = any(limit.size_limit and limit.path != "/" for limit in quota.limits)
-    if limits_directories and is_on(options.get("features.shard", "off")):
+def sharding_problem(quota: VolumeQuota) -> QuotaProblem | None:
+    if any(limit.is_undercounted for limit in quota.limits):
         text = _("With features.shard, a directory's quota counts only the first shard of each file.")
         return QuotaProblem("warn", _("Large files are not counted in full"), text)
     return None

@@ -122,7 +122,7 @@ class QuotaSection(GlusterSection):
         else:
             text = _("Any directory can grow until the volume is full.")
             self.list_stack.show_empty("gauge", _("No limits yet"), text, [self.first_limit_button])
-        problem = quota_text.worst_problem(quota, volume.options) if not is_stale else None
+        problem = quota_text.worst_problem(quota) if not is_stale else None
         self._banner_row.setVisible(problem is not None)
         if problem is not None:
             self.banner.set_message(problem.state, problem.title, problem.text)

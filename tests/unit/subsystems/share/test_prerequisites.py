@@ -9,7 +9,8 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.subsystems.gluster.quota.model import UNCOUNTED_LIMIT, DirectoryQuota, VolumeQuota
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget, plan_limit
-from nasclustergui.subsystems.gluster.quota.text import worst_problem
+from nasclustergui.subsystems.gluster.quota.read import omits_shards
+from nasclustergui.subsystems.gluster.quota.text import status_label, worst_problem
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.availability import takeover_fault
 from nasclustergui.subsystems.share.domain.health import name_service_problems
@@ -59,10 +60,13 @@ def test_usage_on_a_sharded_volume_is_unknown() -> None:
 @pytest.mark.parametrize(("path", "warns"), [("/team", True), ("/", False)])
 def test_directory_quota_warns_of_sharding(path: str, warns: bool) -> None:
     volume = replace(DATA, options={"features.quota": "on", "features.shard": "enable"})
-    quota = VolumeQuota(enabled=True, limits=(DirectoryQuota(path, UNCOUNTED_LIMIT),))
+    limit = replace(UNCOUNTED_LIMIT, hard=100, used=1, available=99)
+    directory = DirectoryQuota(path, limit, is_undercounted=omits_shards(volume, path))
+    quota = VolumeQuota(enabled=True, limits=(directory,))
     plan = plan_limit(QuotaTarget(volume, quota, POOL, "office"), path, "1GB")
     assert any("first shard" in consequence.text for consequence in plan.consequences) is warns
-    assert bool(worst_problem(quota, volume.options)) is warns
+    assert bool(worst_problem(quota)) is warns
+    assert status_label(directory)[1] == ("Unknown" if warns else "Within limit")
 
 
 def test_announcing_again_stops_a_nodes_own_services() -> None:
