@@ -259,7 +259,8 @@ def test_fault_of_one_node_is_named_and_forbids_the_reboot_of_another(
     cluster.exec(2, "ctdb", "event", "run", "60", "legacy", "monitor", timeout=90, check=False)
     with fault(cluster, 2, inject, undo=undo):
         assert wait_until(lambda: not works(smb(cluster, "team", f"{PUT} refused")), 60, pause=2)
-        assert any(title in found for found in problem_titles(cluster))
+        titles = problem_titles(cluster)
+        assert any(title in found for found in titles), titles
         status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node1")
         assert status != Exit.OK, answer + cluster.sh(1, "ctdb status; ctdb ip all").stdout
         assert "node2" in answer

@@ -58,6 +58,11 @@ class ProbeRound:
         retry_at = time.monotonic() + retry_delay
         results = self._attempt(probes, FIRST_TIMEOUT, job)
         misses = {result.probe.key: result for result in results if self._needs_second_attempt(result)}
+        # A vantage point that reaches a service at the second attempt is in its network, so its other misses count.
+        retried_services = {result.probe.service for result in misses.values() if result.probe.service}
+        for result in results:
+            if result.probe.service in retried_services and any(seen.failure for seen in result.observations):
+                misses[result.probe.key] = result
         self._finish([result for result in results if result.probe.key not in misses])
         if not misses:
             return

@@ -124,6 +124,17 @@ def test_a_workstation_that_reaches_some_addresses_has_found_a_fault(network: Ne
     assert network.failures() == {(WORKSTATION, "node2")}
 
 
+def test_a_closed_address_is_a_fault_if_the_others_respond_only_to_the_second_attempt(network: Network) -> None:
+    def fault(vantage: str, probe: Probe) -> FailureKind | None:
+        if probe.node == "node2":
+            return closed_to_workstation(vantage, probe)
+        is_first_attempt = network.runs.count((vantage, probe)) == 1
+        return FailureKind.NO_RESPONSE if vantage == WORKSTATION and is_first_attempt else None
+
+    network.fault = fault
+    assert network.failures() == {(WORKSTATION, "node2")}
+
+
 def test_what_was_reached_before_is_remembered_until_the_workstation_moves(network: Network) -> None:
     network.probe()
     network.fault = closed_to_workstation
