@@ -6,7 +6,7 @@ import os
 import re
 
 from probe_programs import last_line, run_program
-from probe_runner import CANNOT_RUN, LOGIN, Deadline, ProbeFailure
+from probe_runner import BAD_RESPONSE, CANNOT_RUN, LOGIN, MISSING, Deadline, ProbeFailure
 
 MAX_NETBIOS_NAME_LENGTH = 15
 WITHOUT_NTLM = "--option=gensec:ntlmssp=no"  # --machine-pass overrides --use-kerberos, and would fall back to NTLM.
@@ -43,3 +43,13 @@ def login(deadline: Deadline, name: str, host: str, port: int) -> None:
         raise ProbeFailure(LOGIN, refusal[0])
     if result.returncode and "tree connect failed" not in output:
         raise ProbeFailure(CANNOT_RUN, last_line(result))
+
+
+def dns_name(deadline: Deadline, name: str, addresses: list[str]) -> None:
+    """Check that the name has only these IPv4 addresses. Clients do not see the node's /etc/hosts."""
+    result = run_program(deadline, ["getent", "--service=dns", "ahostsv4", f"{name}."])
+    found = {line.split()[0] for line in result.stdout.decode(errors="replace").splitlines()}
+    if not found:
+        raise ProbeFailure(MISSING, "DNS returns no address")
+    if others := sorted(found.difference(addresses)):
+        raise ProbeFailure(BAD_RESPONSE, f"It resolves to other than the floating addresses: {', '.join(others)}")

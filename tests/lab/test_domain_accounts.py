@@ -112,3 +112,25 @@ def test_stopped_controller_is_not_taken_for_an_unknown_user(cluster: Lab, contr
     assert "No domain controller" in run_app(cluster, *explain, status=Exit.INVALID)
     allow = ("share", "permissions", "set", "office", "--allow", "LAB\\Guest=read", "--dry-run")
     assert "No domain controller" in run_app(cluster, *allow, status=Exit.INVALID)
+
+
+def test_wrong_address_in_dns_is_reported(cluster: Lab, controller: DomainController) -> None:
+    cluster.sh(1, "net ads dns register -P nas.lab.test 10.77.0.99")
+    assert_status_reports(cluster, "other than the floating addresses: 10.77.0.99")
+    run_app(cluster, "share", "domain", "update-dns", "--yes")
+
+
+def test_closed_parent_folder_is_reported(cluster: Lab, controller: DomainController) -> None:
+    run_app(cluster, "share", "create", "nested", VOLUME, "--directory", "parent/nested", "--yes")
+    with fault(cluster, 1, f"chmod 700 {MOUNT_POINT}/parent", f"chmod 755 {MOUNT_POINT}/parent"):
+        assert_status_reports(cluster, f"Only root can enter {MOUNT_POINT}/parent ")
+
+
+def test_unusable_recycle_bin_is_reported(cluster: Lab, controller: DomainController) -> None:
+    top = f"{MOUNT_POINT}/drafts"
+    run_app(cluster, "share", "create", "drafts", VOLUME, "--recycle-bin", "--yes")
+    cluster.exec(1, "install", "-d", "-o", f"LAB\\{MEMBER}", f"{top}/work")
+    with fault(cluster, 1, f"chmod g-w {top}", f"chmod g+w {top}"):
+        assert_status_reports(cluster, "only root can create a bin")
+        cluster.exec(1, "chown", f"LAB\\{OUTSIDER}", top)
+        assert_status_reports(cluster, f"cannot create or write to .recycle-{MEMBER}")

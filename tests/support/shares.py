@@ -150,6 +150,16 @@ WITHOUT_NAME_SERVICE = with_nodes(
 ANNOUNCED = with_nodes(OFFICE, *NODES, global_parameters={**NODE.global_parameters, "nascluster:announce": "yes"})
 # Each state by the title of a problem that it has.
 TROUBLES = {
+    "Share team refuses guests, because encryption is required": with_nodes(
+        replace(OFFICE, shares=(share("team", guest=True),)),
+        *NODES,
+        global_parameters={**NODE.global_parameters, "server smb encrypt": "required"},
+    ),
+    "Share team requires encryption, which is turned off": with_nodes(
+        replace(OFFICE, shares=(share("team", require_encryption=True),)),
+        *NODES,
+        global_parameters={**NODE.global_parameters, "server smb encrypt": "No"},
+    ),
     "node3 does not serve shares: Unhealthy": UNHEALTHY,
     "node3 does not serve shares: Disconnected": NODE_DOWN,
     "node3 does not serve shares: Disabled": with_flag(CtdbFlag.DISABLED, "node3"),

@@ -8,13 +8,14 @@ from functools import partial
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.probes import Probe, ProbeSite
 from nasclustergui.subsystems.share.domain import settings
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.probes import node_causes
 
 PROBLEM_KEY_PREFIX = "share/domain/"
 CONNECTION_PROBE = "programs.succeeds"
 TRUST_PROBE = "domain.trust"
 LOGIN_PROBE = "domain.login"
+_DNS_INTERVAL = 120.0
 _LOGIN_INTERVAL = 120.0  # Each run is an entry in the controller's security log.
 
 
@@ -51,6 +52,26 @@ def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
             _("SMB with an account of {domain}").format(domain=node.domain),
             {"name": node.global_parameters.get("netbios name", ""), "host": host, "port": smb_port},
             advice=_login_advice(node),
+        )
+
+
+def dns_probes(state: ShareState, node: ShareNode) -> Iterator[Probe]:
+    """Clients may use another name, so one that has never resolved is no fault."""
+    floating = sorted(entry.address for entry in state.public_addresses if ":" not in entry.address)
+    if floating and node.is_clustered and settings.is_active_directory_member(node):
+        name = settings.computer_account(node).dns_name
+        yield Probe(
+            "domain.dns_name",
+            _("The DNS name {name}").format(name=name),
+            {"name": name, "addresses": floating},
+            site=ProbeSite.NODE,
+            node=node.name,
+            service=f"dns/{name}",
+            is_advisory=True,
+            may_be_unused=True,
+            interval=_DNS_INTERVAL,
+            explained_by=(PROBLEM_KEY_PREFIX,),
+            advice=_("Run “share domain update-dns”, or correct the records on the DNS server."),
         )
 
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from PySide6.QtCore import QSize, Qt
+from PySide6.QtCore import QSignalBlocker, QSize, Qt
 from PySide6.QtGui import QKeyEvent
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit
 
@@ -202,6 +202,14 @@ class PermissionsDialog(FormDialog):
         except InvalidInput as error:
             self._show_edit_error(error)
 
+    def _reveal_entry(self, trustee: str) -> None:
+        """Select the trustee's last entry, which may be out of view. The fields keep what was entered."""
+        assert self.acl is not None
+        positions = [position for position, entry in enumerate(self.acl.entries) if entry.trustee == trustee]
+        if positions:
+            with QSignalBlocker(self.table):
+                self.table.select_key(str(positions[-1]))
+
     def _show_edit_error(self, error: NasError) -> None:
         self.name_field.set_error_text(error.message_with_hint)
 
@@ -221,6 +229,7 @@ class PermissionsDialog(FormDialog):
             else:
                 self.folder = replace(folder, names={result[name]: name, **folder.names})
                 self._edit(lambda acl: change(acl, result[name]))
+                self._reveal_entry(result[name])
             self.refresh()
 
         self._editor.setEnabled(False)

@@ -50,6 +50,8 @@ def rights_text(acl: Acl, entry: AclEntry) -> str:
     if entry.rights == _SMBCACLS_CHANGE:
         return _("Modify, delete contents")
     if acl.kind is AclKind.WINDOWS:
+        if not entry.rights:
+            return _("No rights")
         return label or _("Special ({mask})").format(mask=hex(entry.rights))
     letters = rwx_text(entry.rights)
     if (masked := acl.masked_rights(entry)) != entry.rights:

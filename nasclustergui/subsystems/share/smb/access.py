@@ -62,6 +62,23 @@ def admitted_users(node: ShareNode, share: SmbShare) -> list[LocalUser] | None:
     return [user for user in (_listed_users(node, users, valid) if valid else users) if user not in excluded]
 
 
+def has_directory_users(node: ShareNode, share: SmbShare) -> bool:
+    """Return whether users of a domain or LDAP, who cannot be listed, access the files under their own IDs."""
+    if share.parameter_value("force user") or not (node.domain or node.has_directory_service):
+        return False
+    return admitted_users(node, share) is None
+
+
+def may_act_as_root(node: ShareNode, share: SmbShare) -> bool:
+    """Return whether some client may have root's user or group."""
+    return bool(
+        share.parameter_value("admin users")
+        or share.parameter_value("force group").removeprefix("+") == "root"
+        or node.samba_account("root")
+        or any(map(node.global_parameters.get, ("username map", "username map script")))
+    )
+
+
 def decisive_windows_names(node: ShareNode, share: SmbShare) -> list[str]:
     """Return the Windows names in `valid users` if, on a server without a domain, nothing else admits anybody."""
     valid = _entries(share, "valid users")

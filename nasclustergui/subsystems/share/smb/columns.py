@@ -55,7 +55,9 @@ def _access_text(share: SmbShare) -> str:
 def _users_text(share: SmbShare) -> str:
     spec = share_spec(share)
     everyone = _("all users and guests") if spec.guest else _("all users")
-    readers = (_("{name} (read-only)").format(name=name) for name in spec.readers)
+    has_write_list = bool(share.parameter_value("write list"))  # It overrides the read list.
+    reader_text = _("{name} (read-only unless in the write list)") if has_write_list else _("{name} (read-only)")
+    readers = (reader_text.format(name=name) for name in spec.readers)
     text = ", ".join([*(name for name in spec.users or [everyone] if name not in spec.readers), *readers])
     excluded = ", ".join(parse_list(share.parameter_value("invalid users")))
     return _("{users}, except {names}").format(users=text, names=excluded) if excluded else text

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
-from nasclustergui.subsystems.share.domain.endpoints import domain_probes
+from nasclustergui.subsystems.share.domain.endpoints import dns_probes, domain_probes
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import (
@@ -28,6 +28,8 @@ from nasclustergui.subsystems.share.smb.access import (
     admitted_users,
     decisive_windows_names,
     file_access,
+    has_directory_users,
+    may_act_as_root,
     unknown_forced_names,
     writer_identities,
 )
@@ -56,10 +58,7 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             if node.name in share.nodes:
                 is_standby = share.is_cluster_wide and not state.receives_clients(node.name)
                 probes += (replace(probe, is_standby=is_standby) for probe in _node_probes(state, node, share))
-        is_writable = not parse_smb_bool(share.parameter_value("read only", "yes")) or share.parameter_value(
-            "write list"
-        )
-        for address in own_addresses if is_writable and state.allows_round_trips(share.volume) else ():
+        for address in own_addresses if _is_writable(share) and state.allows_round_trips(share.volume) else ():
             probes += _round_trip_probes(nodes[address.node], share, address, address.next_in(own_addresses))
         yield Endpoint(
             key=f"share/smb/{share.name}",
@@ -71,6 +70,10 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             open_action_id=f"share.smb:{share.name}",
             unchecked_reason=_unchecked_access_reason(nodes.values(), share),
         )
+
+
+def _is_writable(share: SmbShare) -> bool:
+    return not parse_smb_bool(share.parameter_value("read only", "yes")) or bool(share.parameter_value("write list"))
 
 
 def smb_port(node: ShareNode) -> int:
@@ -98,6 +101,7 @@ def _contact_probe(node: ShareNode, address: ServiceAddress) -> Probe:
 def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterator[Probe]:
     if node.is_domain_member:
         yield from domain_probes(node, smb_port(node))
+        yield from dns_probes(state, node)
     if node.name in share.differing_nodes or lacks_mount(node, share):
         return
     yield from domain_name_probes(node, share)
@@ -107,6 +111,7 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
         yield _names_probe(node, share, parameter, [name])
     if path := _local_path(node, share):
         yield _access_probe(state, node, share, path)
+        yield from directory_user_probes(node, share, write=_is_writable_team_folder(share))
         yield from recycle_bin_probes(node, share)
         if _has_foreign_modules(share) and not share.uses_libgfapi:
             yield _vfs_probe(node, share)
@@ -180,19 +185,46 @@ def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str
     )
 
 
+def _is_writable_team_folder(share: SmbShare) -> bool:
+    is_limited = parse_smb_bool(share.parameter_value("read only", "yes")) or share.parameter_value("read list")
+    return share.parameter_value("force group") == COMMON_GROUP and not is_limited
+
+
+def directory_user_probes(node: ShareNode, share: SmbShare, *, write: bool) -> Iterator[Probe]:
+    """Check what can be known about the access of users whom `_access_probe` cannot impersonate."""
+    if has_directory_users(node, share) and not may_act_as_root(node, share) and not share.uses_libgfapi:
+        yield _program_probe(
+            "directory_users.anyone_has_access",
+            _("The directory of SMB share {name}").format(name=share.name),
+            {"path": share.path, "write": write},
+            node=node.name,
+            explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
+            advice=_("Change that folder's permissions. Users also need x on every folder above the share."),
+        )
+
+
 def recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
     if "recycle" not in share.vfs_modules or not has_standard_recycle_bin(share):
         return
+    advice = _("Create the folder .recycle-USER in {path} for each of these users, and make the user its owner.")
+    bin_probe = partial(
+        _program_probe,
+        target=_("The recycle bin of SMB share {name}").format(name=share.name),
+        node=node.name,
+        is_advisory=True,
+        explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
+    )
     if writers := list(writer_identities(node, share).items())[:_MAX_IDENTITIES]:
-        advice = _("Create the folder .recycle-USER in {path} for each of these users, and make the user its owner.")
-        yield _program_probe(
-            "shares.recycle_bins",
-            _("The recycle bin of SMB share {name}").format(name=share.name),
-            {"path": share.path, "bins": {f".recycle-{name.lower()}": list(identity) for name, identity in writers}},
-            node=node.name,
-            is_advisory=True,
-            explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
-            advice=advice.format(path=share.path),
+        bins = {f".recycle-{name.lower()}": list(identity) for name, identity in writers}
+        yield bin_probe(
+            "shares.recycle_bins", arguments={"path": share.path, "bins": bins}, advice=advice.format(path=share.path)
+        )
+    elif has_directory_users(node, share) and _is_writable(share):
+        group = node.group(share.parameter_value("force group"))
+        yield bin_probe(
+            "directory_users.have_recycle_bins",
+            arguments={"path": share.path, "forced_groups": [group.gid] if group else []},
+            advice=_("Let the users create folders in {path}, or create their bins there.").format(path=share.path),
         )
 
 

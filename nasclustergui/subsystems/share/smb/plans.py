@@ -21,6 +21,7 @@ from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snap
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
 from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
+from nasclustergui.subsystems.share.smb.access import has_directory_users
 from nasclustergui.subsystems.share.smb.consequences import (
     common_group_consequence,
     directory_consequences,
@@ -29,7 +30,11 @@ from nasclustergui.subsystems.share.smb.consequences import (
     setting_consequences,
 )
 from nasclustergui.subsystems.share.smb.domain_names import domain_entries, lookup_probe
-from nasclustergui.subsystems.share.smb.endpoints import previous_versions_probes, recycle_bin_probes
+from nasclustergui.subsystems.share.smb.endpoints import (
+    directory_user_probes,
+    previous_versions_probes,
+    recycle_bin_probes,
+)
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
     INTENTION_MARKS,
@@ -114,7 +119,9 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         locked_resources=(*_LOCKED_RESOURCES, *limit.locked_resources),
         icon="plus",
     )
-    return plan.with_postconditions(*_module_postconditions(node, created, created.vfs_modules))
+    return plan.with_postconditions(
+        *_access_postconditions(node, created), *_module_postconditions(node, created, created.vfs_modules)
+    )
 
 
 @rebuildable_from_fresh_state
@@ -326,10 +333,19 @@ def _recycle_steps(state: ShareState, share: SmbShare) -> tuple[Step, ...]:
     return cleaner_steps(member.name for member in require_all_members(state))
 
 
+def _access_postconditions(node: ShareNode, share: SmbShare) -> Iterator[Postcondition]:
+    for probe in directory_user_probes(node, share, write=False):
+        check = NodeProbeSucceeds(node.name, probe.kind, probe.arguments, probe.advice)
+        yield check.as_postcondition(_("The directory is not closed to all users"), driver=DRIVER)
+
+
 def _module_postconditions(node: ShareNode, share: SmbShare, modules: Collection[str]) -> Iterator[Postcondition]:
     """Yield checks for the VFS modules whose failure clients would not notice."""
+    bins_text = _("The local users can use their recycle bins")
+    if has_directory_users(node, share):
+        bins_text = _("A sample of the folders shows no user without a usable recycle bin")
     for module, probes, description in (
-        ("recycle", recycle_bin_probes, _("The local users can use their recycle bins")),
+        ("recycle", recycle_bin_probes, bins_text),
         ("shadow_copy2", previous_versions_probes, _("The share's snapshot directory can be read")),
     ):
         for probe in probes(node, share) if module in modules else ():

@@ -1,4 +1,4 @@
-"""What the settings of a share need outside Samba. The plans and the status apply the same rules."""
+"""What the settings of a share need outside the share. The plans and the status apply the same rules."""
 
 from __future__ import annotations
 
@@ -7,14 +7,16 @@ from collections.abc import Iterator, Sequence
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.availability import is_share_disabled
+from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.size_limits.usage import is_on_sharded_volume
-from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
+from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, is_required, share_spec, size_limit
 
 
 def prerequisite_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:
     yield from _audit_problems(state, shares)
     yield from _size_limit_problems(state, shares)
+    yield from _encryption_problems(state, shares)
 
 
 def require_prerequisites(state: ShareState, planned: SmbShare) -> None:
@@ -63,3 +65,32 @@ def _size_limit_problems(state: ShareState, shares: Sequence[SmbShare]) -> Itera
                 action=Action("share.smb", subject=share.name, label=_("Show share")),
                 subject=share.name,
             )
+
+
+def _encryption_problems(state: ShareState, shares: Sequence[SmbShare]) -> Iterator[Problem]:
+    for share in shares:
+        if is_share_disabled(share):
+            continue
+        nodes = [node for node in state.nodes if node.name in share.nodes] or state.clustered_nodes
+        server_values = {node.global_parameters.get(ENCRYPTION, "").lower() for node in nodes}
+        share_requires = is_required(share.parameters.get(ENCRYPTION, ""))
+        admits_guests = parse_smb_bool(share.parameter_value("guest ok"))
+        if share_requires and server_values & {"no", "off"}:
+            severity = Severity.CRITICAL
+            title = _("Share {name} requires encryption, which is turned off")
+            text = _("“{setting}” in [global] applies to all shares.").format(setting=f"{ENCRYPTION} = off")
+        elif admits_guests and (share_requires or any(map(is_required, server_values))):
+            severity = Severity.WARN
+            title = _("Share {name} refuses guests, because encryption is required")
+            text = _("Guests cannot use encryption.")
+        else:
+            continue
+        yield Problem(
+            key=f"share/smb/{share.name}/encryption",
+            severity=severity,
+            title=title.format(name=share.name),
+            text=text,
+            advice=(_("Check “server smb encrypt” in the share and in [global]."),),
+            action=Action("share.smb", subject=share.name, label=_("Show share")),
+            subject=share.name,
+        )

@@ -49,6 +49,7 @@ def test_windows_entries_are_set_and_removed(context: DialogContext) -> None:
     assert dialog.plan is None
     context.reader.answers[-1]({"bob": "S-1-22-1-2002"})
     assert dialog.acl.entries == (WINDOWS_FOLDER.acl.entries[0], AclEntry("S-1-22-1-2002", 0x1200A9, 3))
+    assert dialog.table.currentIndex().row() == 1
     dialog.recursive.click()
     assert dialog.plan.risk is Risk.DESTRUCTIVE
 

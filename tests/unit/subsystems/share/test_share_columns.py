@@ -21,3 +21,9 @@ from tests.support.shares import OFFICE
 def test_networks(own: dict[str, str], inherited: dict[str, str], expected: str) -> None:
     share = SmbShare("scans", own, inherited_parameters=inherited)
     assert expected in list(build_text_rows(share_columns(OFFICE), [share]))[-1]
+
+
+def test_write_list_overrides_the_readers() -> None:
+    share = SmbShare("scans", {"read list": "bob", "write list": "@sales"})
+    cells = list(build_text_rows(share_columns(OFFICE), [share]))[-1]
+    assert "all users, bob (read-only unless in the write list)" in cells

@@ -29,6 +29,7 @@ from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
+from tests.plans.domain import JOINED
 from tests.support.nfs import BUILDS, CONFIG, SERVING, SERVING_NFS3
 from tests.support.shares import (
     CTDB,
@@ -108,6 +109,26 @@ def test_recycle_bin_is_checked_for_each_user_who_may_write() -> None:
     assert not probes(OFFICE, "smb/team", "shares.recycle_bins")
     state = with_team(vfs_objects="recycle", read_only="yes", write_list="bob", **{"recycle:repository": ".recycle-%U"})
     assert probes(state, "smb/team", "shares.recycle_bins")[0].arguments["bins"] == {".recycle-bob": [2002, 100, 2002]}
+
+
+@pytest.mark.parametrize(
+    ("parameters", "writes"),
+    [({}, {True}), ({"read_list": "bob"}, {False}), ({"admin_users": "bob"}, set()), ({"force_user": "bob"}, set())],
+)
+def test_folders_are_checked_for_domain_users(parameters: dict[str, str], writes: set[bool]) -> None:
+    found = probes(with_team(JOINED, **parameters), "smb/team", "directory_users.anyone_has_access")
+    assert {probe.arguments["write"] for probe in found} == writes
+
+
+def test_recycle_bins_are_checked_for_domain_users() -> None:
+    state = with_team(JOINED, vfs_objects="recycle", **{"recycle:repository": ".recycle-%U"})
+    assert probes(state, "smb/team", "directory_users.have_recycle_bins")[0].arguments["forced_groups"] == [100]
+
+
+def test_dns_name_is_compared_with_the_floating_addresses() -> None:
+    assert not probes(OFFICE, "smb/team", "domain.dns_name")
+    addresses = probes(JOINED, "smb/team", "domain.dns_name")[0].arguments["addresses"]
+    assert addresses == [entry.address for entry in CTDB.addresses]
 
 
 def test_quota_of_the_directory_explains_a_failure() -> None:
