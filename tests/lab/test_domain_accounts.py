@@ -106,14 +106,6 @@ def test_missing_name_service_is_named(cluster: Lab, controller: DomainControlle
         assert_status_reports(cluster, cause)
 
 
-def test_stopped_controller_is_not_taken_for_an_unknown_user(cluster: Lab, controller: DomainController) -> None:
-    controller.stop()
-    explain = ("share", "permissions", "explain", "office", "--user", "LAB\\Administrator")
-    assert "No domain controller" in run_app(cluster, *explain, status=Exit.INVALID)
-    allow = ("share", "permissions", "set", "office", "--allow", "LAB\\Guest=read", "--dry-run")
-    assert "No domain controller" in run_app(cluster, *allow, status=Exit.INVALID)
-
-
 def test_wrong_address_in_dns_is_reported(cluster: Lab, controller: DomainController) -> None:
     cluster.sh(1, "net ads dns register -P nas.lab.test 10.77.0.99")
     assert_status_reports(cluster, "other than the floating addresses: 10.77.0.99")
@@ -134,3 +126,20 @@ def test_unusable_recycle_bin_is_reported(cluster: Lab, controller: DomainContro
         assert_status_reports(cluster, "only root can create a bin")
         cluster.exec(1, "chown", f"LAB\\{OUTSIDER}", top)
         assert_status_reports(cluster, f"cannot create or write to .recycle-{MEMBER}")
+
+
+def test_first_kerberos_login_has_its_groups(cluster: Lab, controller: DomainController) -> None:
+    cluster.exec(1, "install", "-d", "-m", "770", "-g", f"LAB\\{GROUP}", f"{MOUNT_POINT}/team/first-login")
+    for n in (1, 2):
+        cluster.sh(n, "net cache flush")
+        command = f"put /etc/hostname first-login/{n}"
+        written = controller.smbclient(MEMBER, cluster.address(n), "team", command, kerberos=True)
+        assert written.returncode == 0, written.stdout
+
+
+def test_stopped_controller_is_not_taken_for_an_unknown_user(cluster: Lab, controller: DomainController) -> None:
+    controller.stop()
+    explain = ("share", "permissions", "explain", "office", "--user", "LAB\\Administrator")
+    assert "No domain controller" in run_app(cluster, *explain, status=Exit.INVALID)
+    allow = ("share", "permissions", "set", "office", "--allow", "LAB\\Guest=read", "--dry-run")
+    assert "No domain controller" in run_app(cluster, *allow, status=Exit.INVALID)

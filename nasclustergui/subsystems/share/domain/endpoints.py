@@ -75,6 +75,22 @@ def dns_probes(state: ShareState, node: ShareNode) -> Iterator[Probe]:
         )
 
 
+def kerberos_id_probes(node: ShareNode) -> Iterator[Probe]:
+    is_member = node.is_clustered and settings.is_active_directory_member(node)
+    if is_member and settings.allocates_default_ids(node.global_parameters):
+        yield Probe(
+            "programs.succeeds",
+            _("The ID mapping for Kerberos tickets"),
+            {"argv": list(settings.MAP_ASSERTED_IDENTITIES)},
+            site=ProbeSite.NODE,
+            node=node.name,
+            is_advisory=True,
+            interval=_LOGIN_INTERVAL,
+            explained_by=(f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX, *node_causes(node.name)),
+            advice=_("Users can lack their groups. Join the domain again with the existing account (--reuse-account)."),
+        )
+
+
 def _login_advice(node: ShareNode) -> str:
     method = node.global_parameters.get("kerberos method", "")
     if "keytab" in method.lower():

@@ -108,6 +108,7 @@ def _member_steps(node: ShareNode, parameters: Mapping[str, str]) -> Iterator[St
         restart = sharing_earlier_undo(restart)
     yield restart
     yield steps.trust_step(node.name, parameters)
+    yield from steps.kerberos_id_steps(node.name, parameters)
 
 
 @rebuildable_from_fresh_state

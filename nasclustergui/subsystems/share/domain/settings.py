@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -16,6 +16,10 @@ _VALID_IDS = range(1000, 2**31)
 _MIN_RANGE_SIZE = 10_000
 _COPIED_PREFIXES = ("winbind ", "template ", "password server", "allow trusted domains", "min domain uid")
 ALLOCATING_BACKENDS = ("tdb", "tdb2", "autorid")  # They hand out IDs in the order of first use.
+# Kerberos tickets carry one of these. A Samba controller may fail to look them up, and winbind then drops
+# every group whose ID is not cached from the user's session.
+ASSERTED_IDENTITY_SIDS = ("S-1-18-1", "S-1-18-2")
+MAP_ASSERTED_IDENTITIES = ("wbinfo", *(f"--sid-to-gid={sid}" for sid in ASSERTED_IDENTITY_SIDS))
 COMPLETE_BACKENDS = (*ALLOCATING_BACKENDS, "rid", "hash")  # They have an ID for every account.
 _SELF_CONTAINED_BACKENDS = (*COMPLETE_BACKENDS, "ad")
 
@@ -131,3 +135,11 @@ def _require_free_range(text: str, mapping: dict[str, str], nodes: Sequence[Shar
     if owners:
         message = _("The IDs {range} overlap with “{name}”.")
         raise InvalidInput(message.format(range=text, name=owners[0]), field="id-range")
+
+
+def allocates_default_ids(parameters: Mapping[str, str]) -> bool:
+    """Return whether SIDs outside the configured domains get their IDs from winbind's own database."""
+    options = {name.replace(" ", "").lower(): value.lower() for name, value in parameters.items()}
+    if "idmapconfig*:readonly" in options:
+        return False
+    return options.get("idmapconfig*:backend", "tdb") == "tdb" and "idmapconfig*:range" in options

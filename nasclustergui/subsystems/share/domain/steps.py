@@ -20,7 +20,13 @@ from nasclustergui.subsystems.share.domain.commands import (
 )
 from nasclustergui.subsystems.share.domain.errors import DNS_UPDATE_FAILED
 from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainJoinSpec, DomainLogin
-from nasclustergui.subsystems.share.domain.settings import COMPLETE_BACKENDS, domain_id_option
+from nasclustergui.subsystems.share.domain.settings import (
+    ASSERTED_IDENTITY_SIDS,
+    COMPLETE_BACKENDS,
+    MAP_ASSERTED_IDENTITIES,
+    allocates_default_ids,
+    domain_id_option,
+)
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode
 
 _JOIN = 'user=$1; shift; net_ads join --no-dns-updates --user="$user" "$@" >&2'
@@ -132,6 +138,15 @@ def trust_step(node: str, settings: Mapping[str, str]) -> Step:
         return step
     query = shell(_HAS_UNIX_GROUP, settings["workgroup"])
     return step.with_postconditions(command_succeeds(_("The domain's accounts have Unix IDs"), query, timeout=TIMEOUT))
+
+
+def kerberos_id_steps(node: str, settings: Mapping[str, str]) -> Iterator[Step]:
+    """CTDB shares the database, so run this on one node after the other."""
+    if allocates_default_ids(settings):
+        command = shell(domain_script("map_sids"), *ASSERTED_IDENTITY_SIDS, timeout=TIMEOUT)
+        is_mapped = command_succeeds(_("winbind can look up these SIDs"), Command(MAP_ASSERTED_IDENTITIES))
+        title = _("Map the built-in SIDs of Kerberos tickets")
+        yield Step(title, node, command, driver="nodes", postconditions=(is_mapped,))
 
 
 def standalone_step(node: str, *, keep_winbind: bool = False) -> Step:

@@ -77,7 +77,10 @@ def new_member_steps(
         packages=DOMAIN_PACKAGES,
         after_installation=tuple(steps.reachability_step(node, account) for node in nodes if node not in lookups),
         before_start=(*map(sharing_earlier_undo, configuration), *map(steps.enable_winbind_step, nodes)),
-        when_healthy=tuple(steps.trust_step(node, parameters) for node in nodes),
+        when_healthy=(
+            *(steps.trust_step(node, parameters) for node in nodes),
+            *(step for node in nodes for step in steps.kerberos_id_steps(node, parameters)),
+        ),
         consequences=(Consequence(Severity.INFO, title),),
     )
 

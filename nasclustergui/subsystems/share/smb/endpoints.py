@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
-from nasclustergui.subsystems.share.domain.endpoints import dns_probes, domain_probes
+from nasclustergui.subsystems.share.domain.endpoints import dns_probes, domain_probes, kerberos_id_probes
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import (
@@ -102,6 +102,7 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
     if node.is_domain_member:
         yield from domain_probes(node, smb_port(node))
         yield from dns_probes(state, node)
+        yield from kerberos_id_probes(node)
     if node.name in share.differing_nodes or lacks_mount(node, share):
         return
     yield from domain_name_probes(node, share)
