@@ -229,6 +229,15 @@ def test_round_trips_leave_nothing_behind_when_the_application_is_killed(cluster
         run("probe remove --yes")
 
 
+def passes_monitor_event(lab: Lab, node: int) -> bool:
+    """Run CTDB's health checks to their end. CTDB cancels them when its own next run begins."""
+    for _attempt in range(5):
+        result = lab.exec(node, "ctdb", "event", "run", "60", "legacy", "monitor", timeout=90, check=False)
+        if "got cancelled" not in result.stdout + result.stderr:
+            break
+    return result.returncode == 0
+
+
 def has_waiting_probe(lab: Lab) -> bool:
     return any(lab.sh(n, "pgrep --older 1 -f '^python3 -ISc'", check=False).stdout for n in lab.spec.numbers)
 
@@ -256,7 +265,7 @@ def test_fault_of_one_node_is_named_and_forbids_the_reboot_of_another(
     cluster: Lab, inject: str, undo: str, title: str
 ) -> None:
     # While smb.conf is invalid, CTDB checks the directories in its cached copy, which may name a deleted share.
-    cluster.exec(2, "ctdb", "event", "run", "60", "legacy", "monitor", timeout=90, check=False)
+    passes_monitor_event(cluster, 2)
     with fault(cluster, 2, inject, undo=undo):
         assert wait_until(lambda: not works(smb(cluster, "team", f"{PUT} refused")), 60, pause=2)
         titles = problem_titles(cluster)
@@ -322,7 +331,7 @@ def test_unusual_texts_are_stored_exactly(cluster: Lab, run: CommandLine) -> Non
     )
     assert works(smb(cluster, name, f"{PUT} note"))
     assert DENIED in smb(cluster, name, login="%")
-    cluster.exec(1, "ctdb", "event", "run", "60", "legacy", "monitor", timeout=90)
+    assert passes_monitor_event(cluster, 1)
     with exclusive_open(cluster, 3, share=name):
         assert "alice" in run(f"share delete {shlex.quote(name)} --dry-run")
         run(f"share delete {shlex.quote(name)} --yes")
