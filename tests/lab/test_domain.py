@@ -106,7 +106,7 @@ def test_search(cluster: Lab, controller: DomainController) -> None:
 def test_probes_name_their_causes(cluster: Lab, controller: DomainController) -> None:
     without_winbind = "sed -i.saved 's/ winbind//' /etc/nsswitch.conf"
     with fault(cluster, 2, without_winbind, "mv /etc/nsswitch.conf.saved /etc/nsswitch.conf"):
-        assert_status_reports(cluster, "SMB with an account of LAB.TEST")
+        assert_status_reports(cluster, "winbind is missing from /etc/nsswitch.conf on node2")
     controller.stop()
     try:
         assert_status_reports(cluster, "No domain controller of LAB.TEST")
