@@ -7,7 +7,7 @@ from dataclasses import replace
 from urllib.parse import urlsplit
 
 from nasclustergui.core.events import Severity, sort_by_severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.object_storage import OfferedBucket
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -63,7 +63,7 @@ def _location_warning(shared_nodes: Collection[str]) -> Consequence:
     return Consequence(
         Severity.WARN,
         _("The bucket is on the machines that it protects"),
-        f"{text.format(nodes=summarize_names(sorted(shared_nodes)))} {advice}",
+        join_sentences(text.format(nodes=summarize_names(sorted(shared_nodes))), advice),
     )
 
 

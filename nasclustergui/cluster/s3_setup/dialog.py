@@ -2,22 +2,21 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QGridLayout, QLineEdit, QSpinBox, QWidget
 
 from nasclustergui.cluster.s3_setup.model import S3Facts, S3SetupSpec
 from nasclustergui.cluster.s3_setup.plans import plan_set_up_s3
 from nasclustergui.cluster.s3_setup.read import read_s3_facts
-from nasclustergui.cluster.s3_setup.settings import MAX_PORT, current_spec
+from nasclustergui.cluster.s3_setup.settings import current_spec
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.services import MAX_PORT
 from nasclustergui.local.server_certificate import ServerCertificate, load_server_certificate
 from nasclustergui.session.session import Session
-from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.jobs.background_reader import BackgroundReader, LatestQuery
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.list_fields import PathField
 from nasclustergui.ui.widgets.parts import Label, as_widget, col, combo, side_by_side
@@ -33,7 +32,7 @@ class S3SetupDialog(PlanForm):
         description = _("Object gateways serve Ceph's storage over HTTPS, behind a virtual IP.")
         super().__init__(_("Set up S3"), description, profile, size=QSize(720, 680), parent=parent)
         self.facts: S3Facts | None = None
-        self._reader = reader
+        self._certificate_query = LatestQuery(reader, self)
         self._unavailable_reason = _("Checking the nodes…")
         self._requested_files: _CertificateFiles | None = None
         self._loaded: ServerCertificate | NasError | None = None
@@ -137,15 +136,17 @@ class S3SetupDialog(PlanForm):
         if files != self._requested_files:
             self._requested_files = files
             self._loaded = None
-            deliver = partial(self._on_loaded, files)
-            self._reader.read(self, lambda _session, _job: load_server_certificate(*files), deliver, deliver)
+            self._certificate_query.start(
+                lambda _session, _job: load_server_certificate(*files),
+                on_done=self._on_loaded,
+                on_failed=self._on_loaded,
+            )
         if self._loaded is None:
             raise InvalidInput(_("Reading the certificate…"))
         if isinstance(self._loaded, NasError):
             raise self._loaded
         return self._loaded
 
-    def _on_loaded(self, files: _CertificateFiles, result: ServerCertificate | NasError) -> None:
-        if files == self._requested_files:
-            self._loaded = result
-            self.refresh()
+    def _on_loaded(self, result: ServerCertificate | NasError) -> None:
+        self._loaded = result
+        self.refresh()

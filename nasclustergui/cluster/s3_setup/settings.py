@@ -10,12 +10,12 @@ from nasclustergui.cluster.s3_setup.model import S3Facts, S3SetupSpec
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address, is_loopback
+from nasclustergui.core.services import MAX_PORT
 from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways
 from nasclustergui.subsystems.ceph.gateways.model import CertificateSource, Gateway, S3Settings
 from nasclustergui.subsystems.ceph.gateways.read import GatewayNodeFacts
 
 DEFAULT_GATEWAY_COUNT = 2
-MAX_PORT = 65535
 _DNS_NAME = re.compile(r"(?=.{1,253}$)(?:(?!-)[a-z0-9-]{1,63}(?<!-)\.)*(?![0-9]+$)(?!-)[a-z0-9-]{1,63}(?<!-)", re.I)
 
 

@@ -73,14 +73,9 @@ def interactive_ceph(profile: CephProfile) -> Command:
     return _launch(profile, "launch.py", *JSON_FORMAT)
 
 
-def python_script(profile: CephProfile, script: str) -> Command:
+def python_script(profile: CephProfile, script: str, *arguments: str) -> Command:
     """Build the command for a script that uses Ceph's Python modules. A wrapper prints Ceph's version instead."""
-    return _launch(profile, script, "--version")
-
-
-def pool_probes(profile: CephProfile) -> Command:
-    """Build the command for `probe_pools.py`. A wrapper that cannot run it prints its version and ends."""
-    return _launch(profile, "probe_pools.py", "--version")
+    return _launch(profile, script, "--version", *arguments)
 
 
 def _launch(profile: CephProfile, script: str, *arguments: str) -> Command:
@@ -103,8 +98,3 @@ def _launch(profile: CephProfile, script: str, *arguments: str) -> Command:
 
 def _ceph_program(profile: CephProfile) -> list[str]:
     return shlex.split(profile.command) or ["ceph"]
-
-
-def cephfs_client(profile: CephProfile, *arguments: str) -> Command:
-    """Build the command for `cephfs_client.py`. A wrapper that cannot run it prints its version and ends."""
-    return _launch(profile, "cephfs_client.py", "--version", *arguments)

@@ -49,7 +49,7 @@ class _ProbeClient:
         self._request_ids = itertools.count(_CONNECTED_ID + 1)
         self._wakeups: dict[int, WakeupEvent] = {}
         self._answers: dict[int, dict[str, Any]] = {}
-        self.process = InteractiveProcess(node, commands.pool_probes(profile), self._wake_all)
+        self.process = InteractiveProcess(node, commands.python_script(profile, "probe_pools.py"), self._wake_all)
 
     @property
     def age(self) -> float:

@@ -35,14 +35,13 @@ class CephFsClient(NamedTuple):
     file_system_id: int
 
     def command(self, operation: str, *arguments: str, time_limit: float) -> Command:
-        command = commands.cephfs_client(
-            self.profile,
+        options = (
             f"--file-system={self.file_system}",
             f"--file-system-id={self.file_system_id}",
             f"--time-limit={time_limit:g}",
             f"--operation={operation}",
-            *arguments,
         )
+        command = commands.python_script(self.profile, "cephfs_client.py", *options, *arguments)
         return replace(command, timeout=time_limit + _START_SECONDS)
 
     def run(self, node: Node, operation: str, *arguments: str, time_limit: float, job: Job) -> Any:

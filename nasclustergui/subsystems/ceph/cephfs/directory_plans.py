@@ -25,6 +25,7 @@ from nasclustergui.subsystems.ceph.cephfs.validation import (
     require_file_system,
 )
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState
+from nasclustergui.subsystems.ceph.steps import admin_step
 from nasclustergui.subsystems.ceph.validation import check_new_name, check_range
 
 _TIME_LIMIT = 60.0
@@ -46,10 +47,7 @@ def _command(state: CephState, directory: CephFsDirectory, operation: str, *argu
 
 
 def _step(state: CephState, title: str, command: Command, result: Postcondition, risk: Risk = Risk.SAFE) -> Step:
-    undo_text = _("Cannot be undone") if risk is Risk.DESTRUCTIVE else ""
-    return Step(
-        title, state.admin_node, command, driver=DRIVER, risk=risk, undo_text=undo_text, postconditions=(result,)
-    )
+    return admin_step(state, title, command, risk=risk).with_postconditions(result)
 
 
 def _resources(directory: CephFsDirectory) -> tuple[str]:

@@ -11,8 +11,8 @@ from nasclustergui.core.profile import CephProfile
 from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.s3.model import Zone
+from nasclustergui.subsystems.ceph.steps import STEP_TIMEOUT
 
-STEP_TIMEOUT = 120.0
 # Every change to a user prints all of its secret keys.
 _DISCARD_OUTPUT = '"$@" >/dev/null'
 _DISCARD_OUTPUT_WITH_KEY_ID = 'id=$1; shift; "$@" --access-key "$id" >/dev/null'

@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-from ipaddress import ip_address
-
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_loopback, join_host_port
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Listener, ServiceDaemon
 
 
 def listener_url(listener: Listener) -> str:
-    host = f"[{listener.host}]" if ":" in listener.host else listener.host
-    return f"{'https' if listener.uses_tls else 'http'}://{host}:{listener.port}"
+    return f"{'https' if listener.uses_tls else 'http'}://{join_host_port(listener.host, listener.port)}"
 
 
 def is_local(listener: Listener) -> bool:
-    return ip_address(listener.host).is_loopback
+    return is_loopback(listener.host)
 
 
 def gateways_of_zone(state: CephState) -> list[ServiceDaemon]:

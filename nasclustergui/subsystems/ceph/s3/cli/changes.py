@@ -15,6 +15,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.session.session import Session
 from nasclustergui.session.volume_users import with_affected_backups
+from nasclustergui.subsystems.ceph.cli.show import read_state
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import bucket_plans, rule_plans, user_plans
 from nasclustergui.subsystems.ceph.s3.checks import KeyPresent
@@ -27,15 +28,11 @@ from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.ceph.validation import parse_quota
 
 
-def _read_state(session: Session) -> CephState:
-    return run_query(session, _("Read Ceph's state"), session.require_manager(CEPH).read_once)
-
-
 def _run(
     session: Session, options: Namespace, make_plan: Callable[..., Plan], *arguments: object, **keywords: object
 ) -> Exit:
     """Run the plan `make_plan(state, *arguments, cluster name, **keywords)`, and print a key that it creates."""
-    state = _read_state(session)
+    state = read_state(session, with_listings=True)
     return _run_plan(session, options, state, make_plan(state, *arguments, session.profile.name, **keywords))
 
 
@@ -130,7 +127,7 @@ def create_bucket(session: Session, options: Namespace) -> Exit:
 
 
 def change_bucket(session: Session, options: Namespace) -> Exit:
-    state = _read_state(session)
+    state = read_state(session, with_listings=True)
     retention = require_bucket(state, options.bucket).retention
     changes = _bucket_changes(options, retention.mode if retention else RetentionMode.GOVERNANCE)
     if changes == bucket_plans.BucketChanges():
@@ -154,7 +151,7 @@ def create_rule(session: Session, options: Namespace) -> Exit:
 
 
 def change_rule(session: Session, options: Namespace) -> Exit:
-    state = _read_state(session)
+    state = read_state(session, with_listings=True)
     rule = _with_options(rule_plans.require_rule(require_bucket(state, options.bucket), options.rule), options)
     plan = rule_plans.plan_set_rule(state, options.bucket, rule, session.profile.name, is_new=False)
     return _run_plan(session, options, state, plan)

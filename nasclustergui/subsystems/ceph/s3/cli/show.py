@@ -15,6 +15,7 @@ from nasclustergui.core.errors import NotFound, ServiceDown
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.ceph.cli.show import read_state
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import columns
@@ -34,7 +35,7 @@ def _read_patiently(manager: CephManager, job: Job) -> CephState:
     return replace(state, object_store=reader.list_all(state, ObjectStore()))
 
 
-def _read_state(session: Session) -> CephState:
+def _read_object_store(session: Session) -> CephState:
     """Fail if the listing does, so that a script never takes the store for empty."""
     manager = session.require_manager(CEPH)
     state = run_query(session, _("Read Ceph's state"), lambda job: _read_patiently(manager, job))
@@ -63,27 +64,27 @@ def _bucket_json(store: ObjectStore, bucket: Bucket) -> dict[str, Any]:
 
 
 def list_users(session: Session, options: Namespace) -> Exit:
-    store = _read_state(session).object_store
+    store = _read_object_store(session).object_store
     data = [_user_json(store, user) for user in store.users]
     return print_result(options, data, build_text_rows(columns.user_columns(store), store.users), _("No entries."))
 
 
 def show_user(session: Session, options: Namespace) -> Exit:
-    state = _read_state(session)
+    state = _read_object_store(session)
     user = require_user(state, options.user)
     facts = [(_("User"), user.id), *columns.user_facts(state.object_store, user)]
     return print_result(options, _user_json(state.object_store, user), facts)
 
 
 def list_keys(session: Session, options: Namespace) -> Exit:
-    state = _read_state(session)
+    state = _read_object_store(session)
     users = [require_user(state, options.user)] if options.user else state.object_store.users
     keys = [key for user in users for key in user.keys]
     return print_result(options, to_json_data(keys), build_text_rows(columns.key_columns(), keys), _("No entries."))
 
 
 def list_buckets(session: Session, options: Namespace) -> Exit:
-    state = _read_state(session)
+    state = _read_object_store(session)
     store = state.object_store
     buckets = store.buckets_of(require_user(state, options.user).id) if options.user else store.buckets
     data = [_bucket_json(store, bucket) for bucket in buckets]
@@ -91,14 +92,14 @@ def list_buckets(session: Session, options: Namespace) -> Exit:
 
 
 def show_bucket(session: Session, options: Namespace) -> Exit:
-    state = _read_state(session)
+    state = _read_object_store(session)
     bucket = require_bucket(state, options.bucket)
     facts = [(_("Bucket"), bucket.name), *columns.bucket_facts(state.object_store, bucket)]
     return print_result(options, _bucket_json(state.object_store, bucket), facts)
 
 
 def list_rules(session: Session, options: Namespace) -> Exit:
-    rules = require_bucket(_read_state(session), options.bucket).rules
+    rules = require_bucket(_read_object_store(session), options.bucket).rules
     return print_result(options, to_json_data(rules), build_text_rows(columns.rule_columns(), rules), _("No entries."))
 
 
@@ -112,8 +113,7 @@ def access_json(access: ClientAccess) -> dict[str, object]:
 
 
 def show_connection(session: Session, options: Namespace) -> Exit:
-    manager = session.require_manager(CEPH)
-    state = run_query(session, _("Read Ceph's state"), manager.read_once)
+    state = read_state(session, with_listings=True)
     user = require_user(state, options.user)
     bucket = require_bucket(state, options.bucket).name if options.bucket else ""
     access = client_access(state, session.profile.name, user.id, bucket=bucket)
