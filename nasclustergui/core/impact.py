@@ -129,7 +129,7 @@ def tolerated_failures_text(critical_node_sets: Collection[frozenset[str]], node
     Args:
         critical_node_sets: The minimal sets of one or two nodes whose failure would cause an
             outage.
-        node_count: The number of nodes in the cluster.
+        node_count: The number of nodes that have not failed yet.
     """
     if single_points := sorted(name for names in critical_node_sets if len(names) == 1 for name in names):
         text = ngettext(
@@ -138,6 +138,8 @@ def tolerated_failures_text(critical_node_sets: Collection[frozenset[str]], node
             len(single_points),
         )
         return text.format(nodes=summarize_names(map(_display_name, single_points), limit=3))
+    if node_count < 2:
+        return _("Does not tolerate a node failure")
     no_pair_may_fail = sum(all(names) for names in critical_node_sets) >= math.comb(node_count, 2)
     if node_count < 3 or no_pair_may_fail:
         return _("Tolerates 1 node failure")

@@ -6,6 +6,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
+from typing import NamedTuple
 
 from nasclustergui.cluster.alerts.event_nodes import EventNodeMatcher
 from nasclustergui.cluster.verdict import STANDALONE_NUMBER
@@ -48,6 +49,14 @@ class Incident:
         return " · ".join(parts)
 
 
+class _RepetitionKey(NamedTuple):
+    """What an event shares with its repetitions. The same fault on other nodes is none, nor is one after planned work."""
+
+    signature: tuple[str, str]
+    nodes: frozenset[str] = frozenset()
+    is_planned: bool = False
+
+
 @dataclass
 class _GrowingIncident:
     """An incident while its events are collected.
@@ -62,24 +71,24 @@ class _GrowingIncident:
     nodes: set[str] = field(default_factory=set)
     subjects: set[str] = field(default_factory=set)
     unresolved_subjects: set[str] = field(default_factory=set)
-    signatures: set[tuple[str, str]] = field(default_factory=set)
+    repetition_keys: set[_RepetitionKey] = field(default_factory=set)
     critical_since: float = math.inf
 
 
 def group_events(events: Sequence[Event], nodes: EventNodeMatcher) -> tuple[Incident, ...]:
     """Group events, given newest first, into incidents, ordered by their headlines, newest first."""
     incidents: list[_GrowingIncident] = []
-    latest_by_topic: dict[object, _GrowingIncident] = {}  # by node, subject and signature
+    latest_by_topic: dict[object, _GrowingIncident] = {}  # by node, subject and repetition key
     unresolved: list[_GrowingIncident] = []  # those that have had a fault since the cluster was last healthy
     for event in reversed(events):
         if event.kind is TimelineEventKind.ALL_RESOLVED:
             while unresolved:
                 unresolved.pop().unresolved_subjects.clear()
-        signature = _signature(event)
         event_nodes = nodes.affected_nodes(event) if _is_fault(event) else nodes.mentioned_nodes(event)
-        topics = (*sorted(event_nodes), event.subject, signature)
+        key = _repetition_key(event, event_nodes)
+        topics = (*sorted(event_nodes), event.subject, key)
         candidates = (latest_by_topic[topic] for topic in topics if topic in latest_by_topic)
-        incident = next((item for item in candidates if _belongs_to(event, signature, event_nodes, item)), None)
+        incident = next((item for item in candidates if _belongs_to(event, key, event_nodes, item)), None)
         if incident is None:
             incident = _GrowingIncident()
             incidents.append(incident)
@@ -92,8 +101,8 @@ def group_events(events: Sequence[Event], nodes: EventNodeMatcher) -> tuple[Inci
         elif event.severity is Severity.OK:
             incident.unresolved_subjects.discard(event.subject)
         if _is_fault(event) or not incident.events:
-            incident.signatures.add(signature)
-            latest_by_topic[signature] = incident
+            incident.repetition_keys.add(key)
+            latest_by_topic[key] = incident
         if event.severity is Severity.CRITICAL:
             incident.critical_since = min(incident.critical_since, event.at)
         incident.events.append(event)
@@ -110,10 +119,10 @@ def summarize_incidents(events: Sequence[Event], nodes: EventNodeMatcher) -> tup
 
 
 def _belongs_to(
-    event: Event, signature: tuple[str, str], event_nodes: frozenset[str], incident: _GrowingIncident
+    event: Event, key: _RepetitionKey, event_nodes: frozenset[str], incident: _GrowingIncident
 ) -> bool:
     pause = event.at - incident.events[-1].at
-    if signature in incident.signatures:
+    if key in incident.repetition_keys:
         return pause <= REPEAT_SECONDS
     if not event.subject:  # about the whole cluster, or the outcome of a plan, which must stay in sight
         return False
@@ -134,7 +143,13 @@ def _is_fault(event: Event) -> bool:
     return event.severity >= Severity.BUSY
 
 
+def _repetition_key(event: Event, event_nodes: frozenset[str]) -> _RepetitionKey:
+    if not _is_fault(event):
+        return _RepetitionKey(_signature(event))
+    return _RepetitionKey(_signature(event), event_nodes, is_planned=event.severity is Severity.BUSY)
+
+
 @lru_cache(maxsize=8192)  # the whole timeline is grouped again after each new event
 def _signature(event: Event) -> tuple[str, str]:
-    """Return what the repetitions of an event have in common. The numbers in a fault's title may differ."""
+    """Return an event's subject and the wording of its title. The numbers in a fault's title may differ."""
     return event.subject, STANDALONE_NUMBER.sub("#", event.title) if _is_fault(event) else event.title

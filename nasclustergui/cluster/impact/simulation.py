@@ -92,8 +92,11 @@ def fault_tolerance(state: ClusterState) -> FaultTolerance:
         return FaultTolerance()
     online = [node.name for node in state.nodes.nodes if node.online]
     unknown = [item.effect.title for item in failure_effects(state, online) if item.effect.harm is Harm.UNKNOWN]
+    if not online:
+        return FaultTolerance("unknown", _("Fault tolerance is unknown"), _("No node is responding."))
     critical_sets = critical_node_sets(state, 2)
-    text = tolerated_failures_text(critical_sets, len(state.nodes.nodes))
+    working_node_count = len(state.nodes.nodes) - len(state.offline_nodes)
+    text = tolerated_failures_text(critical_sets, working_node_count)
     if unknown:
         return FaultTolerance(
             "unknown",
@@ -101,7 +104,7 @@ def fault_tolerance(state: ClusterState) -> FaultTolerance:
             summarize_names(unknown),
             critical_sets,
         )
-    has_single_point_of_failure = any(len(nodes) == 1 for nodes in critical_sets)
+    has_single_point_of_failure = working_node_count < 2 or any(len(nodes) == 1 for nodes in critical_sets)
     return FaultTolerance(
         display_state="warn" if has_single_point_of_failure else "ok",
         text=text,

@@ -10,6 +10,8 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.shapes import draw_box, draw_line_icon
 
 SHADOW = 4
+_HINT_TOP = 7
+_HINT_HEIGHT = 22
 _ALIGN_RIGHT = Qt.AlignmentFlag.AlignVCenter | Qt.AlignmentFlag.AlignRight
 
 
@@ -30,8 +32,20 @@ def start_drag(source: QWidget, data: QMimeData, name: str, amount: str = "") ->
     drag = QDrag(source)
     drag.setMimeData(data)
     drag.setPixmap(drag_pixmap(name, amount, source.devicePixelRatioF()))
-    drag.setHotSpot(QPoint(theme.px(20), theme.px(20)))
+    drag.setHotSpot(-drag_pixmap_offset())
     return drag.exec(Qt.DropAction.MoveAction)
+
+
+def drag_pixmap_offset() -> QPoint:
+    """Return the chip's position relative to the pointer: so far below it that it never covers the target's hint."""
+    return QPoint(0, theme.px(_HINT_TOP) + theme.px(_HINT_HEIGHT))
+
+
+def drop_hint_rect(target: QRectF) -> QRectF:
+    """Return the line of a drop target that says what a drop would do."""
+    height = theme.px(_HINT_HEIGHT)
+    top = min(theme.px(_HINT_TOP), (target.height() - height) / 2)
+    return QRectF(target.x() + 10, target.y() + top, target.width() - 18, height)
 
 
 def drag_pixmap(name: str, amount: str, dpr: float) -> QPixmap:
@@ -72,10 +86,7 @@ def draw_drop_target(painter: QPainter, rect: QRectF, state: str, text: str) -> 
     }[state]
     draw_box(painter, rect, radius=6, fill=fill, border=line, border_width=2)
     icon_size = theme.px(16)
-    line_height = theme.px(22)
-    line_rect = QRectF(
-        rect.x() + 10, rect.y() + min(theme.px(7), (rect.height() - line_height) / 2), rect.width() - 18, line_height
-    )
+    line_rect = drop_hint_rect(rect)
     draw_line_icon(painter, icon, role, x=line_rect.x(), line=line_rect, size=icon_size)
     theme.draw_text(
         painter, rect=line_rect.adjusted(icon_size + 6, 0, 0, 0), text=text, style="medium", color_role=role, elide=True

@@ -126,11 +126,15 @@ def drop_hint(draft: LayoutDraft, disk: Disk, position: SlotPosition) -> LayoutN
     if reason:
         return LayoutNote("critical", _("Not here: {reason}").format(reason=reason))
     members = draft.disks_in_set(position.set_index) if position.set_index < len(draft.sets) else []
-    others = [member for member in members if member.key != disk.key]
+    occupant = draft.disk_at(position)
+    others = [member for member in members if member.key != disk.key and member is not occupant]
     nodes = {other.node for other in others}
     racks = {other.rack for other in others}
     if draft.shape.bricks_per_set > 1 and disk.node in nodes:
         return LayoutNote("warn", _("Second brick on {node}").format(node=disk.node))
+    if occupant is not None and occupant.key != disk.key:
+        text = _("Replace {node} {disk}") if draft.position_of(disk) is None else _("Swap with {node} {disk}")
+        return LayoutNote("info", text.format(node=occupant.node, disk=occupant.label))
     if has_racks([*others, disk]) and disk.rack not in racks:
         n = len(racks)
         ordinal_hints = (_("Drop here: first rack"), _("Drop here: second rack"), _("Drop here: third rack"))

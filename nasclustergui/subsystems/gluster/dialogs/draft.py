@@ -135,20 +135,18 @@ class LayoutDraft:
 
     def rejection_reason(self, disk: Disk, position: SlotPosition) -> str:
         """Return why the disk cannot be put in the slot, as a clause, or ""."""
-        if disk.unusable_reason:
-            return disk.unusable_reason
-        occupant = self.disk_at(position)
-        if occupant is not None and occupant.key != disk.key:
-            return _("occupied by {node} {disk}").format(node=occupant.node, disk=occupant.label)
-        return ""
+        return disk.unusable_reason
 
     def assign(self, disk: Disk, position: SlotPosition) -> bool:
-        """Move the disk to the slot. Return False and change nothing if that is not allowed."""
+        """Move the disk to the slot. Return False and change nothing if that is not allowed.
+
+        A disk that is in the slot takes the place that this one leaves, or becomes unassigned.
+        """
         if self.rejection_reason(disk, position):
             return False
         old = self.position_of(disk)
         if old is not None:
-            self.sets[old.set_index][old.slot] = None
+            self.sets[old.set_index][old.slot] = self.disk_at(position)
         if position.set_index >= len(self.sets):
             self.sets.append(self._empty_set())
             position = SlotPosition(len(self.sets) - 1, position.slot)

@@ -61,6 +61,27 @@ def test_new_fault_is_not_folded_below_one_that_is_over(recovery: Event) -> None
     assert headlines(earlier, recovery, later)[0] == (later.title, "")
 
 
+@pytest.mark.parametrize(
+    ("earlier_severity", "failed_node"), [(Severity.BUSY, "node2"), (Severity.BUSY, "node3"), (Severity.WARN, "node2")]
+)
+def test_disk_failure_is_not_a_repetition_of_a_finished_reboot(earlier_severity: Severity, failed_node: str) -> None:
+    reboot = (
+        Event(19, earlier_severity, "Peer node3 disconnected", subject="node3"),
+        Event(20, earlier_severity, "data: brick went offline", "node3:/bricks/d1/data", "data"),
+        Event(27, Severity.OK, "data: brick is back online", "node3:/bricks/d1/data", "data"),
+        Event(29, Severity.OK, "Peer node3 connected", subject="node3"),
+    )
+    brick = f"{failed_node}:/bricks/d1/data"
+    disk_failure = (
+        Event(114, Severity.WARN, "data: brick went offline", brick, "data"),
+        Event(115, Severity.CRITICAL, "Volume data: 2 of 3 replicas online", f"Offline: {brick}.", "data"),
+    )
+    assert headlines(*reboot, *disk_failure) == [
+        ("Volume data: 2 of 3 replicas online", "1 related event"),
+        ("Peer node3 disconnected", "3 related events"),
+    ]
+
+
 def test_power_cut_is_not_folded_below_an_earlier_critical_fault() -> None:
     earlier = Event(60, Severity.CRITICAL, "HAProxy on node3 has no server left", subject="node3")
     assert [title for title, _summary in headlines(earlier, *POWER_CUT)] == ["node3 became unreachable", earlier.title]

@@ -27,6 +27,7 @@ def node_sets(*names: str) -> tuple[frozenset[str], ...]:
         (("a b", "a c", "b c"), 3, "Tolerates 1 node failure"),
         (("a b", "a c", "b c"), 4, "Tolerates 1 node failure, but not always 2"),
         (("a b",), 2, "Tolerates 1 node failure"),
+        ((), 1, "Does not tolerate a node failure"),
         (("b", "a c"), 5, "Does not tolerate the failure of b"),
         (("a", "b", "c", "d"), 5, "Does not tolerate the failure of any of a, b, c and 1 more"),
     ],
@@ -77,3 +78,23 @@ def test_fault_tolerance_reports_what_is_unknown() -> None:
     assert (old.display_state, old.undetermined_text) == ("unknown", "GlusterFS status is unavailable")
     assert old.text.endswith("as far as is known")
     assert fault_tolerance(replace(cluster_state, states_by_subsystem={})).text == ""
+
+
+@pytest.mark.parametrize(
+    ("node_count", "silent", "display_state", "text"),
+    [
+        (1, ["node1"], "unknown", "Fault tolerance is unknown"),
+        (3, ["node1", "node2", "node3"], "unknown", "Fault tolerance is unknown"),
+        (1, [], "warn", "Does not tolerate a node failure"),
+        (3, ["node1", "node2"], "warn", "Does not tolerate a node failure"),
+        (3, ["node1"], "ok", "Tolerates 1 node failure"),
+    ],
+)
+def test_last_working_node_may_never_fail(node_count: int, silent: list[str], display_state: str, text: str) -> None:
+    tolerance = fault_tolerance(cluster(node_count, silent))
+    assert (tolerance.display_state, tolerance.text) == (display_state, text)
+
+
+def test_three_replicas_on_three_nodes_never_tolerate_two_failures() -> None:
+    cluster_state = cluster(3, gluster=state(with_backlogs(volume(nodes=(1, 2, 3)))))
+    assert fault_tolerance(cluster_state).text == "Tolerates 1 node failure"

@@ -59,13 +59,15 @@ def test_next_position_rejects_unusable_and_assigned_disks() -> None:
     assert draft.next_position(draft.disks_in_set(0)[0]) is None
 
 
-def test_occupied_slot_rejects_disk_and_moving_clears_old_slot() -> None:
+def test_moved_disk_swaps_with_the_occupant_or_clears_its_old_slot() -> None:
     draft = filled(REPLICA3, "node1", "node2")
     first, second = draft.disks_in_set(0)
-    assert draft.rejection_reason(first, SlotPosition(0, 1)) == "occupied by node2 sdc"
-    assert not draft.assign(first, SlotPosition(0, 1))
+    assert draft.assign(first, SlotPosition(0, 1))
+    assert draft.sets == [[second, first, None]]
+    assert draft.assign(first, SlotPosition(0, 1))
+    assert draft.sets == [[second, first, None]]
     assert draft.assign(first, SlotPosition(0, 2))
-    assert draft.sets == [[None, second, first]]
+    assert draft.sets == [[second, None, first]]
 
 
 def test_emptied_set_is_removed_unless_it_is_the_only_one() -> None:
@@ -235,8 +237,9 @@ def test_drop_hints() -> None:
     assert drop_hint(draft, disk("node3", "sdb"), SlotPosition(0, 2)).text == "Drop here: third rack"
     assert drop_hint(draft, disk("node4", "sdb"), SlotPosition(0, 2)).text == "Drop here: third node"
     assert drop_hint(draft, disk("node1", "sdz"), SlotPosition(0, 2)).state == "warn"
-    refused = drop_hint(draft, disk("node3", "sdb"), SlotPosition(0, 0))
-    assert (refused.state, refused.text) == ("critical", "Not here: occupied by node1 sdb")
+    assert drop_hint(draft, disk("node1", "sdz"), SlotPosition(0, 0)).text == "Replace node1 sdb"
+    assert drop_hint(draft, disk("node2", "sdz"), SlotPosition(0, 0)).text == "Second brick on node2"
+    assert drop_hint(draft, draft.disks_in_set(0)[1], SlotPosition(0, 0)).text == "Swap with node1 sdb"
     bare = disk("node3", "sdb", unusable_reason="it has no file system yet")
     assert drop_hint(draft, bare, SlotPosition(0, 2)).text == "Not here: it has no file system yet"
 

@@ -65,15 +65,20 @@ def test_drop_on_new_set_area_starts_set(dialog: CreateVolumeDialog) -> None:
     assert len(dialog.draft.sets) == 2
 
 
-def test_occupied_slot_rejects_drop_with_reason(dialog: CreateVolumeDialog) -> None:
+def test_drop_on_occupied_slot_replaces_its_disk(dialog: CreateVolumeDialog) -> None:
     editor = dialog.set_editor
     at = centre(dialog.set_editor, SlotPosition(0, 0))
     drop(editor, slot_paint.disk_mime_data(scenes.disk("node5", "sdc")), at)
     other = slot_paint.disk_mime_data(scenes.disk("node6", "sdc"))
-    assert not drag_over(editor, other, at)
-    assert not drop(editor, other, at)
-    assert dialog.hint.text() == "node6 sdc: occupied by node5 sdc"
-    assert [d.node for _p, d in dialog.draft.assignments()] == ["node5"]
+    assert drag_over(editor, other, at)
+    assert drop(editor, other, at)
+    assert [d.node for _p, d in dialog.draft.assignments()] == ["node6"]
+
+
+def test_drag_image_never_covers_the_hint_of_the_slot(dialog: CreateVolumeDialog) -> None:
+    slot = dialog.set_editor.slot_rect(SlotPosition(0, 0))
+    highest_image_top = slot.top() + drag_and_drop.drag_pixmap_offset().y()
+    assert highest_image_top >= drag_and_drop.drop_hint_rect(slot).bottom()
 
 
 def test_foreign_drag_data_is_ignored(dialog: CreateVolumeDialog) -> None:
