@@ -86,6 +86,17 @@ def find_truncated(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     return flaws
 
 
+def find_nested_scrolling(root: QWidget) -> list[str]:
+    """Report the areas that scroll vertically inside another one that does."""
+    areas = [area for area in visible_widgets(root, QAbstractScrollArea) if area.verticalScrollBar().isVisible()]
+    return [
+        f"{_location(inner)} scrolls inside {_location(outer)}"
+        for outer in areas
+        for inner in areas
+        if inner is not outer and outer.isAncestorOf(inner)
+    ]
+
+
 def find_untranslated(window: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Report texts that were not translated. Translated ones contain `MARK`."""
     flaws = []

@@ -34,7 +34,6 @@ from nasclustergui.ui.widgets.parts import (
     Icon,
     Label,
     Meter,
-    OutputView,
     as_widget,
     col,
     row,
@@ -282,8 +281,7 @@ class BrickDiagnosisPanel(QWidget):
             grid.addWidget(Label(name, "label", "text_secondary"), n, 0, Qt.AlignmentFlag.AlignTop)
             grid.addWidget(self._values[n], n, 1)
         title = _("Kernel messages about the disk")
-        self.kernel_log = OutputView(title, wrap=True)
-        self.kernel_log.setFixedHeight(theme.px(92))
+        self.kernel_log = Label("", "mono", "text_secondary", wrap=True, selectable=True)
         self._kernel_box = as_widget(col(Label(title, "label", "text_secondary"), self.kernel_log, gap=4))
         head = row(col(self._icon, FLEXIBLE_SPACE, gap=0), stretched(col(*self.message_labels, gap=6)))
         self.setLayout(col(head, grid, self._kernel_box, FLEXIBLE_SPACE, gap=14))

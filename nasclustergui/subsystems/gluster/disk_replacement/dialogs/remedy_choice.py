@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from PySide6.QtCore import QSignalBlocker, Signal
-from PySide6.QtWidgets import QButtonGroup, QCheckBox, QComboBox, QLineEdit, QRadioButton, QWidget
+from PySide6.QtWidgets import QButtonGroup, QCheckBox, QComboBox, QLineEdit, QRadioButton, QSizePolicy, QWidget
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _
@@ -20,9 +20,11 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import Des
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy, remedy_label
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 from nasclustergui.subsystems.gluster.names import check_brick_path
+from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, row, set_invalid, stretched
 
 REMEDIES = (BrickRemedy.RESTART, BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK, BrickRemedy.HEAL_AND_VERIFY)
+MIN_DISK_ROWS = 3
 
 
 class RemedyChoice(QWidget):
@@ -48,6 +50,9 @@ class RemedyChoice(QWidget):
         self._all_disks: tuple[Disk, ...] = ()
         self.disk_slot = DiskSlot()
         self.disks = DiskTree()
+        # The list takes the space that is left, instead of making the whole panel scroll
+        self.disks.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Ignored)
+        self.disks.setMinimumHeight(theme.size("row") * (MIN_DISK_ROWS + 1))
         self.directory_edit = QLineEdit()
         self.directory_edit.setAccessibleName(_("Directory on the disk"))
         self.notes = NoteList()

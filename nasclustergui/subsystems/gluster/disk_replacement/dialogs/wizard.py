@@ -57,8 +57,8 @@ from nasclustergui.ui.widgets.parts import (
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
-SIZE = QSize(1120, 780)
-STAGES_WIDTH = 236
+SIZE = QSize(1280, 780)
+STAGES_WIDTH = 216
 MAX_VISIBLE_ROWS = 4
 
 
@@ -113,7 +113,12 @@ class DiskWizard(FooterPlanDialog):
         self._host_of: Callable[[str], str] = lambda node: node
         headers = [(_("Brick"), STRETCH), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
         self.tree = Tree(
-            headers, right_aligned=(3,), accessible_name=_("Bricks of the volume"), flat=True, sort_by_severity=False
+            headers,
+            right_aligned=(3,),
+            hide_below_width={3: 520},
+            accessible_name=_("Bricks of the volume"),
+            flat=True,
+            sort_by_severity=False,
         )
         self._fit_tree(MAX_VISIBLE_ROWS)
         self.diagnosis_panel = BrickDiagnosisPanel()
@@ -128,7 +133,7 @@ class DiskWizard(FooterPlanDialog):
         self.update_footer()
 
     def _fit_tree(self, rows: int) -> None:
-        """Limit the table's height to its rows, to leave space for the disks below."""
+        """Limit the table's height to its rows, to leave space for the diagnosis below."""
         self.tree.setFixedHeight(theme.size("row") * (min(rows, MAX_VISIBLE_ROWS) + 1) + theme.px(8))
 
     def _body(self) -> QLayout:
@@ -149,7 +154,8 @@ class DiskWizard(FooterPlanDialog):
             margins=(14, 10, 14, 12),
         )
         choice = Panel(choice_layout, fill="surface")
-        content = as_widget(col(bricks, stretched(row(stretched(facts), stretched(choice), gap=14)), gap=14))
+        diagnosis = col(bricks, stretched(facts), gap=14)
+        content = as_widget(row(stretched(diagnosis, factor=6), stretched(choice, factor=5), gap=14))
         self.stack = ContentStack(content, _("Checking the disks…"))
         self.stack.retry_requested.connect(self.refresh_diagnosis)
         return row(left, stretched(self.stack), gap=14, margins=(24, 16, 24, 16))

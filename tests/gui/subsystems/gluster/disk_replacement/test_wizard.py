@@ -28,6 +28,8 @@ from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import PeerState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.page import StoragePage
 from nasclustergui.ui.theme import manager as theme
+from tests.gui.whole_window import LAYOUT_TURNS
+from tests.gui.widget_checks import find_nested_scrolling
 from tests.support import storage_scenes as scenes
 from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.storage_page import menu_items
@@ -344,3 +346,20 @@ def test_brick_context_menu_opens_wizard(page: StoragePage) -> None:
     assert page.proposals.disk_wizard is None
     assert page.run_action(f"gluster.{VolumeAction.REPLACE_FAILED_DISK}:data")
     assert page.proposals.disk_wizard is not None
+
+
+@pytest.mark.parametrize("with_warnings", [False, True])
+def test_disks_are_in_sight_on_a_small_screen(opened: Opened, output: Path, with_warnings: bool) -> None:
+    dialog, requests = opened(make_diagnosis(BROKEN))
+    choice = dialog.remedy_choice
+    choice.radios[BrickRemedy.REPLACE_BRICK].click()
+    if with_warnings:
+        choice.disk_slot.set_disk(next(disk for disk in scenes.disks() if disk.usable and disk.node == "node1"))
+        answer_inspection(dialog, requests)
+    dialog.resize(1280, 670)  # What the desktop leaves of 1366 x 768
+    for _turn in range(LAYOUT_TURNS):
+        QApplication.processEvents()
+    dialog.grab().save(str(output / f"disk-wizard-small-{with_warnings}.png"))
+    assert dialog.height() == 670
+    assert not find_nested_scrolling(dialog)
+    assert choice.disks.viewport().visibleRegion().boundingRect().height() >= 3 * theme.size("row")
