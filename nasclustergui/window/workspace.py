@@ -11,9 +11,10 @@ from PySide6.QtWidgets import QDialog
 
 from nasclustergui.cluster.add_service.flow import AddServiceFlow
 from nasclustergui.cluster.add_service.share_flow import ShareVolumeFlow
+from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION
 from nasclustergui.cluster.alerts.history import EventHistory
 from nasclustergui.cluster.alerts.log_links import resolve_logs_command
-from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
+from nasclustergui.cluster.alerts.page import create_alerts_page, nodes_badge
 from nasclustergui.cluster.alerts.timeline_page import TimelinePage
 from nasclustergui.cluster.audit.page import AuditPage
 from nasclustergui.cluster.backup.flow import BackupFlow
@@ -105,7 +106,7 @@ class Workspace(QObject):
         self.nodes_page.use_session(session, jobs, self.machine_monitor)
         self.drift = DriftSection(session, jobs)
         self.service_discovery = ServiceDiscoveryPage(session, jobs)
-        self.alerts = AlertsPage()
+        self.alerts = create_alerts_page(session, jobs)
         self.probes_page = ProbesPage(session, jobs)
         self.protection_page = ProtectionPage(session, jobs)
         self.timeline = TimelinePage()
@@ -320,7 +321,7 @@ class Workspace(QObject):
         return self.event_history.with_live_events(self.controller.events)
 
     def _on_notification_clicked(self) -> None:
-        self.main_window.show_page("alerts")
+        self.run_action(SHOW_ALERTS_ACTION)
         self.main_window.setWindowState(self.main_window.windowState() & ~Qt.WindowState.WindowMinimized)
         self.main_window.activateWindow()
 

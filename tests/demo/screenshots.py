@@ -17,7 +17,6 @@ from PySide6.QtWidgets import QApplication, QWidget
 from nasclustergui.core.events import Severity
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO_RECORDING_NAME
-from nasclustergui.subsystems.monitoring.page import MonitoringPage
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.window.cluster_opener import ClusterOpener
@@ -126,9 +125,7 @@ def _capture_charts(frame: MainWindow, opener: ClusterOpener) -> None:
 
 def _capture_rules(frame: MainWindow, opener: ClusterOpener) -> None:
     assert opener.workspace is not None
-    page = opener.workspace.services["monitoring"]
-    assert isinstance(page, MonitoringPage)
-    page.tabs.show_tab("rules")
+    assert opener.workspace.run_action("monitoring.tab:rules")
     pause(SETTLE_MS)
     _save_for_docs(frame, "alerts")
 

@@ -329,10 +329,12 @@ def check_query_and_failing_target(window: FullWindow, cluster: Lab) -> None:
 
 def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     """Real load raises an alert that Alertmanager delivers; it is then silenced, unsilenced and resolved."""
-    page = page_of(window)
     manager = session_of(window).require_manager(MONITORING)
     name = session_of(window).profile.name
-    page.tabs.show_tab("rules")
+    workspace = window.opener.workspace
+    assert workspace is not None
+    assert workspace.run_action("monitoring.tab:rules")
+    page = workspace.alerts.alerting
     page.rules.trigger_action("receivers")
     people = window.dialog(ReceiversDialog)
     people.recipients.set_lines(["anna@example.org"])
@@ -421,9 +423,9 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     window.click(silence.review_button)
     run_shown_plan(window)
     window.wait(lambda: alerts.unsilence_button.isVisible(), "it to be quiet")
-    page_of(window).tabs.show_tab("silences")
+    window.opener.workspace.run_action("monitoring.tab:silences")
     window.shot(output, "prometheus-silenced")
-    window.frame.show_page("alerts")
+    window.opener.workspace.run_action("alerts.show")
     there = (*AMTOOL, "alert", "query", "-o", "json")
     window.wait(lambda: '"sends"' in cluster.exec(1, *there, "--silenced").stdout, "Alertmanager to know it")
     window.click(alerts.unsilence_button)

@@ -8,6 +8,8 @@ from nasclustergui.core.actions import RowAction
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 
+SHOW_ALERTS_ACTION = "alerts.show"
+
 
 def alert_actions() -> tuple[RowAction, ...]:
     hint = _("Select an alert that is not silenced.")

@@ -50,7 +50,7 @@ class Incident:
 
 
 class _RepetitionKey(NamedTuple):
-    """What an event shares with its repetitions. The same fault on other nodes is none, nor is one after planned work."""
+    """What an event shares with its repetitions. A fault on other nodes, or after planned work, is a new one."""
 
     signature: tuple[str, str]
     nodes: frozenset[str] = frozenset()
@@ -118,9 +118,7 @@ def summarize_incidents(events: Sequence[Event], nodes: EventNodeMatcher) -> tup
     )
 
 
-def _belongs_to(
-    event: Event, key: _RepetitionKey, event_nodes: frozenset[str], incident: _GrowingIncident
-) -> bool:
+def _belongs_to(event: Event, key: _RepetitionKey, event_nodes: frozenset[str], incident: _GrowingIncident) -> bool:
     pause = event.at - incident.events[-1].at
     if key in incident.repetition_keys:
         return pause <= REPEAT_SECONDS

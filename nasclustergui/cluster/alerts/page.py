@@ -1,13 +1,14 @@
-"""The Alerts page: one row for each cause, most severe first, with its consequences folded below it."""
+"""The Alerts page: the current alerts with their consequences, and the rules, silences and receivers."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
+from typing import Any
 
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.alerts.actions import alert_actions
+from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION, alert_actions
 from nasclustergui.cluster.alerts.grouping import AlertGroup
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.incident.flow import export_incident_command
@@ -15,18 +16,23 @@ from nasclustergui.cluster.verdict import HealthVerdict, problem_display_state, 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import N_, _, ngettext, pgettext
+from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import exact_time
 from nasclustergui.machines.health import ALL_UNREACHABLE_KEY
+from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION, notification_problem
+from nasclustergui.subsystems.monitoring.page.alerting import AlertingTabs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSection, ActionSet
 from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page, badge_for
+from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
@@ -44,20 +50,26 @@ from nasclustergui.ui.widgets.parts import (
     row,
 )
 
-SHOW_ACTION = "alerts.show"
+ALERTS_TAB = "alerts"
 MAX_LISTED_CONSEQUENCES = 8  # in the details; the table has all of them
 
 
 class AlertsPage(Page):
     """Lists the current alerts, and says if nobody would be notified of them.
 
-    The action "alerts.show:KEY" selects the problem with that key.
+    The action "alerts.show:KEY" selects the problem with that key, "monitoring.tab:ID" shows the rules, silences or
+    receivers, and "monitoring.open-rule:NAME" selects a rule.
     """
 
     page_id = "alerts"
 
-    def __init__(self) -> None:
+    def __init__(self, profile: Profile, reader: BackgroundReader[Any] | None = None, user: str = "") -> None:
+        """`reader` reads from the monitoring manager. Silences are created in the name of `user`."""
         super().__init__()
+        self.alerting = AlertingTabs(reader or BackgroundReader(), profile, user)
+        for section in self.alerting.tables:
+            self.forward_requests(section)
+            section.stack.retry_requested.connect(partial(self.command_requested.emit, "monitoring.read"))
         self._alerts: dict[str, AlertGroup] = {}  # by the key of the cause
         columns = [(_("Alert"), STRETCH), (_("Status"), 150), (pgettext("alert", "Subject"), 130), (_("Since"), 140)]
         self.tree = Tree(columns, hide_below_width={2: 760}, accessible_name=_("Alerts"), sort_by_severity=False)
@@ -76,8 +88,9 @@ class AlertsPage(Page):
             details=self._create_details(),
             body=self._section,
         )
-        tabs = [Tab("alerts", _("Alerts"), table)]
+        tabs = [Tab(ALERTS_TAB, _("Alerts"), table), *self.alerting.tabs]
         self.set_page_layout(PageLayout(_("Alerts"), tabs, banners=[self.notification_banner]))
+        self.tabs = self.page_layout.tabs
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self._menu_groups()))
         self.tree.current_row_changed.connect(lambda _key: self._show_selection())
         self.tree.row_activated.connect(lambda _key: self._on_action())
@@ -131,18 +144,38 @@ class AlertsPage(Page):
         self._show_selection()
 
     def set_state(self, state: ClusterState) -> None:
-        """Show a banner if nobody would be notified of an alert, or if that cannot be determined."""
-        problem = notification_problem(state.state_of(MONITORING), state.read_errors.get(MONITORING.id))
+        """Update the monitoring tabs, and the banner that says if nobody would be notified of an alert."""
+        monitoring = state.state_of(MONITORING)
+        error = state.read_errors.get(MONITORING.id)
+        self.alerting.show_state(monitoring, error)
+        for tab in self.alerting.tabs:  # Recordings of earlier releases contain only charts
+            self.tabs.set_tab_visible(tab.id, monitoring is None or bool(monitoring.nodes))
+        problem = notification_problem(monitoring, error)
         if problem != self.notification_banner.problem:
             self.notification_banner.show_problem(problem)
 
     def run_action(self, action: str) -> bool:
-        action_id, _colon, key = action.partition(":")
-        if action_id != SHOW_ACTION:
+        action_id, _colon, subject = action.partition(":")
+        if action_id == SHOW_ALERTS_ACTION:
+            self._show_tab(ALERTS_TAB)
+            self.tree.select_key(subject)
+        elif action_id == "monitoring.tab" and subject in self.tabs.ids:
+            self._show_tab(subject)
+        elif action_id == "monitoring.open-rule":
+            self._show_tab("rules")
+            return self.alerting.rules.tree.select_key(subject)
+        else:
             return False
-        self.page_layout.tabs.filter_field.clear()
-        self.tree.select_key(key)
         return True
+
+    def create_new(self) -> None:
+        if isinstance(section := self.tabs.current_content(), Section):
+            section.create_new()
+
+    def _show_tab(self, tab_id: str) -> None:
+        self.page_layout.close_detail()
+        self.tabs.show_tab(tab_id)
+        self.tabs.filter_field.clear()
 
     def _alert_for(self, problem: Problem) -> AlertGroup:
         """Return the problem's alert. A consequence is treated as an alert without consequences."""
@@ -202,6 +235,11 @@ class AlertsPage(Page):
         problem = self.tree.current_item(Problem)
         if problem is not None and problem.action is not None:
             self.command_requested.emit(problem.action.command)
+
+
+def create_alerts_page(session: Session, jobs: JobRunner) -> AlertsPage:
+    reader = BackgroundReader(jobs, lambda: session.require_manager(MONITORING))
+    return AlertsPage(session.profile, reader, session.user)
 
 
 def _is_silenced(alert: AlertGroup) -> bool:

@@ -7,6 +7,7 @@ from itertools import zip_longest
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION
 from nasclustergui.cluster.verdict import HealthVerdict, problem_display_state
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity
@@ -51,7 +52,7 @@ class _OtherProblemLabel(QWidget):
 
 
 class VerdictCard(Panel):
-    """Displays a `HealthVerdict`. Its buttons emit commands, such as "SERVICE.heal:data" or "page:alerts"."""
+    """Displays a `HealthVerdict`. Its buttons emit commands, such as "SERVICE.heal:data" or "alerts.show"."""
 
     action_requested = Signal(str)
 
@@ -65,7 +66,7 @@ class VerdictCard(Panel):
         self._text = Label("", "body", "text_secondary", wrap=True)
         self._others = [_OtherProblemLabel() for _n in range(MAX_OTHER_PROBLEMS)]
         self._all_alerts_link = button(
-            "", "link", small=True, on_click=lambda: self.action_requested.emit("page:alerts")
+            "", "link", small=True, on_click=lambda: self.action_requested.emit(SHOW_ALERTS_ACTION)
         )
         self._advice_title = Label(_("What to do"), "label", "text_muted")
         self._advice = [

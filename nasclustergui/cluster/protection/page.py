@@ -59,7 +59,7 @@ class ProtectionPage(ServicePage):
         self.alerts_banner = Banner(
             DisplayState.INFO,
             _("Failed backups are reported only while this application is open"),
-            _("To be notified at any time, set up Prometheus and an alert receiver on the Metrics page."),
+            _("To be notified at any time, set up notifications on the Alerts page."),
         )
         tabs = [
             Tab("data", _("Data"), self.data),

@@ -7,7 +7,7 @@ from functools import partial
 from itertools import islice
 from typing import Any
 
-from nasclustergui.cluster.alerts.actions import alert_actions
+from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION, alert_actions
 from nasclustergui.cluster.drift.actions import drift_actions
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.protection.actions import SHOW_DATA_ACTION, protection_actions
@@ -55,7 +55,7 @@ def _stateless_items(state: ClusterState, _job: Job) -> Iterator[SearchItem]:
 
 def cluster_action_items(profile: Profile) -> Iterator[SearchItem]:
     """Yield the actions of the pages that belong to no subsystem."""
-    yield from action_items(alert_actions(), "page:alerts", parent_name=_("Alerts"))
+    yield from action_items(alert_actions(), SHOW_ALERTS_ACTION, parent_name=_("Alerts"))
     yield from action_items(drift_actions(user=""), "page:drift", parent_name=_("Drift"))
     yield from action_items(protection_actions(), SHOW_DATA_ACTION, parent_name=_("Protection"))
     if configured_stores(profile):

@@ -1,4 +1,4 @@
-"""The actions of the Metrics page."""
+"""The actions of the Metrics page, and of the rules, silences and receivers on the Alerts page."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def rule_actions() -> tuple[RowAction, ...]:
             _("Set up notifications…"),
             "bell",
             menu_group="notify",
-            has_button=True,
+            has_button=False,  # The page's header has one
             command="notifications.setup",
             keywords="email mail webhook smtp alertmanager receivers",
         ),

@@ -143,7 +143,7 @@ def rules_drift(state: MonitoringState, node: str, file: Result, loaded_at: floa
     )
     is_reload_pending = modified_at.isdigit() and loaded_at < int(modified_at)
     if in_file or is_reload_pending:
-        reason = _("Prometheus evaluates different alert rules from those on the Metrics page.")
+        reason = _("Prometheus evaluates different alert rules from those on the Alerts page.")
         yield Drift(
             key=f"monitoring/rules/{node}",
             setting=_("Alert rules"),
@@ -166,7 +166,7 @@ def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterat
             node_state.node,
             desired_value=_("as configured"),
             running_value=running,
-            explanation=_("The silences in Alertmanager differ from those on the Metrics page."),
+            explanation=_("The silences in Alertmanager differ from those on the Alerts page."),
             enforce_plan_factory=_setup_planner(state, node_state),
         )
 

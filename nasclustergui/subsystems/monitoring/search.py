@@ -1,11 +1,10 @@
-"""What the search finds on the Metrics page: its tabs, the alert rules and their actions."""
+"""What the search finds of monitoring: its tabs, the alert rules and their actions."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from functools import partial
+from collections.abc import Iterator, Sequence
 
-from nasclustergui.core.actions import action_items, object_action_items
+from nasclustergui.core.actions import RowAction, action_items, object_action_items
 from nasclustergui.core.i18n import _
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.monitoring import actions
@@ -13,22 +12,36 @@ from nasclustergui.subsystems.monitoring.model import MonitoringState
 
 
 def search_items(state: MonitoringState) -> Iterator[SearchItem]:
-    tab = partial(SearchItem, kind=SearchKind.PAGE, icon="activity", parent_name=_("Metrics"))
-    yield tab(_("Charts"), "monitoring.tab:charts", keywords="charts graphs cpu memory disk network monitoring")
+    metrics = SearchItem("", "", SearchKind.PAGE, icon="activity", parent_name=_("Metrics"))
+    alerts = SearchItem("", "", SearchKind.PAGE, icon="bell", parent_name=_("Alerts"))
+    yield from _tab_items(metrics, "charts", _("Charts"), "graphs cpu memory disk network monitoring")
     if not state.nodes:  # Recordings of earlier releases contain only charts
         return
     rule_actions = actions.rule_actions()
-    for tab_id, title, keywords, row_actions in (
-        ("targets", _("Targets"), "prometheus scrape", actions.target_actions()),
-        ("query", _("Query"), "prometheus promql", ()),
-        ("rules", _("Rules"), "alert", rule_actions),
-        ("silences", _("Silences"), "mute", actions.silence_actions(user="")),
-        ("receivers", _("Receivers"), "notifications slack teams discord telegram ntfy", actions.receiver_actions()),
-        ("components", _("Components"), "prometheus alertmanager exporter", actions.component_actions()),
-    ):
-        yield tab(title, f"monitoring.tab:{tab_id}", keywords=f"{tab_id} {keywords}")
-        yield from action_items(row_actions, f"monitoring.tab:{tab_id}", parent_name=_("Metrics"), category=title)
+    yield from _tab_items(metrics, "targets", _("Targets"), "prometheus scrape", actions.target_actions())
+    yield from _tab_items(metrics, "query", _("Query"), "prometheus promql")
+    yield from _tab_items(
+        metrics, "components", _("Components"), "prometheus alertmanager exporter", actions.component_actions()
+    )
+    yield from _tab_items(alerts, "rules", _("Rules"), "alert", rule_actions)
+    yield from _tab_items(alerts, "silences", _("Silences"), "mute", actions.silence_actions(user=""))
+    yield from _tab_items(
+        alerts,
+        "receivers",
+        _("Receivers"),
+        "notifications slack teams discord telegram ntfy",
+        actions.receiver_actions(),
+    )
     for rule in state.rules:
         name = rule.name
         yield SearchItem(name, f"monitoring.open-rule:{name}", icon="bell", category=_("Alert rule"), keywords="rule")
         yield from object_action_items(rule_actions, "monitoring.tab:rules", rule, name, _("Alert rule"))
+
+
+def _tab_items(
+    page: SearchItem, tab_id: str, title: str, keywords: str, row_actions: Sequence[RowAction] = ()
+) -> Iterator[SearchItem]:
+    """Yield a tab and its actions. `page` has the icon and the name of the page that shows the tab."""
+    action_id = f"monitoring.tab:{tab_id}"
+    yield page._replace(title=title, action_id=action_id, keywords=f"{tab_id} {keywords}")
+    yield from action_items(row_actions, action_id, parent_name=page.parent_name, category=title)

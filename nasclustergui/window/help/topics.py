@@ -123,8 +123,8 @@ MODULE_TOPICS = {
 }
 # By page ID and tab ID, for tabs that share a module with others.
 TAB_TOPICS = {
-    ("monitoring", "rules"): "alerts#alert-rules",
-    ("monitoring", "silences"): "alerts#acknowledge-and-silence-alerts",
+    ("alerts", "rules"): "alerts#alert-rules",
+    ("alerts", "silences"): "alerts#acknowledge-and-silence-alerts",
 }
 # By page ID and topic, for views that several pages share.
 SHARED_VIEW_TOPICS = {("consul", "keys"): "consul-keys", ("consul", "history"): "consul-keys"}

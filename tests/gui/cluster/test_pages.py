@@ -55,7 +55,7 @@ class Window:
         qtbot.addWidget(self.frame)
         self.overview = OverviewPage()
         self.nodes = NodesPage(cluster_scenes.metrics_store())
-        self.alerts = AlertsPage()
+        self.alerts = AlertsPage(cluster_scenes.PROFILE)
         self.frame.set_cluster(state.profile, "7 nodes · Frankfurt")
         for page in (self.overview, self.nodes, self.alerts):
             self.frame.add_page(page)
@@ -88,7 +88,7 @@ def test_overview_shows_worst_problem_and_its_action(qtbot: QtBot) -> None:
     qtbot.mouseClick(card._action_button, Qt.MouseButton.LeftButton)
     qtbot.mouseClick(card._all_alerts_link, Qt.MouseButton.LeftButton)
     assert commands[0].endswith(":data") or commands[0].endswith(":edge1")
-    assert commands[1] == "page:alerts"
+    assert commands[1] == "alerts.show"
     assert window.overview.totals.tiles["Nodes"].accessibleName().startswith("Nodes: 6 of 7 online")
 
 

@@ -24,7 +24,7 @@ def alerts(*problems: Problem) -> tuple[AlertGroup, ...]:
 
 
 def test_silenced_problem_is_listed_but_not_counted(qapp: QApplication) -> None:
-    page = AlertsPage()
+    page = AlertsPage(cluster_scenes.PROFILE)
     badges: list[tuple[int, str]] = []
     page.badge_changed.connect(lambda *badge: badges.append(badge))
     page.set_verdict(compute_verdict(cluster_scenes.healthy(), (FULL, SILENCED)))

@@ -1,11 +1,11 @@
-"""The Metrics page: charts, components and scrape targets, PromQL queries, and alert rules."""
+"""The Metrics page: charts, scrape targets, PromQL queries and components."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any
 
-from nasclustergui.core.errors import NasError, ServiceDown
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
@@ -19,7 +19,6 @@ from nasclustergui.subsystems.monitoring.page import tables
 from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.subsystems.monitoring.page.flow import AlertsFlow
 from nasclustergui.subsystems.monitoring.page.query import QuerySection
-from nasclustergui.subsystems.monitoring.page.receivers import ReceiversTable
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
@@ -39,7 +38,6 @@ def make(session: Session, jobs: JobRunner) -> MonitoringPage:
         history_reader=history_reader,
         reader=BackgroundReader(jobs, lambda: session.require_manager(MONITORING)),
         jobs=jobs,
-        user=session.user,
     )
 
 
@@ -54,7 +52,6 @@ class MonitoringPage(ServicePage):
         history_reader: BackgroundReader[Any],
         reader: BackgroundReader[Any],
         jobs: JobRunner,
-        user: str = "",
     ) -> None:
         super().__init__()
         self._readers = history_reader, reader
@@ -68,23 +65,15 @@ class MonitoringPage(ServicePage):
         self.query = QuerySection(reader, jobs)
         self.components = tables.ComponentsTable(reader, profile)
         self.targets = tables.TargetsTable(reader, profile)
-        self.rules = tables.AlertRulesTable(reader, profile)
-        self.silences = tables.SilencesTable(reader, profile, user)
-        self.receivers_table = ReceiversTable(reader, profile)
         tabs = [
             Tab("charts", _("Charts"), self.charts),
             Tab("targets", _("Targets"), self.targets),
             Tab("query", _("Query"), self.query),
-            Tab("rules", _("Rules"), self.rules),
-            Tab("silences", _("Silences"), self.silences),
-            Tab("receivers", _("Receivers"), self.receivers_table),
             Tab("components", _("Components"), self.components),
         ]
         self.set_page_layout(PageLayout(_("Monitoring tabs"), tabs))
         self.tabs = self.page_layout.tabs
-        self.connect_sections(
-            self.components, self.targets, self.query, self.rules, self.silences, self.receivers_table
-        )
+        self.connect_sections(self.components, self.targets, self.query)
 
     def set_cluster(self, nodes: NodesState, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Pass the node data on to the charts."""
@@ -100,10 +89,6 @@ class MonitoringPage(ServicePage):
                 self.charts.show_thresholds(state.rules)
             for section in (self.components, self.targets, self.query):
                 section.show_state(state, error)
-            if error is None and state is not None and state.store_error:
-                error = ServiceDown(state.store_error)  # the store of rules and silences is unavailable
-            for part in (self.rules, self.silences, self.receivers_table):
-                part.show_state(state, error)
 
     def create_new(self) -> None:
         section = self.tabs.current_content()
@@ -111,7 +96,7 @@ class MonitoringPage(ServicePage):
         section.create_new()
 
     def run_action(self, action: str) -> bool:
-        """Run an action such as "monitoring.tab:query", "monitoring.setup" or "monitoring.open-rule:cpu"."""
+        """Run an action such as "monitoring.tab:query" or "monitoring.setup"."""
         action_id, _colon, subject = action.partition(":")
         if action_id == "monitoring.tab" and subject in self.tabs.ids:
             self.tabs.show_tab(subject)
@@ -120,10 +105,6 @@ class MonitoringPage(ServicePage):
         elif action_id == "monitoring.setup":
             self.tabs.show_tab("components")
             self.components.trigger_action("setup")
-        elif action_id == "monitoring.open-rule":
-            self.tabs.show_tab("rules")
-            self.tabs.filter_field.clear()
-            return self.rules.tree.select_key(subject)
         else:
             return False
         return True

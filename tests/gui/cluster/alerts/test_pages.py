@@ -42,7 +42,7 @@ def top_titles(tree: Tree) -> list[str]:
 
 def test_outage_is_one_folded_row_with_one_count(qtbot: QtBot) -> None:
     state = with_failures((3,))
-    page = AlertsPage()
+    page = AlertsPage(cluster_scenes.PROFILE)
     qtbot.addWidget(page)
     badges: list[tuple[int, str]] = []
     commands: list[str] = []
@@ -60,7 +60,7 @@ def test_outage_is_one_folded_row_with_one_count(qtbot: QtBot) -> None:
 
 
 def test_page_does_not_claim_that_all_is_well_before_the_first_reading(qtbot: QtBot) -> None:
-    page = AlertsPage()
+    page = AlertsPage(cluster_scenes.PROFILE)
     qtbot.addWidget(page)
     page.set_verdict(compute_verdict(cluster_scenes.empty(), ()))
     assert page.subtitle == "No alerts so far"

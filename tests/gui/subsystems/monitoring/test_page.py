@@ -13,6 +13,7 @@ import pytest
 from PySide6.QtWidgets import QApplication, QCompleter, QFileDialog
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.alerts.page import AlertsPage
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
@@ -29,7 +30,8 @@ from nasclustergui.subsystems.monitoring.query_results import POINTS_PER_SERIES,
 from nasclustergui.subsystems.monitoring.search import search_items
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
-from tests.support.cluster_scenes import PROFILE
+from tests.recorded.states import having
+from tests.support.cluster_scenes import PROFILE, healthy
 from tests.support.monitoring_states import PROBLEM_STATES, healthy_monitoring, no_monitoring
 from tests.support.search import choose
 
@@ -70,6 +72,30 @@ def page(qapp: QApplication) -> Iterator[MonitoringPage]:
     yield made
     made.close()
     jobs.close()
+
+
+@pytest.fixture
+def alerts(qtbot: QtBot) -> AlertsPage:
+    made = AlertsPage(PROFILE)
+    qtbot.addWidget(made)
+    made.resize(1200, 800)
+    made.show()
+    return made
+
+
+def show_alerting(alerts: AlertsPage, state: MonitoringState) -> None:
+    alerts.set_state(having(healthy(), monitoring=state))
+
+
+def test_rules_silences_and_receivers_are_under_alerts(page: MonitoringPage, alerts: AlertsPage) -> None:
+    assert page.tabs.ids == ["charts", "targets", "query", "components"]
+    show_alerting(alerts, healthy_monitoring())
+    for tab_id in ("rules", "silences", "receivers"):
+        assert not page.run_action(f"monitoring.tab:{tab_id}")
+        assert alerts.run_action(f"monitoring.tab:{tab_id}")
+        assert alerts.tabs.current_id == tab_id
+    assert alerts.run_action("alerts.show")
+    assert alerts.tabs.current_id == "alerts"
 
 
 def test_missing_prometheus_leads_to_setup_dialog(page: MonitoringPage, qtbot: QtBot) -> None:
@@ -117,17 +143,21 @@ def test_query_tab_offers_the_queries_of_a_recording(
     assert page.query.query_field.text() == "up"
 
 
-def test_old_recording_shows_only_charts(page: MonitoringPage) -> None:
+def test_old_recording_shows_only_charts(page: MonitoringPage, alerts: AlertsPage) -> None:
     page.set_state(healthy_monitoring())
     page.tabs.show_tab("targets")
     page.set_state(MonitoringState())
-    assert [page.tabs.bar.isTabVisible(index) for index in range(6)] == [True] + [False] * 5
+    assert [page.tabs.bar.isTabVisible(index) for index in range(4)] == [True] + [False] * 3
     assert page.charts.isVisible()
+    show_alerting(alerts, MonitoringState())
+    assert [alerts.tabs.bar.isTabVisible(index) for index in range(4)] == [True] + [False] * 3
 
 
-def test_empty_tables_say_why(page: MonitoringPage, qtbot: QtBot) -> None:
-    page.set_state(replace(no_monitoring(), rules=(), silences=()))
-    assert {table.stack.current_view_name() for table in (page.targets, page.rules, page.silences)} == {"empty"}
+def test_empty_tables_say_why(page: MonitoringPage, alerts: AlertsPage, qtbot: QtBot) -> None:
+    state = replace(no_monitoring(), rules=(), silences=())
+    page.set_state(state)
+    show_alerting(alerts, state)
+    assert {table.stack.current_view_name() for table in (page.targets, *alerts.alerting.tables)} == {"empty"}
     _icon, _title, text, (setup_button,) = page.targets.empty_state()
     assert text.endswith("Prometheus is not running on any node.")
     with qtbot.waitSignal(page.command_requested) as command:
@@ -135,30 +165,33 @@ def test_empty_tables_say_why(page: MonitoringPage, qtbot: QtBot) -> None:
     assert command.args == ["monitoring.setup"]
 
 
-def test_rules_show_condition_apart_from_advice(page: MonitoringPage) -> None:
+def test_rules_show_condition_apart_from_advice(alerts: AlertsPage) -> None:
     custom = AlertRule("load", query="node_load1", threshold=8, for_seconds=0, note="Call Anna.")
-    page.set_state(replace(healthy_monitoring(), rules=(custom, default_rules()["disk-waits"])))
+    show_alerting(alerts, replace(healthy_monitoring(), rules=(custom, default_rules()["disk-waits"])))
     shown = []
     for name in ("load", "disk-waits"):
-        assert page.run_action(f"monitoring.open-rule:{name}")
-        row = page.rules.tree.current_row()
+        assert alerts.run_action(f"monitoring.open-rule:{name}")
+        row = alerts.alerting.rules.tree.current_row()
         assert row is not None
         shown.append((row.cells[2].text, row.cells[-1].text[:10]))
     assert shown == [("node_load1 above 8", "Call Anna."), (f"I/O wait (%) above 60 for 10{NBSP}min", "Processes ")]
-    assert page.rules.facts.values_by_name()["Advice"] == default_rules()["disk-waits"].note
-    assert not page.run_action("monitoring.open-rule:gone")
+    assert alerts.alerting.rules.facts.values_by_name()["Advice"] == default_rules()["disk-waits"].note
+    assert not alerts.run_action("monitoring.open-rule:gone")
 
 
-def test_every_search_item_is_handled(page: MonitoringPage, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_every_search_item_is_handled(
+    page: MonitoringPage, alerts: AlertsPage, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(QFileDialog, "getExistingDirectory", Mock(return_value=""))
     state = replace(healthy_monitoring(), rules=tuple(default_rules().values()))
     page.set_state(state)
+    show_alerting(alerts, state)
     for item in search_items(state):
         if GrafanaFlow(Mock(profile=Mock(playback_mode_message="Recording")), Mock(), page).run_action(item.action_id):
             continue
         if item.action_id != "notifications.setup":  # That one is a flow
-            choose(page, item)
-        for table in (page.rules, page.components, page.silences, page.receivers_table):
+            choose(page if item.parent_name == "Metrics" else alerts, item)
+        for table in (page.components, *alerts.alerting.tables):
             if table.dialog is not None:
                 table.dialog.reject()
 

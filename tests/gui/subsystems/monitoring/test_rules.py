@@ -245,7 +245,7 @@ def enabled_actions(table: ActionTable) -> dict[str, bool]:
 
 
 def test_alerts_are_silenced_and_acknowledged_from_alerts_page(qtbot: QtBot) -> None:
-    page = AlertsPage()
+    page = AlertsPage(cluster_scenes.PROFILE)
     asked: list[str] = []
     qtbot.addWidget(page)
     page.command_requested.connect(asked.append)
