@@ -16,7 +16,7 @@ STATES_BY_URGENCY = ("critical", "warn", "wait", "drain", "stale", "unknown", "b
 # The states that need no attention. Only what is in one of them is ever collapsed.
 NO_ATTENTION_STATES = frozenset({"info", "ok", "stopped"})
 # The states that say that something works, and so must not be shown from old data.
-_WORKING_STATES = frozenset({"info", "ok", "busy"})
+WORKING_STATES = frozenset({"info", "ok", "busy"})
 
 
 class EdgeKind(StrEnum):
@@ -104,7 +104,7 @@ class TopologyMember(NamedTuple):
 
     def as_stale(self) -> TopologyMember:
         """Return the member as it is shown from old data: a fault stays visible, but nothing is said to work."""
-        return self._replace(state="stale", label=_("stale")) if self.state in _WORKING_STATES else self
+        return self._replace(state="stale", label=_("stale")) if self.state in WORKING_STATES else self
 
 
 @dataclass(frozen=True)
@@ -145,7 +145,7 @@ class TopologyRow:
 
     def with_stale_status(self) -> TopologyRow:
         """Return the row without the claim that the whole works. A fault stays visible."""
-        return replace(self, state="stale", status_text=_("Stale")) if self.state in _WORKING_STATES else self
+        return replace(self, state="stale", status_text=_("Stale")) if self.state in WORKING_STATES else self
 
     def as_stale(self) -> TopologyRow:
         """Return the row and its members as they are shown from old data."""

@@ -13,6 +13,7 @@ from nasclustergui.core.drift import Drift
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Action
 from nasclustergui.core.job import Job
+from nasclustergui.core.objects import ClusterObject
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.profile import Profile, ServerKind
 from nasclustergui.core.search import SearchItem, SearchSource
@@ -53,7 +54,11 @@ class PlanHooks(Generic[S]):
 
 
 class SearchHooks(Generic[S, M]):
-    """Hooks for the search (Ctrl+K). They are called in a worker thread when it opens."""
+    """Hooks for the search (Ctrl+K) and for the links between detail pages. They are called in a worker thread."""
+
+    def cluster_objects(self, state: S) -> Iterable[ClusterObject]:
+        """Return the objects that depend on others, or that others depend on."""
+        return ()
 
     def search_items(self, state: S) -> Iterable[SearchItem]:
         """Return the objects in the state, the actions on them, and the tabs of the subsystem's page."""

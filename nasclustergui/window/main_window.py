@@ -295,6 +295,12 @@ class MainWindow(QWidget):
         widget = self.stack.currentWidget()
         return widget if isinstance(widget, Page) else None
 
+    def close_row_pages(self) -> None:
+        """Return from the detail pages of rows to their table, on the current page."""
+        page = self.current_page()
+        if page is not None and hasattr(page, "page_layout"):
+            page.page_layout.close_pushed_details()
+
     def show_page(self, page_id: str) -> None:
         """Show a page, or the tab that embeds it. Does nothing if the cluster has no such page."""
         page = self.pages.get(page_id)

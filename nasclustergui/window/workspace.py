@@ -27,6 +27,7 @@ from nasclustergui.cluster.incident.flow import IncidentFlow
 from nasclustergui.cluster.membership.flow import NodeFlow
 from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
 from nasclustergui.cluster.nodes.page import NodesPage
+from nasclustergui.cluster.objects import build_object_graph
 from nasclustergui.cluster.overview.page import OverviewPage
 from nasclustergui.cluster.power.flow import PowerFlow
 from nasclustergui.cluster.probes.availability_log import AvailabilityLog
@@ -44,6 +45,7 @@ from nasclustergui.core.errors import LockHeld
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job, JobState
+from nasclustergui.core.objects import parse_open_row_action_id
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService
@@ -60,7 +62,9 @@ from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error
 from nasclustergui.ui.jobs.dock import JobsDock
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
+from nasclustergui.ui.pages.object_links import ObjectLinks
 from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.pages.row_opener import RowOpener
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.controller import REFRESH_INTERVAL_MS, ClusterController
@@ -118,6 +122,8 @@ class Workspace(QObject):
         self.plan_refresher = PlanRefresher(session.replan, jobs, window)
         self.plan_refresher.plan_ready.connect(self.show_plan)
         self.dock = JobsDock(jobs)
+        self.object_links = ObjectLinks(window, jobs)
+        self._row_opener = RowOpener(self)
         window.set_cluster(session.profile, _profile_summary(session))
         # a subsystem's page module may define `make`, which creates its page, and `FLOW`, its class for `flows`
         subsystem_views = {subsystem.id: view for subsystem, view in page_modules(session.profile)}
@@ -192,6 +198,8 @@ class Workspace(QObject):
         window.page_changed.connect(self._on_page_changed)
         self.notifier.opened.connect(self._on_notification_clicked)
         window.action_requested.connect(self.run_action)
+        self.object_links.open_requested.connect(self.run_action)
+        self._row_opener.not_found.connect(self._report_missing)
         window.jobs_requested.connect(self.toggle_jobs)
         window.refresh_requested.connect(self.read_now)
         self.nodes_page.reconnect_requested.connect(self._reconnect)
@@ -244,6 +252,7 @@ class Workspace(QObject):
             flow.close()
         self.controller.stop()
         self.lock_watcher.close()
+        self.object_links.setParent(self)  # The window's next cluster has its own.
         self.machine_monitor.close()
         self.main_window.action_requested.disconnect(self.run_action)
         self.main_window.status_bar.lock_clicked.disconnect(self._show_lock)
@@ -267,6 +276,7 @@ class Workspace(QObject):
         """Show the current state on all pages."""
         controller = self.controller
         state = self.controller.state
+        self.object_links.set_source(partial(build_object_graph, state))
         self.overview.set_state(state, controller.verdict)
         self._show_nodes()
         self.machine_monitor.set_state(state)
@@ -385,10 +395,13 @@ class Workspace(QObject):
 
         Return False if unhandled.
         """
+        if place_and_key := parse_open_row_action_id(action):
+            return self._open_row(*place_and_key)
         action = resolve_logs_command(action, self.controller.state)
         action_id, _colon, subject = action.partition(":")
         if action_id == "page":
             self.main_window.show_page(subject)
+            self.main_window.close_row_pages()
         elif action_id.endswith(".read"):
             self.read_now()
         elif action_id == "operation.break":
@@ -396,12 +409,21 @@ class Workspace(QObject):
         elif not any(flow.run_action(action) for flow in self.flows):
             page = next((page for page in self.main_window.pages.values() if page.run_action(action)), None)
             if page is None:
-                self.main_window.toasts.show(
-                    DisplayState.INFO, _("{name} no longer exists.").format(name=subject or action_id)
-                )
+                self._report_missing(subject or action_id)
                 return False
             self.main_window.show_page(page.page_id)
         return True
+
+    def _open_row(self, place: str, row_key: str) -> bool:
+        """Show a table, and open the detail page of one of its rows."""
+        if not self.run_action(place) or (page := self.main_window.current_page()) is None:
+            return False
+        self.main_window.close_row_pages()
+        self._row_opener.open(page, row_key)
+        return True
+
+    def _report_missing(self, name: str) -> None:
+        self.main_window.toasts.show(DisplayState.INFO, _("{name} no longer exists.").format(name=name))
 
     def _toast_link(self, link_text: str, action: str) -> tuple[str, Callable[[], object]]:
         """Return the label and callback of a toast's link."""

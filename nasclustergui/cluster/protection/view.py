@@ -25,7 +25,6 @@ _SNAPSHOT_INTERVAL_MS = 60_000
 class ProtectionTable(ActionTable):
     """Lists `items`, which follow from the cluster's state and the snapshots."""
 
-    default_action = "job"
     filter_placeholder = N_("Filter volumes and shares")
 
     def __init__(self, reader: BackgroundReader[Session], profile: Profile) -> None:

@@ -15,10 +15,27 @@ from nasclustergui.ui.widgets.labels import ElidedLabel
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, col, row
 
 
+def buttons_and_menu(
+    buttons: Sequence[Button], menu: Callable[[], MenuGroups] | None
+) -> tuple[OverflowButtonRow, ActionsButton | None]:
+    """Build a row of buttons and its "Actions" button, whose menu also gets the destructive buttons that it lacks."""
+    if menu is None:
+        return OverflowButtonRow(buttons), None
+    button_row = OverflowButtonRow(buttons, lists_destructive=False)
+
+    def groups() -> MenuGroups:
+        listed = [list(group) for group in menu()]
+        texts = {item.text() if isinstance(item, Button) else item.text for group in listed for item in group}
+        return [*listed, [button for button in button_row.destructive_buttons() if button.text() not in texts]]
+
+    return button_row, ActionsButton(groups)
+
+
 class ActionBar(QWidget):
     """Controls and a status text on the left; buttons and the "Actions" menu on the right.
 
-    Disable a button that does not apply instead of hiding it, so that the others stay in place.
+    Disable a button that does not apply instead of hiding it, so that the others stay in place. A destructive button
+    is never shown: it becomes the last entry of a menu.
 
     Attributes:
         buttons: The row of buttons.
@@ -33,8 +50,7 @@ class ActionBar(QWidget):
     ) -> None:
         """`menu` returns the groups of the "Actions" menu. The `left_widgets` come before the status text."""
         super().__init__()
-        self.actions_button = ActionsButton(menu) if menu is not None else None
-        self.buttons = OverflowButtonRow(buttons)
+        self.buttons, self.actions_button = buttons_and_menu(buttons, menu)
         self._status = ElidedLabel("", "caption", "text_secondary")
         self._separator = Separator()
         # The stretch keeps the buttons on the right, however short the status is

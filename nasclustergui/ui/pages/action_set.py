@@ -85,7 +85,12 @@ class ActionSet(QObject):
 
     Attributes:
         actions_by_button: Maps each action's own button to it. A button outside the bar is hidden, and feeds the menus.
+
+    Signals:
+        updated: `update` has been called.
     """
+
+    updated = Signal()
 
     def __init__(
         self,
@@ -186,6 +191,23 @@ class ActionSet(QObject):
                 groups.setdefault(action.menu_group, []).append(button)
         return groups.values()
 
+    def row_actions(self) -> list[RowAction]:
+        """Return the actions for the detail page of the selected row."""
+        on_rows = (action for action in self.actions_by_button.values() if not action.needs_no_selection)
+        return [action for action in on_rows if action.is_listed and action.id != "open" and self._applies(action)]
+
+    def main_row_actions(self) -> list[RowAction]:
+        """Return those of `row_actions` that may have a button, the most important first."""
+        with_menu = [action for button, action in self.actions_by_button.items() if button.menu() is not None]
+        actions = [action for action in self.row_actions() if not action.is_destructive and action not in with_menu]
+        return sorted((each for each in actions if each.has_button is not False), key=lambda each: not each.has_button)
+
+    def row_menu_groups(self) -> MenuGroups:
+        """Return the groups of `menu_groups` with only the `row_actions`."""
+        actions = self.row_actions()
+        buttons = [button for button, action in self.actions_by_button.items() if action in actions]
+        return [[item for item in group if item in buttons] for group in self.menu_groups()]
+
     def trigger(self, action_id: str) -> bool:
         """Start the action with this ID, or show why it is disabled. Return False if it does not apply to the row."""
         actions = [action for action in self.actions_by_button.values() if action.id == action_id]
@@ -215,6 +237,7 @@ class ActionSet(QObject):
         if self._menu_button is not None:
             has_entries = any(action.is_listed and self._applies(action) for action in self.actions_by_button.values())
             self._menu_button.set_enabled(has_entries, disabled_reason=_("Not available for the selected row."))
+        self.updated.emit()
 
     def disabled_reason(self, action: RowAction) -> str:
         """Return why the action cannot be started now, or ""."""
@@ -284,14 +307,13 @@ def command_button(action: RowAction, run_command: Callable[[str], object]) -> B
 
 
 def _actions_with_button(actions: Sequence[RowAction]) -> list[RowAction]:
-    """Return the actions that get a button.
+    """Return the actions that get a button. A destructive one never does.
 
     If any has `has_button=True`, only those do. Otherwise all with `has_button=None` do, or, if there are too many
-    actions, the first of them that are not styled as dangerous.
+    actions, the first of them.
     """
-    if any(action.has_button for action in actions):
-        return [action for action in actions if action.has_button]
-    candidates = [action for action in actions if action.has_button is None]
-    if len(actions) <= _MAX_BUTTONS:
-        return candidates
-    return [action for action in candidates if not action.is_destructive][: _MAX_BUTTONS - 1]
+    harmless = [action for action in actions if not action.is_destructive]
+    if any(action.has_button for action in harmless):
+        return [action for action in harmless if action.has_button]
+    candidates = [action for action in harmless if action.has_button is None]
+    return candidates if len(actions) <= _MAX_BUTTONS else candidates[: _MAX_BUTTONS - 1]

@@ -9,12 +9,17 @@ from PySide6.QtGui import QHideEvent, QKeyEvent, QKeySequence, QMouseEvent, QSho
 from PySide6.QtWidgets import QLayout, QWidget
 from shiboken6 import isValid
 
-from nasclustergui.core.i18n import _
-from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.units import short_time
+from nasclustergui.ui.dialogs.errors import describe_error
+from nasclustergui.ui.pages.action_bar import buttons_and_menu
+from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.pages.tabs import Tab, TabView
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import Badge, Icon
-from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
+from nasclustergui.ui.widgets.banner import Banner
+from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Panel
 from nasclustergui.ui.widgets.labels import ElidedLabel
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
@@ -68,9 +73,11 @@ class DetailPage(QWidget):
 
     Signals:
         back_requested: The back button, Alt+Left, Esc or the mouse's back button.
+        closed: `PageLayout.push_detail` is about to delete it.
     """
 
     back_requested = Signal()
+    closed = Signal()
 
     def __init__(
         self,
@@ -87,18 +94,47 @@ class DetailPage(QWidget):
         )
         self.title = ObjectTitle()
         self.set_title = self.title.set_title
-        self.buttons = OverflowButtonRow(buttons)
-        self.actions_button = ActionsButton(menu) if menu is not None else None
+        self.buttons, self.actions_button = buttons_and_menu(buttons, menu)
+        self.notice = Banner(DisplayState.STALE, title="")
+        self.notice.hide()
+        self._last_seen_at: float | None = None
         self.tabs = TabView(_("Details"), [Tab(SUMMARY_TAB, _("Summary"), summary), *tabs])
         heading = row(
             self.back_button, Icon("chevron-right", "text_muted", 14), stretched(self.title), self.buttons, gap=8
         )
         if self.actions_button is not None:
             heading.addWidget(self.actions_button)
-        self.setLayout(col(heading, stretched(self.tabs), gap=8))
+        self.setLayout(col(heading, self.notice, stretched(self.tabs), gap=8))
         self.setFocusProxy(self.tabs.bar if tabs else self.back_button)
         for keys in (QKeySequence("Alt+Left"), QKeySequence(Qt.Key.Key_Back)):
             QShortcut(keys, self).activated.connect(self.back_requested)
+
+    def show_freshness(self, exists: bool, error: BaseException | None = None, read_at: float | None = None) -> None:
+        """Say if the values are out of date or the object is gone. Call it after every `set_title`.
+
+        Args:
+            exists: Whether the latest reading has the object. Without it, all actions are disabled.
+            error: Why there is no newer reading.
+            read_at: The Unix time of the values, if `error` is given and it is known.
+        """
+        if exists and error is None:
+            self._last_seen_at = wall_time()
+        seen_at = read_at if exists and read_at else self._last_seen_at
+        age = _("The values shown are from {time}.").format(time=short_time(seen_at)) if seen_at else ""
+        if error is not None:
+            title, hint, _details = describe_error(error)
+            self.notice.set_message(DisplayState.CRITICAL, title, join_sentences(hint, age))
+        elif not exists:
+            title = _("{name} is no longer listed").format(name=self.title.name.text())
+            self.notice.set_message(DisplayState.STALE, title, join_sentences(_("It may have been removed."), age))
+        self.notice.setVisible(error is not None or not exists)
+        self.buttons.setEnabled(exists)
+        if not exists:
+            self.set_title(self.title.name.text(), DisplayState.STALE, _("Not listed"), self.title.subtitle.text())
+        if self.actions_button is not None:
+            self.actions_button.setEnabled(exists)
+            if not exists:
+                self.actions_button.menu().close()
 
     def keyPressEvent(self, event: QKeyEvent) -> None:
         if event.key() == Qt.Key.Key_Escape:

@@ -91,7 +91,7 @@ def fill_menu(menu: QMenu, groups: MenuGroups) -> None:
 
 def _is_destructive(item: MenuItem) -> bool:
     if isinstance(item, Button):
-        return item.kind.startswith("danger")
+        return item.is_destructive
     return isinstance(item, MenuEntry) and item.destructive
 
 

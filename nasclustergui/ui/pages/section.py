@@ -47,6 +47,7 @@ class Section(TabContent):
     Attributes:
         reader: Runs the background queries.
         dialog: The open dialog, or None.
+        is_active: Whether it is loading its data; see `set_active`.
 
     Signals:
         plan_proposed: Carries a Plan.
@@ -62,6 +63,7 @@ class Section(TabContent):
         super().__init__(parent)
         self.dialog: Any = None
         self.reader = reader
+        self.is_active = False
         self._queries: list[PolledQuery[Any]] = []
 
     # ---- Called by the page
@@ -81,17 +83,25 @@ class Section(TabContent):
     def shut_down(self) -> None:
         """End all watches and leases, because the cluster is being closed. Must not block."""
 
+    def set_active(self, is_active: bool) -> None:
+        """Start or stop loading. A section is active while it, or the detail page of one of its rows, is visible."""
+        self.is_active = is_active
+        if is_active:
+            for query in self._queries:
+                query.start()
+            self.on_shown()
+        else:
+            for query in self._queries:
+                query.stop()
+            self.on_hidden()
+
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
-        for query in self._queries:
-            query.start()
-        self.on_shown()
+        self.set_active(True)
 
     def hideEvent(self, event: QHideEvent) -> None:
         super().hideEvent(event)
-        for query in self._queries:
-            query.stop()
-        self.on_hidden()
+        self.set_active(False)
 
     # ---- Helpers for subclasses
 

@@ -40,22 +40,41 @@ class SummaryCard(Panel):
 
 
 class SummaryCardGrid(FormScrollArea):
-    """Cards in a grid. The widgets `above` and `below` span its width, and those below take the remaining height."""
+    """Cards in a grid. The other widgets span its width, and those `below` take the remaining height."""
 
-    def __init__(self, cards: Sequence[QWidget], above: Sequence[QWidget] = (), below: Sequence[QWidget] = ()) -> None:
-        self._cards = tuple(cards)
+    def __init__(
+        self,
+        cards: Sequence[QWidget],
+        above: Sequence[QWidget] = (),
+        below: Sequence[QWidget] = (),
+        after: Sequence[QWidget] = (),
+    ) -> None:
+        self._all_cards = tuple(cards)
+        self._cards = list(cards)  # The visible ones
         self._column_count = 0
         self._grid = QGridLayout()
         self._grid.setSpacing(_GAP)
         rest: list[LayoutItem] = [stretched(widget) for widget in below] or [FLEXIBLE_SPACE]
-        super().__init__(as_widget(col(*above, self._grid, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
+        super().__init__(as_widget(col(*above, self._grid, *after, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
         self._arrange(column_count=1)
 
+    def set_card_visible(self, card: QWidget, visible: bool) -> None:
+        """Show or hide a card. The others share its space."""
+        if visible != (card in self._cards):
+            shown = {*self._cards} ^ {card}
+            self._cards = [each for each in self._all_cards if each in shown]
+            card.setVisible(visible)
+            self._column_count = 0
+            self._fit()
+
     def resizeEvent(self, event: QResizeEvent) -> None:
+        self._fit()
+        super().resizeEvent(event)
+
+    def _fit(self) -> None:
         fitting = max(1, self.width() // theme.px(_MIN_CARD_WIDTH + _GAP))
         row_count = max(1, ceil(len(self._cards) / fitting))
         self._arrange(column_count=max(1, ceil(len(self._cards) / row_count)))  # Four cards make 2 + 2, not 3 + 1
-        super().resizeEvent(event)
 
     def _minimum_width(self) -> int:
         """Return the width of one card, since a narrower window gets fewer columns."""
@@ -65,11 +84,11 @@ class SummaryCardGrid(FormScrollArea):
         if column_count == self._column_count:
             return
         self._column_count = column_count
-        for card in self._cards:
+        for index, card in enumerate(self._all_cards):
             self._grid.removeWidget(card)
+            self._grid.setColumnStretch(index, 1 if index < column_count else 0)
         for index, card in enumerate(self._cards):
             self._grid.addWidget(card, *divmod(index, column_count))
-            self._grid.setColumnStretch(index, 1 if index < column_count else 0)
 
 
 if not TYPE_CHECKING:

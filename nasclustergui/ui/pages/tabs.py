@@ -98,10 +98,12 @@ class TabView(QWidget):
 
     Signals:
         tab_changed: Carries the ID of the tab that is now shown.
+        tab_requested: `show_tab` was called, possibly for the current tab.
         content_created: Carries a widget that a tab's function has just created.
     """
 
     tab_changed = Signal(str)
+    tab_requested = Signal()
     content_created = Signal(object)
 
     def __init__(self, name: str, tabs: Sequence[Tab]) -> None:
@@ -142,6 +144,10 @@ class TabView(QWidget):
     def current_id(self) -> str:
         return self.ids[self.bar.currentIndex()]
 
+    @property
+    def current_title(self) -> str:
+        return self._tabs[self.current_id].title
+
     def current_content(self) -> QWidget:
         return self.content(self.current_id)
 
@@ -162,6 +168,7 @@ class TabView(QWidget):
             self._add_content(tab.id, tab.content)
 
     def show_tab(self, tab_id: str) -> None:
+        self.tab_requested.emit()
         if tab_id == self.current_id:
             self._show_current()
         else:

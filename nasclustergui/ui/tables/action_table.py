@@ -15,6 +15,8 @@ from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.action_set import ActionSection, ActionSet
 from nasclustergui.ui.pages.menus import MenuGroups
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
+from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.cell import CellKind, Row
 from nasclustergui.ui.widgets.parts import Button, ContentStack, Label, Tree, as_widget, col, stretched
 
@@ -22,16 +24,18 @@ from nasclustergui.ui.widgets.parts import Button, ContentStack, Label, Tree, as
 class ActionTable(ActionSection):
     """A table with action buttons.
 
-    Subclasses can override `row_arguments`, `require_dialogs_available`, `status_text` and `empty_state`.
+    Subclasses can override `describe_row`, `row_arguments`, `require_dialogs_available`, `status_text` and
+    `empty_state`.
 
     Attributes:
         state: The subsystem's latest state; None before the first reading.
         action_set: The buttons and menus of the actions.
         actions_by_button: Maps each button to its action.
-        default_action: The ID of the action for Enter and double click on a row without children.
+        row_details: Opens the detail page of a row on Enter or a double click.
+        default_action: The ID of an action that does so instead, for the rows that it applies to.
     """
 
-    default_action = "edit"
+    default_action = ""
     filter_placeholder = N_("Filter")
 
     def __init__(
@@ -63,6 +67,14 @@ class ActionTable(ActionSection):
         self.setLayout(col(self.stack, gap=0))
         self.setFocusProxy(tree)
         tree.current_row_changed.connect(lambda _key: self._bar.set_status(self.status_text()))
+        self.row_details = RowDetails(
+            tree,
+            self.describe_row,
+            self.action_set,
+            create_tabs=self.create_row_tabs,
+            open_own_page=self._open_own_page,
+        )
+        tree.row_activated.disconnect(self.row_details.open)  # Subclasses may override `activate_row`.
         tree.row_activated.connect(lambda _key: self.activate_row())
 
     def action_state(self) -> Any:
@@ -78,6 +90,14 @@ class ActionTable(ActionSection):
         return dialog_class(DialogContext(self.state, self._profile, self.window(), self.reader), *arguments)
 
     # ---- Hooks for subclasses
+
+    def describe_row(self, row: Row) -> RowDescription:
+        """Return what the row's detail page shows besides its cells."""
+        return RowDescription()
+
+    def create_row_tabs(self, row: Row) -> Sequence[Tab]:
+        """Return the tabs that follow the summary on the row's detail page."""
+        return ()
 
     def status_text(self) -> str:
         """Return the text beside the buttons; by default the explanation of the selected row's status."""
@@ -128,12 +148,11 @@ class ActionTable(ActionSection):
         self.action_set.update()
 
     def activate_row(self) -> None:
-        """Handle Enter or a double click: expand or collapse a row with children, or trigger the default action."""
-        index = self.tree.currentIndex().siblingAtColumn(0)
-        if self.tree.tree_model.hasChildren(index):
-            self.tree.setExpanded(index, not self.tree.isExpanded(index))
-        else:
-            self.trigger_action(self.default_action)
+        """Open the detail page of the selected row. A subclass that overrides this replaces the detail page."""
+        self.row_details.open(self.tree.current_key())
+
+    def _open_own_page(self, _row: Row) -> bool:
+        return bool(self.default_action) and self.trigger_action(self.default_action)
 
 
 if not TYPE_CHECKING:

@@ -157,6 +157,11 @@ class TreeModel(QAbstractItemModel):
         item = self._items_by_key.get(key)
         return self._index_of(item) if item is not None and self._is_shown(item) else QModelIndex()
 
+    def row_by_key(self, key: str) -> Row | None:
+        """Return the row with that key, even if the filter hides it."""
+        item = self._items_by_key.get(key)
+        return item.row if item is not None else None
+
     def key(self, index: Index) -> str:
         """Return the key of the row at an index, or "" if there is none."""
         row = self.row(index)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, TypeVar
@@ -18,6 +19,7 @@ from PySide6.QtCore import (
     Signal,
 )
 from PySide6.QtGui import (
+    QAction,
     QContextMenuEvent,
     QEnterEvent,
     QGuiApplication,
@@ -55,20 +57,27 @@ class Tree(QTreeView):
     """A table or tree of keyed rows. Signals carry the row's key, or "" for none.
 
     Attributes:
+        headers: The title and suggested width of each column.
+        opens_details: Whether `row_activated` opens a detail page. The context menu then starts with Open.
+        is_updating: Whether the rows are being replaced, during which the selection must be left alone.
         columns: Sizes the columns and remembers the user's choices.
         table_menu: The menu for columns, sorting and export.
 
     Signals:
         current_row_changed: Another row became current.
         row_activated: Enter or a double click.
-        delete_requested: The Del key.
+        delete_requested: The Del key, and on macOS also Backspace.
         properties_requested: Alt+Enter.
+        key_selected: `select_key` is about to select a row.
+        rows_updated: `update_rows` has been called. Carries nothing.
     """
 
     current_row_changed = Signal(str)
     row_activated = Signal(str)
     delete_requested = Signal(str)
     properties_requested = Signal(str)
+    key_selected = Signal(str)
+    rows_updated = Signal()
 
     def __init__(
         self,
@@ -100,7 +109,10 @@ class Tree(QTreeView):
         # A Python style would be called several times per row, so the view uses the native Fusion style. Only its
         # header and scroll bars keep the application's style.
         use_fusion(self)
-        self._right_aligned = frozenset(right_aligned)
+        self.right_aligned = frozenset(right_aligned)
+        self.headers = tuple(headers)
+        self.opens_details = False
+        self.is_updating = False
         self._flat = flat
         self._configure(multi_select)  # Before there is a model, or each setting would trigger a layout
         self._placeholder = ""
@@ -108,7 +120,7 @@ class Tree(QTreeView):
         self._hovered_id = 0
         self._build_menu: Callable[[Row], QMenu | None] | None = None
         self._expanded_before_filter: set[str] | None = None
-        self._model = TreeModel([title for title, _width in headers], self._right_aligned, sort_by_severity, self)
+        self._model = TreeModel([title for title, _width in headers], self.right_aligned, sort_by_severity, self)
         self._model.set_visible_ids_source(self._visible_rows)
         self._rects_before_reorder: dict[int, QRect] = {}  # The visible rows before a reordering
         self._model.reordering.connect(self._on_reordering)
@@ -121,7 +133,7 @@ class Tree(QTreeView):
             header=self.header(),
             headers=headers,
             sample_rows=self._sample_rows,
-            right_aligned=self._right_aligned,
+            right_aligned=self.right_aligned,
             hide_below_width=hide_below_width,
         )
         self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.visible_rows)
@@ -164,7 +176,11 @@ class Tree(QTreeView):
     def update_rows(self, rows: Sequence[Row]) -> None:
         """Show these rows, updating only what changed."""
         was_empty = not self._model.item_count()
-        self._model.update(rows)
+        self.is_updating = True
+        try:
+            self._model.update(rows)
+        finally:
+            self.is_updating = False
         for key in self._model.take_keys_to_expand():
             index = self._model.find(key)
             if index.isValid():
@@ -173,6 +189,7 @@ class Tree(QTreeView):
             self.columns.measure()
         else:
             self._schedule_measuring(max(_MEASURE_DELAY_MS, self._measure_cooldown.remainingTime()))
+        self.rows_updated.emit()
 
     @property
     def tree_model(self) -> TreeModel:
@@ -200,6 +217,7 @@ class Tree(QTreeView):
         index = self._model.find(key)
         if not index.isValid():
             return False
+        self.key_selected.emit(key)
         ancestor = index.parent()
         while ancestor.isValid():
             self.expand(ancestor)
@@ -312,7 +330,7 @@ class Tree(QTreeView):
         cells = (
             cell for item in self._model.sample_items(_SAMPLED_ROWS) for cell in item.row.cells[column : column + 1]
         )
-        return column in self._right_aligned or any(cell.kind in NUMERIC_KINDS for cell in cells)
+        return column in self.right_aligned or any(cell.kind in NUMERIC_KINDS for cell in cells)
 
     def _on_header_clicked(self, column: int) -> None:
         """Cycle through sorting by the column (numbers largest first), the reverse, and the default order."""
@@ -342,7 +360,7 @@ class Tree(QTreeView):
         elif event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter) and key:
             alt = event.modifiers() & Qt.KeyboardModifier.AltModifier
             (self.properties_requested if alt else self.row_activated).emit(key)
-        elif event.key() == Qt.Key.Key_Delete and key:
+        elif is_delete_key(event) and key:
             self.delete_requested.emit(key)
         else:
             super().keyPressEvent(event)
@@ -354,15 +372,30 @@ class Tree(QTreeView):
         row = self._model.row(index)
         position = self.viewport().mapToGlobal(self.visualRect(index).bottomLeft()) if by_key else event.globalPos()
         menu = None
-        if row is not None and self._build_menu is not None:
+        if row is not None and (self._build_menu is not None or self.opens_details):
             self._make_current(index.siblingAtColumn(0))
-            menu = self._build_menu(row)
+            menu = self._row_menu(row)
         if menu is None:
             self.table_menu.popup(position)
             return
         self.table_menu.add_to(menu)
         menu.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         menu.popup(position)
+
+    def _row_menu(self, row: Row) -> QMenu | None:
+        menu = self._build_menu(row) if self._build_menu is not None else None
+        if not self.opens_details:
+            return menu
+        menu = menu or QMenu(self)
+        entries = menu.actions()
+        if all(entry.text() != _("Open") for entry in entries):
+            open_entry = QAction(theme.icon("arrow-right", "text_secondary"), _("Open"), menu)
+            open_entry.triggered.connect(lambda: self.row_activated.emit(row.key))
+            if entries:
+                menu.insertAction(entries[0], open_entry)
+            else:
+                menu.addAction(open_entry)
+        return menu
 
     def _make_current(self, index: QModelIndex) -> None:
         """Make a row current. If it is one of several selected rows, they all stay selected."""
@@ -444,6 +477,11 @@ class Tree(QTreeView):
     def drawBranches(self, painter: QPainter, rect: QRect, index: Index) -> None:
         if self._model.hasChildren(index):
             draw_expander(painter, rect, right=rect.right() + 1, is_expanded=self.isExpanded(index))
+
+
+def is_delete_key(event: QKeyEvent) -> bool:
+    """Return whether the key deletes a row. The key that a Mac labels "delete" is Backspace."""
+    return event.key() == Qt.Key.Key_Delete or (sys.platform == "darwin" and event.key() == Qt.Key.Key_Backspace)
 
 
 def no_match_text(filter_text: str) -> str:

@@ -54,6 +54,10 @@ class Button(QPushButton):
         return str(self.property("kind"))
 
     @property
+    def is_destructive(self) -> bool:
+        return self.kind.startswith("danger")
+
+    @property
     def icon_name(self) -> str:
         """The name of the Lucide icon, or "" for none."""
         return str(self.property("iconName") or "")
@@ -93,12 +97,14 @@ button = Button  # Lower-case alias to match `row` and `col` in layout code
 class OverflowButtonRow(QWidget):
     """A right-aligned row of buttons that moves those that do not fit into a "More" menu.
 
-    Danger buttons overflow first, then the others from the right, and the primary button last. To hide a button, use
-    `set_button_available` instead of `hide`.
+    Destructive buttons are always in the menu, so that they never stand out. The others overflow from the right, and
+    the primary button last. To hide a button, use `set_button_available` instead of `hide`.
     """
 
-    def __init__(self, buttons: Sequence[Button] = (), small: bool = True) -> None:
+    def __init__(self, buttons: Sequence[Button] = (), small: bool = True, lists_destructive: bool = True) -> None:
+        """Without `lists_destructive`, the caller offers `destructive_buttons` in a menu of its own."""
         super().__init__()
+        self._lists_destructive = lists_destructive
         self._buttons: list[Button] = []
         self._unavailable_buttons: set[Button] = set()
         self.overflowed: list[Button] = []  # The buttons that are currently in the menu
@@ -145,6 +151,15 @@ class OverflowButtonRow(QWidget):
         """Return the buttons that have not been hidden with `set_button_available`."""
         return [item for item in self._buttons if item not in self._unavailable_buttons]
 
+    def destructive_buttons(self) -> list[Button]:
+        return [item for item in self.present_buttons() if item.is_destructive]
+
+    def _harmless_buttons(self) -> list[Button]:
+        return [item for item in self.present_buttons() if not item.is_destructive]
+
+    def _always_in_menu(self) -> list[Button]:
+        return self.destructive_buttons() if self._lists_destructive else []
+
     def _width(self, buttons: Sequence[QWidget]) -> int:
         return sum(item.sizeHint().width() for item in buttons) + _GAP * max(0, len(buttons) - 1)
 
@@ -152,12 +167,13 @@ class OverflowButtonRow(QWidget):
         height = max(
             (item.sizeHint().height() for item in self._buttons), default=self._more_button.sizeHint().height()
         )
-        return QSize(self._width(self.present_buttons()), height)
+        more = [self._more_button] if self._always_in_menu() else []
+        return QSize(self._width([*self._harmless_buttons(), *more]), height)
 
     def minimumSizeHint(self) -> QSize:
         """Return the size of the "More" button plus the primary button, if any."""
         kept: list[QWidget] = [item for item in self.present_buttons() if item.kind == "primary"]
-        if len(self.present_buttons()) > len(kept):
+        if len(self._harmless_buttons()) > len(kept) or self._always_in_menu():
             kept.append(self._more_button)
         return QSize(self._width(kept), self.sizeHint().height())
 
@@ -166,17 +182,17 @@ class OverflowButtonRow(QWidget):
         self._lay_out()
 
     def _lay_out(self) -> None:
-        present = self.present_buttons()
+        present = self._harmless_buttons()
         order = sorted(range(len(present)), key=lambda i: _overflow_rank(present[i], i))
         kept = list(present)
-        folded: list[Button] = []
+        folded = self._always_in_menu()
         for i in order:
             more: list[QWidget] = [self._more_button] if folded else []
             if self._width([*kept, *more]) <= self.width():
                 break
             kept.remove(present[i])
             folded.append(present[i])
-        self.overflowed = [item for item in present if item in folded]
+        self.overflowed = [item for item in self._buttons if item in folded]
         self._more_button.setVisible(bool(folded))
         x = self.width() - self._width([*kept, self._more_button] if folded else kept)
         for item in self._buttons:
@@ -188,8 +204,8 @@ class OverflowButtonRow(QWidget):
 
     def _fill_menu(self) -> None:
         self._menu.clear()
-        plain = [item for item in self.overflowed if not item.kind.startswith("danger")]
-        danger = [item for item in self.overflowed if item.kind.startswith("danger")]
+        plain = [item for item in self.overflowed if not item.is_destructive]
+        danger = [item for item in self.overflowed if item.is_destructive]
         for group in (plain, danger):
             if group and not self._menu.isEmpty():
                 self._menu.addSeparator()
@@ -200,9 +216,7 @@ class OverflowButtonRow(QWidget):
         text = item.text() or item.accessibleName()
         action = self._menu.addAction(text)
         if item.icon_name:
-            action.setIcon(
-                theme.icon(item.icon_name, "critical" if item.kind.startswith("danger") else "text_secondary")
-            )
+            action.setIcon(theme.icon(item.icon_name, "critical" if item.is_destructive else "text_secondary"))
         action.setEnabled(item.isEnabled())
         action.setToolTip(item.toolTip())
         action.setProperty("kind", item.kind)
@@ -213,9 +227,7 @@ class OverflowButtonRow(QWidget):
 
 
 def _overflow_rank(item: Button, position: int) -> tuple[int, int]:
-    if item.kind.startswith("danger"):
-        return 0, -position
-    return (2 if item.kind == "primary" else 1), -position
+    return item.kind == "primary", -position
 
 
 if not TYPE_CHECKING:

@@ -24,10 +24,16 @@ from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceho
 class ContentStack(QWidget):
     """Switches between the content and its placeholders, which are created on first use.
 
+    Attributes:
+        error: Why the content is missing or out of date; None while it is current.
+        read_at: The Unix time of the content that `error` has left out of date, if known.
+
     Signals:
+        error_changed: There is another error, or none any more.
         retry_requested: The user wants to load again.
     """
 
+    error_changed = Signal()
     retry_requested = Signal()
 
     def __init__(self, content: QWidget, loading_text: str, stop: Callable[[], object] | None = None) -> None:
@@ -35,7 +41,8 @@ class ContentStack(QWidget):
         super().__init__()
         self.content = content
         self._has_content = False
-        self._error: BaseException | None = None
+        self.error: BaseException | None = None
+        self.read_at: float | None = None
         self._loading_placeholder = LoadingPlaceholder(loading_text, stop)
         self._error_placeholder: ErrorPlaceholder | None = None
         self._empty_placeholder: EmptyPlaceholder | None = None
@@ -60,7 +67,7 @@ class ContentStack(QWidget):
     def show_content(self) -> None:
         """Show the content, which is up to date."""
         self._has_content = True
-        self._error = None
+        self._set_error(None)
         self._show(self.content)
 
     def show_loading(self, waiting_text: str = "") -> None:
@@ -78,7 +85,7 @@ class ContentStack(QWidget):
     def reset_to_loading(self) -> None:
         """Show the loading placeholder even if there is content, because that is no longer valid."""
         self._has_content = False
-        self._error = None
+        self._set_error(None)
         self._hide_error_banner()
         self.hide_age_banner()
         self.show_loading()
@@ -86,7 +93,7 @@ class ContentStack(QWidget):
     def show_empty(self, icon: str, title: str, text: str, buttons: Sequence[QWidget] = ()) -> None:
         """Show the empty state. The buttons are taken from the first call; later calls only change the texts."""
         self._has_content = False
-        self._error = None
+        self._set_error(None)
         if self._empty_placeholder is None:
             self._empty_placeholder = EmptyPlaceholder(icon, title, text, buttons)
             self._pages.addWidget(self._empty_placeholder)
@@ -95,7 +102,7 @@ class ContentStack(QWidget):
 
     def show_failed(self, error: BaseException, read_at: float | None = None) -> None:
         """Show an error. Existing content stays, below a banner that gives its age (`read_at`, a Unix time)."""
-        self._error = error
+        self._set_error(error, read_at)
         self.hide_age_banner()
         if not self._has_content:
             if self._error_placeholder is None:
@@ -128,6 +135,12 @@ class ContentStack(QWidget):
         if self._age_banner is not None:
             self._age_banner.hide()
 
+    def _set_error(self, error: BaseException | None, read_at: float | None = None) -> None:
+        if error is not self.error:
+            self.error = error
+            self.read_at = read_at
+            self.error_changed.emit()
+
     def _hide_error_banner(self) -> None:
         if self._error_banner is not None:
             self._error_banner.hide()
@@ -139,7 +152,7 @@ class ContentStack(QWidget):
             self._pages.setCurrentWidget(page)
 
     def _on_details(self) -> ErrorDialog | None:
-        return show_error(self.window(), self._error) if self._error is not None else None
+        return show_error(self.window(), self.error) if self.error is not None else None
 
 
 if not TYPE_CHECKING:

@@ -18,6 +18,7 @@ from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.flat_table import FlatTable
 from nasclustergui.ui.tables.model import TreeModel
 from nasclustergui.ui.tables.table_menu import TableMenu
+from nasclustergui.ui.tables.tree import is_delete_key
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.shapes import draw_expander
 
@@ -127,7 +128,7 @@ class KeyTable(FlatTable):
             QGuiApplication.clipboard().setText(decode_escaping_invalid(entry.path))
         elif event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter):
             self._activate(entry)
-        elif event.key() == Qt.Key.Key_Delete and entry.kind is not ItemKind.PLACEHOLDER:
+        elif is_delete_key(event) and entry.kind is not ItemKind.PLACEHOLDER:
             self.delete_requested.emit(entry)
         elif event.key() == Qt.Key.Key_Right and entry.is_folder:
             self._expand_or_enter(entry)

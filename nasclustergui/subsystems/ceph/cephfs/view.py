@@ -136,8 +136,6 @@ def _snapshot_rows(directory: CephFsDirectory) -> list[Row]:
 class ClientTable(CephTable):
     """The keys with the sessions that use them, then the sessions of deleted keys, and the blocklist."""
 
-    default_action = "mount"
-
     def __init__(self, reader: BackgroundReader[CephManager], profile: Profile) -> None:
         super().__init__(
             reader,

@@ -19,7 +19,6 @@ class DockerTable(ActionTable):
         empty_message: The title and text for an empty table in a working swarm.
     """
 
-    default_action = "logs"
     checks_menu_actions_lazily = True  # building all their plans after every poll would be slow
     empty_button: Button
     empty_message = ("", "")
@@ -64,7 +63,4 @@ class DockerTable(ActionTable):
 class ServicesTable(DockerTable):
     """The stacks, services and tasks."""
 
-    def activate_row(self) -> None:
-        """Open the detail page of a service, or of a task's service. A stack is expanded or collapsed."""
-        if not self.trigger_action("open"):
-            super().activate_row()
+    default_action = "open"

@@ -54,10 +54,6 @@ class K3sTable(ActionTable):
         choices.setCurrentIndex(names.index(namespace))
         choices.blockSignals(False)
 
-    def activate_row(self) -> None:
-        """Open the details, also of a workload that has pods to expand."""
-        self.trigger_action(self.default_action)
-
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         if self.listing is TableKind.EVENTS:
             return "history", _("No events"), _("Kubernetes keeps events for an hour by default."), ()

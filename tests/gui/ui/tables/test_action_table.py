@@ -55,7 +55,7 @@ def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
     view.trigger_action("new")
     view.show_state(SimpleNamespace(bells=("ding", "hum", "still"), read_at=2.0))
     assert offered() == [("new", ""), ("edit", "")]
-    view.tree.row_activated.emit("ding")
+    view.tree.properties_requested.emit("ding")
     view.tree.select_key("hum")
     assert offered() == [("new", "")]
     view.tree.select_key("still")

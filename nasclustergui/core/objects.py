@@ -1,0 +1,121 @@
+"""The cluster's objects and what each depends on, which detail pages show as links.
+
+An object is named by a resource path, so one subsystem can refer to another's object without importing it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+from urllib.parse import quote, unquote
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.core.search import SearchItem
+from nasclustergui.core.topology import WORKING_STATES
+
+_OPEN_ROW_PREFIX = "details:"
+
+
+class ClusterObject(NamedTuple):
+    """Something that has a detail page.
+
+    Attributes:
+        path: Identifies it in the cluster, such as "ceph/pool/rbd".
+        category: A translated noun for its type, such as "Pool".
+        open_action_id: The action ID that opens its detail page; see `open_row_action_id`.
+        status: Its display state and status text, and optionally a remark. Empty if it has no status.
+        depends_on: The paths of the objects that it needs directly. The reverse direction is derived.
+        detail: A few words that follow the name, such as a share's directory.
+        is_stale: Whether it comes from an earlier reading. Set for all objects of a subsystem that cannot be read.
+    """
+
+    path: str
+    name: str
+    category: str
+    icon: str
+    open_action_id: str
+    status: Sequence[str] = ()
+    depends_on: Sequence[str] = ()
+    detail: str = ""
+    is_stale: bool = False
+
+    @property
+    def display_state(self) -> str:
+        """The state of its badge. Old data never says that it works, but a fault stays visible."""
+        state = self.status[0] if self.status else ""
+        return "stale" if self.is_stale and state in WORKING_STATES else state
+
+    def search_item(self, keywords: str = "") -> SearchItem:
+        return SearchItem(self.name, self.open_action_id, icon=self.icon, category=self.category, keywords=keywords)
+
+
+class ObjectGraph:
+    """Finds an object's neighbours in both directions."""
+
+    def __init__(self, objects: Iterable[ClusterObject] = ()) -> None:
+        self.objects = {item.path: item for item in objects}
+        self._dependents: dict[str, list[ClusterObject]] = {}
+        for item in self.objects.values():
+            for path in dict.fromkeys(item.depends_on):
+                self._dependents.setdefault(path, []).append(item)
+
+    def dependencies(self, path: str) -> list[ClusterObject]:
+        """Return what the object needs directly. One that no subsystem reports has the status Unknown and no page."""
+        paths = self.objects[path].depends_on if path in self.objects else ()
+        return [self.objects.get(needed) or _unknown_object(needed) for needed in dict.fromkeys(paths)]
+
+    def dependents(self, path: str) -> list[ClusterObject]:
+        """Return the objects that need this one directly."""
+        return list(self._dependents.get(path, ()))
+
+
+def _unknown_object(path: str) -> ClusterObject:
+    name = path.rpartition("/")[2].replace("%2F", "/")
+    return ClusterObject(
+        path, name, category="", icon="circle-dashed", open_action_id="", status=("unknown", _("Unknown"))
+    )
+
+
+# ---- The objects that several subsystems refer to
+
+
+def node_path(node: str) -> str:
+    return resource_path("node", node)
+
+
+def node_paths(nodes: Iterable[str]) -> list[str]:
+    """Return the paths of these nodes, leaving out empty names."""
+    return [node_path(node) for node in nodes if node]
+
+
+def volume_path(volume: str) -> str:
+    return resource_path("gluster", "volume", volume)
+
+
+def smb_share_path(share: str) -> str:
+    return resource_path("share", "smb", share)
+
+
+def nfs_export_path(export: str) -> str:
+    return resource_path("share", "nfs", export)
+
+
+def swarm_service_path(service: str) -> str:
+    return resource_path("docker", "service", service)
+
+
+# ---- Action IDs
+
+
+def open_row_action_id(place: str, row_key: str) -> str:
+    """Return the action ID that opens the detail page of a row. `place` is the action ID that shows its table."""
+    return f"{_OPEN_ROW_PREFIX}{quote(place, safe=':/')}#{row_key}"
+
+
+def parse_open_row_action_id(action_id: str) -> tuple[str, str] | None:
+    """Return the arguments of `open_row_action_id`, or None for any other action ID."""
+    if not action_id.startswith(_OPEN_ROW_PREFIX):
+        return None
+    place, _separator, row_key = action_id.removeprefix(_OPEN_ROW_PREFIX).partition("#")
+    return unquote(place), row_key
