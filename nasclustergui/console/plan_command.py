@@ -30,7 +30,7 @@ from nasclustergui.core.plan import Plan, is_confirmed, location_label, required
 from nasclustergui.core.plan_json import plan_data, plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_steps_of_chained_plans
-from nasclustergui.core.script import risk_label, to_script
+from nasclustergui.core.script import consequence_lines, risk_label, to_script
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.core.units import format_duration
 
@@ -81,6 +81,8 @@ def _confirm(executor: Executor, plan: Plan, options: Namespace) -> str:
     name = required_confirmation(plan, executor.profile)
     executor.require_runnable(plan, typed_confirmation=name)  # Refuse a plan that cannot run before prompting.
     typed: str = options.confirm
+    if name and plan.accepts_cluster_name and typed.strip() == executor.profile.name.strip():
+        typed = name
     if options.yes and is_confirmed(plan, executor.profile, typed):
         return typed
     if not is_interactive():
@@ -203,8 +205,7 @@ def plan_lines(plan: Plan, profile: Profile | None = None) -> Iterator[str]:
     yield _("{title} (cluster {cluster}). Risk: {risk}.").format(
         title=plan.title, cluster=cluster_label, risk=risk_label(plan.risk)
     )
-    for consequence in plan.consequences:
-        yield f"  - {consequence.title}" + (f": {consequence.text}" if consequence.text else "")
+    yield from (f"  {line}" for line in consequence_lines(plan))
     full_plan = with_steps_of_chained_plans(plan)
     steps = full_plan.steps
     for number, step in enumerate(steps, 1):

@@ -64,8 +64,15 @@ class LockStatus:
     """The current state of the lock.
 
     `holder` is set for OURS and HELD_BY_OTHER, and `unavailable_reason` explains UNAVAILABLE in a sentence.
+    `is_configured` is False for a cluster without a key-value store.
     """
 
     state: LockState = LockState.UNKNOWN
     holder: LockHolder | None = None
     unavailable_reason: str = ""
+    is_configured: bool = True
+
+    @property
+    def is_out_of_order(self) -> bool:
+        """Whether the cluster has a lock that cannot be taken, which deserves a warning."""
+        return self.state is LockState.UNAVAILABLE and self.is_configured

@@ -24,6 +24,7 @@ from nasclustergui.core.text import printable_lines
 FRESH_SECONDS = 2.0  # Seconds for which a state that was read for a plan counts as fresh.
 # The `driver_args` of a step whose standard input is a file without secrets, which the plan then shows.
 SHOW_STDIN: Mapping[str, str] = {"input": "shown"}
+LIST_MARKER = "• "
 
 
 class Risk(StrEnum):
@@ -52,6 +53,11 @@ class Consequence:
     title: str
     text: str = ""
     is_diff_excerpt: bool = field(default=False, compare=False)
+
+
+def bullet_list(items: Iterable[str]) -> str:
+    """Return the text of a consequence that is shown as a list. Duplicates are left out."""
+    return "\n".join(LIST_MARKER + item for item in dict.fromkeys(items))
 
 
 @dataclass(frozen=True)
@@ -113,6 +119,7 @@ class Step:
         parallel_group: The title of the group in which it runs in parallel with other nodes' steps. See `in_parallel`.
         shares_earlier_undo: Whether the nearest earlier `undo_command` on its node reverses this step too. It then
             counts as rolled back if its own `undo_postconditions` hold.
+        undo_title: What `undo_command` does, such as "Start volume scratch". The default is "Undo:" and the title.
     """
 
     title: str
@@ -135,6 +142,7 @@ class Step:
     file_change: FileChange | None = field(default=None, compare=False)
     parallel_group: str = ""
     shares_earlier_undo: bool = False
+    undo_title: str = field(default="", compare=False)
 
     def with_postconditions(self, *conditions: Postcondition, after_undo: Iterable[Postcondition] = ()) -> Step:
         """Return the step with additional postconditions for its command and its undo command."""
@@ -143,6 +151,9 @@ class Step:
             postconditions=(*self.postconditions, *conditions),
             undo_postconditions=(*self.undo_postconditions, *after_undo),
         )
+
+    def with_undo_title(self, title: str) -> Step:
+        return replace(self, undo_title=title)
 
     @property
     def location(self) -> str:
@@ -234,7 +245,7 @@ class Plan:
         title: For example "Delete volume scratch". Also the label of the button that runs it.
         cluster: The name of the only profile that it may run on.
         steps: Run in order until one fails.
-        consequences: What the change means for data and clients, most severe first.
+        consequences: What the change means for data and clients. They are shown most severe first.
         undo_text: Sentences on how to reverse the change.
         confirmation_name: The name that the user must type to confirm a risky plan.
         locked_resources: The resource paths that it changes, such as "gluster/data/settings". Plans with overlapping
@@ -248,6 +259,7 @@ class Plan:
             own assumptions.
         follow_up_recipe: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
             its turn comes; others may change the cluster in between. See `recipe.with_steps_of_chained_plans`.
+        accepts_cluster_name: Whether `--confirm` also takes the cluster's name, which earlier releases asked for.
     """
 
     title: str
@@ -266,6 +278,7 @@ class Plan:
     takes_cluster_lock: bool = True
     rebuild_recipe: Recipe | None = field(default=None, compare=False, repr=False)
     follow_up_recipe: Recipe | None = field(default=None, compare=False, repr=False)
+    accepts_cluster_name: bool = field(default=False, compare=False)
 
     @property
     def risk(self) -> Risk:

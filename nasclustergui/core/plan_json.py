@@ -80,6 +80,7 @@ def _step_data(step: Step) -> dict[str, Any]:
         **({"closing": True} if step.is_cleanup else {}),
         **({"parallel_group": step.parallel_group} if step.parallel_group else {}),
         **({"shares_earlier_undo": True} if step.shares_earlier_undo else {}),
+        **({"undo_title": step.undo_title} if step.undo_title else {}),
         **_verification_data(step),
     }
 
@@ -183,6 +184,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         undo_postconditions=_parse_postconditions(data, "undo_postconditions"),
         unverified_reason=_typed_value(data, "unverified", str) if "unverified" in data else "",
         parallel_group=_typed_value(data, "parallel_group", str) if "parallel_group" in data else "",
+        undo_title=_typed_value(data, "undo_title", str) if "undo_title" in data else "",
     )
 
 

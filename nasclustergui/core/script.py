@@ -8,9 +8,10 @@ from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_secret_patterns
-from nasclustergui.core.plan import Plan, Risk, Step, required_confirmation
+from nasclustergui.core.plan import LIST_MARKER, Plan, Risk, Step, required_confirmation
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.program_path import with_program_on_path
 from nasclustergui.core.recipe import with_steps_of_chained_plans
@@ -88,13 +89,21 @@ def risk_label(risk: Risk) -> str:
     return labels[risk]
 
 
+def consequence_lines(plan: Plan) -> Iterator[str]:
+    """Yield the consequences as a plain-text list, the gravest first."""
+    for consequence in sort_by_severity(plan.consequences):
+        if consequence.text.startswith(LIST_MARKER):
+            yield f"- {consequence.title}:"
+            yield from (f"  {line}" for line in consequence.text.splitlines())
+        else:
+            yield f"- {consequence.title}" + (f": {consequence.text}" if consequence.text else "")
+
+
 def _header_lines(plan: Plan) -> Iterator[str]:
     yield from _comment(plan.title)
     yield from _comment(_("Cluster: {cluster}. Risk: {risk}.").format(cluster=plan.cluster, risk=risk_label(plan.risk)))
-    for consequence in plan.consequences:
-        yield from _comment(
-            f"- {consequence.title}: {consequence.text}" if consequence.text else f"- {consequence.title}"
-        )
+    for line in consequence_lines(plan):
+        yield from _comment(line)
     if plan.undo_text:
         yield from _comment(_("Undo: {undo}").format(undo=plan.undo_text))
     if any(not step.node and step.command.argv[0] != "nasclustergui" for step in plan.steps):

@@ -53,7 +53,15 @@ def cleanup_steps(steps: Sequence[Step]) -> tuple[Step, ...]:
     """Return steps that undo the given ones in reverse order. They run however the plan ends."""
     undo_steps = (_undo_step(step) for step in reversed(steps) if step.undo_command is not None)
     return tuple(
-        replace(step, undo_command=None, undo_text="", undo_postconditions=(), precondition="", is_cleanup=True)
+        replace(
+            step,
+            undo_command=None,
+            undo_text="",
+            undo_title="",
+            undo_postconditions=(),
+            precondition="",
+            is_cleanup=True,
+        )
         for step in undo_steps
     )
 
@@ -72,7 +80,8 @@ def _undo_step(step: Step) -> Step:
     redo = None if has_hidden_input or risk is Risk.DESTRUCTIVE else step.command
     return replace(
         step,
-        title=_undo_title(step.title),
+        title=step.undo_title or _undo_title(step.title),
+        undo_title=step.title if step.undo_title else "",
         file_change=None,
         command=step.undo_command,
         risk=risk,

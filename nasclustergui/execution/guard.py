@@ -64,10 +64,13 @@ class NullLockHandle:
 
 
 class NullLockGuard:
-    """The guard of a cluster that has no lock. `reason` gives the reason as a sentence."""
+    """The guard of a cluster that has no lock. `reason` gives the reason as a sentence.
 
-    def __init__(self, reason: str) -> None:
-        self.lock_status = LockStatus(LockState.UNAVAILABLE, unavailable_reason=reason)
+    Plans warn of the missing lock only if one `is_configured`.
+    """
+
+    def __init__(self, reason: str, *, is_configured: bool = True) -> None:
+        self.lock_status = LockStatus(LockState.UNAVAILABLE, unavailable_reason=reason, is_configured=is_configured)
         self.on_change: Callable[[], None] = lambda: None
         self.show_lock_action = ""
 
@@ -75,7 +78,8 @@ class NullLockGuard:
         raise InvalidInput(self.lock_status.unavailable_reason)
 
     def acquire(self, plan: Plan, job: Job, wait: float | None) -> LockHandle:
-        job.add_notice(lock_unavailable_text(self.lock_status.unavailable_reason))
+        if self.lock_status.is_out_of_order:
+            job.add_notice(lock_unavailable_text(self.lock_status.unavailable_reason))
         return NullLockHandle()
 
 

@@ -131,7 +131,7 @@ class Session:
         for subsystem in subsystems():
             if subsystem.id == cluster_store_kind(self.profile) and subsystem.has_cluster_lock:
                 return subsystem.create_cluster_lock(self, self.manager(subsystem))
-        return NullLockGuard(str(no_store_error()))
+        return NullLockGuard(str(no_store_error()), is_configured=False)
 
     # ---- Subsystems
 

@@ -23,10 +23,13 @@ DIALOG_DELAY_MS = 400  # after this delay, a dialog shows the wait and lets the 
 class PlanRefresher(QObject):
     """Refreshes one plan at a time; a new request replaces the pending one.
 
-    `plan_ready` carries the refreshed plan.
+    Signals:
+        plan_ready: Carries the refreshed plan.
+        abandoned: The plan cannot be built, or the user has stopped waiting for it.
     """
 
     plan_ready = Signal(object)
+    abandoned = Signal()
 
     def __init__(self, replan: Callable[[Plan, Job], Plan], jobs: JobRunner, window: QWidget) -> None:
         """Create the refresher. `replan` runs in a worker thread."""
@@ -60,7 +63,13 @@ class PlanRefresher(QObject):
 
     def _on_failed(self, job: Job, error: Exception) -> None:
         if self._finish(job):
+            self.abandoned.emit()
             show_error(self._window, error)
+
+    def _on_wait_cancelled(self) -> None:
+        if self._job is not None:  # `_finish` closes the dialog too
+            self.stop()
+            self.abandoned.emit()
 
     def _finish(self, job: Job) -> bool:
         """End the wait for `job`. Return False if it was no longer the pending one."""
@@ -82,6 +91,6 @@ class PlanRefresher(QObject):
         )
         cancel = button(_("Cancel"), on_click=dialog.reject)
         dialog.set_body_and_footer(col(text), row(FLEXIBLE_SPACE, cancel))
-        dialog.rejected.connect(self.stop)
+        dialog.rejected.connect(self._on_wait_cancelled)
         self.progress_dialog = dialog
         dialog.open()

@@ -93,6 +93,6 @@ def describe_lock(status: LockStatus) -> tuple[str, str, str]:
             "wait",
             _("Only one change runs at a time. Yours waits until this one has finished."),
         )
-    if status.state is LockState.UNAVAILABLE:
+    if status.is_out_of_order:
         return _("Cluster lock unavailable"), "unknown", status.unavailable_reason
     return "", "", ""

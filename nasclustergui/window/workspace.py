@@ -59,6 +59,7 @@ from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error
+from nasclustergui.ui.dialogs.submission import SubmittedForm, claim_form
 from nasclustergui.ui.jobs.dock import JobsDock
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.flow import Flow
@@ -120,7 +121,9 @@ class Workspace(QObject):
         self.notifier = DesktopNotifier(window, session.profile.name)
         self.plan_dialog: PlanDialog | None = None
         self.plan_refresher = PlanRefresher(session.replan, jobs, window)
-        self.plan_refresher.plan_ready.connect(self.show_plan)
+        self.plan_refresher.plan_ready.connect(self._show_proposed_plan)
+        self.plan_refresher.abandoned.connect(self._return_to_waiting_form)
+        self._waiting_form: SubmittedForm | None = None  # The form of the plan that is being refreshed
         self.dock = JobsDock(jobs)
         self.object_links = ObjectLinks(window, jobs)
         self._row_opener = RowOpener(self)
@@ -443,14 +446,32 @@ class Workspace(QObject):
 
     def propose(self, plan: Plan) -> None:
         """Show a plan, rebuilding it first if it was made from readings that may be outdated."""
+        if superseded := self._take_waiting_form():
+            superseded.close()
+        self._waiting_form = claim_form(plan)
         if plan.rebuild_recipe is None or plan.rebuild_recipe.inputs_just_read:
             self.plan_refresher.stop()
-            self.show_plan(plan)
+            self._show_proposed_plan(plan)
         else:
             self.plan_refresher.refresh(plan)
 
-    def show_plan(self, plan: Plan, changes: tuple[str, ...] = ()) -> PlanDialog:
-        """Show exactly this plan for confirmation. `changes` lists the differences from the one confirmed earlier."""
+    def _take_waiting_form(self) -> SubmittedForm | None:
+        form = self._waiting_form
+        self._waiting_form = None
+        return form
+
+    def _show_proposed_plan(self, plan: Plan) -> None:
+        self.show_plan(plan, form=self._take_waiting_form())
+
+    def _return_to_waiting_form(self) -> None:
+        if form := self._take_waiting_form():
+            form.reopen()
+
+    def show_plan(self, plan: Plan, changes: tuple[str, ...] = (), form: SubmittedForm | None = None) -> PlanDialog:
+        """Show exactly this plan for confirmation.
+
+        `changes` lists the differences from the one confirmed earlier, and `form` is where Back leads.
+        """
         author = self.session.user
         profile = self.session.profile
         extra_consequences = filter(
@@ -467,16 +488,23 @@ class Workspace(QObject):
             write_file=write_private,
             parent=self.main_window,
             changes_since_confirmed=changes,
+            can_go_back=form is not None,
         )
         self.plan_dialog = dialog
         dialog.set_lock_status(self.lock_watcher.lock_status)
         dialog.break_lock_requested.connect(self.break_lock)
-        dialog.finished.connect(lambda result: self._on_plan_dialog_closed(dialog, result))
+        dialog.finished.connect(lambda result: self._on_plan_dialog_closed(dialog, result, form))
         dialog.open()
         return dialog
 
-    def _on_plan_dialog_closed(self, dialog: PlanDialog, result: int) -> None:
+    def _on_plan_dialog_closed(self, dialog: PlanDialog, result: int, form: SubmittedForm | None) -> None:
         self.plan_dialog = None
+        dialog.deleteLater()
+        if form is not None:
+            if dialog.went_back:
+                form.reopen()
+                return
+            form.close()
         if result == QDialog.DialogCode.Accepted:
             runner = next(filter(None, (flow.plan_runner(dialog.plan) for flow in self.flows)), None)
             job = self.controller.run_plan(dialog.plan, dialog.typed_confirmation, dialog.waits_for_lock, runner)
@@ -484,7 +512,6 @@ class Workspace(QObject):
         else:
             for flow in self.flows:
                 flow.on_plan_discarded(dialog.plan)
-        dialog.deleteLater()
 
     def _on_lock(self) -> None:
         for page in self.services.values():

@@ -30,16 +30,21 @@ def dialog_classes(base: type[QDialog] = QDialog) -> Iterator[type[QDialog]]:
             yield from subclasses or [kind]
 
 
-def remaining_dialogs(opened: Set[type], window: QWidget, jobs: JobRunner) -> Iterator[QDialog]:
-    """Build each dialog that has not been opened yet from generated arguments. Raises if none fit."""
+def all_dialog_classes() -> list[type[QDialog]]:
+    """Import the whole application, and return its `dialog_classes`."""
     for module in pkgutil.walk_packages(nasclustergui.__path__, "nasclustergui."):
         importlib.import_module(module.name)
-    for kind in dict.fromkeys(dialog_classes()):
+    return list(dict.fromkeys(dialog_classes()))
+
+
+def remaining_dialogs(opened: Set[type], window: QWidget, jobs: JobRunner) -> Iterator[QDialog]:
+    """Build each dialog that has not been opened yet from generated arguments. Raises if none fit."""
+    for kind in all_dialog_classes():
         if kind not in opened:
-            yield _build_with_examples(kind, window, jobs)
+            yield build_with_examples(kind, window, jobs)
 
 
-def _build_with_examples(kind: type[QDialog], window: QWidget, jobs: JobRunner) -> QDialog:
+def build_with_examples(kind: type[QDialog], window: QWidget, jobs: JobRunner) -> QDialog:
     parameters = list(inspect.signature(kind.__init__).parameters.values())[1:]
     known = hints(kind.__init__)
     error: Exception | None = None

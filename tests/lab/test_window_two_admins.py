@@ -292,7 +292,7 @@ def test_no_etcd_in_the_profile(cluster: Lab, tmp_path: Path, output: Path) -> N
     command = (sys.executable, "-X", "importtime", "-m", "nasclustergui", "gluster", "volume", "start", "data", "force")
     done = cluster.hub(*command, "--yes", "--cluster", str(profile), check=False, timeout=60)
     assert done.returncode == 0, done.stderr
-    assert "Cluster lock unavailable. The cluster's profile has neither etcd nor Consul." in done.stderr
+    assert "Cluster lock unavailable" not in done.stderr
     loaded = {line.rpartition("|")[2].strip() for line in done.stderr.splitlines() if line.startswith("import time")}
     assert "nasclustergui.subsystems.etcd.service" in loaded
     assert not {"grpc", "etcd3", "nasclustergui.remote.etcd.client"} & loaded
@@ -300,12 +300,12 @@ def test_no_etcd_in_the_profile(cluster: Lab, tmp_path: Path, output: Path) -> N
         window = App(profile)
         try:
             window.wait_ready()
-            assert "Cluster lock unavailable" in window.frame.status_bar.lock_text
+            assert not window.frame.status_bar.lock_text
             dialog = propose(window, "Anna changes")
-            assert is_shown(dialog._no_lock_notice)
+            assert not is_shown(dialog._no_lock_notice)
             window.shot(output, "lab-oplock-unguarded", dialog)
             job = window.finish(window.agree(dialog))
-            assert "Cluster lock unavailable" in job.notices[0]
+            assert not job.notices
         finally:
             window.close()
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize
-from PySide6.QtWidgets import QDialog, QGridLayout, QLineEdit, QWidget
+from PySide6.QtWidgets import QGridLayout, QLineEdit, QWidget
 
 from nasclustergui.cluster.addresses.plans import plan_change_addresses, plan_rename_node
 from nasclustergui.cluster.addresses.read import read_address_facts, read_rename_facts
@@ -19,6 +19,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem.addresses import AddressMove
 from nasclustergui.ui.dialogs.form import ValidatingDialog
+from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label
 
@@ -69,8 +70,8 @@ class _NodeChangeDialog(ValidatingDialog):
     def _show_result(self, result: Plan | NasError) -> None:
         self._job = None
         if isinstance(result, Plan):
-            self.done(QDialog.DialogCode.Accepted)
-            self.plan_ready.emit(result)
+            self.refresh()
+            submit_plan(self, result)
         else:
             self.error_label.set_text(result.message_with_hint if isinstance(result, NasError) else repr(result))
             self.refresh()

@@ -18,6 +18,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import DASH
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.form import FormDialog
+from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.plans.form import message_row
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Label, as_widget, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
@@ -113,5 +114,4 @@ class UncheckedServicesDialog(FormDialog):
         return entries
 
     def _restore(self, key: str) -> None:
-        self.reject()
-        self.plan_ready.emit(plan_restore_warnings(self._state, [key]))
+        submit_plan(self, plan_restore_warnings(self._state, [key]))

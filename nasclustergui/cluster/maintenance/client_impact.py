@@ -8,11 +8,11 @@ from nasclustergui.cluster.impact.engine import failure_effects
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import FailureEffect, Harm
-from nasclustergui.core.plan import Consequence
+from nasclustergui.core.plan import Consequence, bullet_list
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.session.state import ClusterState
 
-MAX_LISTED_EFFECTS = 4
+MAX_HARMLESS_EFFECTS = 4
 
 
 def client_consequences(state: ClusterState, nodes: Sequence[str]) -> Iterator[Consequence]:
@@ -34,16 +34,25 @@ def client_consequences(state: ClusterState, nodes: Sequence[str]) -> Iterator[C
             _("The effect on clients is unknown") if is_unknown else _("Taking a node down now would stop a service")
         )
         yield Consequence(Severity.UNKNOWN, title, _("No node is taken down until this is resolved."))
-        effects = [effect for effect in effects if effect.harm is Harm.DEGRADED]
-    listed = list({effect.title: effect for effect in effects}.values())[:MAX_LISTED_EFFECTS]
-    sentences = [sentence for effect in listed for sentence in (effect.title, effect.text)]
-    direct = _("Clients that are connected to the node itself, for example over SMB or NFS, can be interrupted.")
-    while_down = _("While a node is down: {effects}").format(effects=join_sentences(*dict.fromkeys(sentences)))
-    text = join_sentences(while_down if listed else "", direct)
-    if any(effect.harm is Harm.DEGRADED and not effect.temporary for effect in effects):
-        yield Consequence(Severity.WARN, _("Some clients are affected while a node is down"), text)
-    elif worst < Harm.UNKNOWN:
-        yield Consequence(Severity.OK, _("Volumes and services stay available to clients"), text)
+    noticeable = [effect for effect in effects if effect.harm is Harm.DEGRADED]
+    if noticeable:
+        severity = Severity.INFO if all(effect.temporary for effect in noticeable) else Severity.WARN
+        yield Consequence(severity, _("Some clients are affected while a node is down"), _effect_list(noticeable))
+    if worst < Harm.UNKNOWN:
+        title = (
+            _("The other volumes and services stay available")
+            if noticeable
+            else _("Volumes and services stay available to clients")
+        )
+        unnoticed = list({effect.title: effect for effect in effects if effect.harm < Harm.DEGRADED}.values())
+        if unnoticed or not noticeable:
+            yield Consequence(Severity.OK, title, _effect_list(unnoticed[:MAX_HARMLESS_EFFECTS]))
+    title = _("Clients that are connected to the node itself can be interrupted")
+    yield Consequence(Severity.INFO, title, _("For example, over SMB or NFS."))
+
+
+def _effect_list(effects: Sequence[FailureEffect]) -> str:
+    return bullet_list(join_sentences(effect.title, effect.text) for effect in effects)
 
 
 def _switchover_effect(avoided: FailureEffect) -> FailureEffect:

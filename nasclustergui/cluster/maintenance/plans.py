@@ -29,16 +29,15 @@ from nasclustergui.cluster.maintenance.model import (
 from nasclustergui.cluster.membership.leave.model import DrainFacts
 from nasclustergui.cluster.membership.leave.plans import drain_node_steps
 from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps
-from nasclustergui.cluster.reboot.decision import RebootAnswer, decide_reboot
+from nasclustergui.cluster.reboot.decision import RebootAnswer, answer_for_effect, decide_reboot
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.check_args import to_args
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.core.impact import Harm
-from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bookkeeping
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bookkeeping, bullet_list
 from nasclustergui.core.postcondition import Postcondition, verified_by_task_waiter
 from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
@@ -197,6 +196,7 @@ def _plan_node_work(
     if facts.records is not None:
         steps.append(_delete_records_step((node,), facts.store))
     title = work.title_template.format(node=node)
+    is_only_node = stage is not _Stage.NEXT_NODE and (pause or not rest)  # One confirmation covers a whole chain
     follow_up = None
     if rest and not pause:
         title = _("{title}, then {nodes}").format(title=title, nodes=summarize_names(rest))
@@ -207,6 +207,8 @@ def _plan_node_work(
         cluster=facts.state.profile.name,
         steps=tuple(steps),
         consequences=consequences,
+        confirmation_name=node if is_only_node else "",
+        accepts_cluster_name=True,
         locked_resources=tuple(resource_path("node", name) for name in nodes),
         cancel_effect_text=_(
             "If you cancel, the node's drain and alert silence end. "
@@ -401,22 +403,23 @@ def _consequences(
     for switchover in switchovers.values():
         yield from switchover.consequences
     for decision in sorted(decisions, key=lambda decision: -decision.answer):
-        noticeable = [reason.effect.title for reason in decision.reasons if reason.effect.harm >= Harm.DEGRADED]
+        effects = (reason.effect for reason in decision.reasons)
+        obstacles = [effect.title for effect in effects if answer_for_effect(effect) is not RebootAnswer.GO]
         title = _("Reboot check for {node}: {answer}").format(node=decision.nodes[0], answer=decision.answer.label)
-        while_down = (
-            _("While it is down: {effects}").format(effects=join_sentences(*noticeable[:3])) if noticeable else ""
-        )
         if decision.answer is RebootAnswer.GO and decision.nodes not in checked:
             title = _("Reboot check for {node}: no obstacles so far").format(node=decision.nodes[0])
             later = _(
                 "When it is this node's turn, the application checks that the services respond and would start at boot."
             )
-            yield Consequence(Severity.INFO, title, join_sentences(while_down, later))
+            yield Consequence(Severity.INFO, title, later)
         else:
-            yield Consequence(_SEVERITY[decision.answer], title, while_down)
-    text = _("The maintenance stops if a node cannot be taken down, does not fully recover, or something else fails.")
-    title = _("Each node is taken down only when it is safe and the previous one has recovered and healed")
-    yield Consequence(Severity.INFO, title, text)
+            yield Consequence(_SEVERITY[decision.answer], title, bullet_list(obstacles))
+    if nodes[1:]:
+        text = _(
+            "The maintenance stops if a node cannot be taken down, does not fully recover, or something else fails."
+        )
+        title = _("Each node is taken down only when it is safe and the previous one has recovered and healed")
+        yield Consequence(Severity.INFO, title, text)
     if work.upgrade:
         text = _(
             "New dependencies such as a kernel are installed, and nothing is removed. "
@@ -428,5 +431,5 @@ def _consequences(
             Severity.INFO,
             _("Pending until the maintenance is resumed: {nodes}").format(nodes=summarize_names(nodes[1:])),
         )
-    if facts.records is None:
+    if facts.records is None and nodes[1:]:
         yield Consequence(Severity.INFO, _("Progress is not recorded, because the cluster has neither etcd nor Consul"))

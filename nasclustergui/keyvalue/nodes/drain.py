@@ -101,11 +101,11 @@ def drain_step(drain: DrainMarker, store: StoreKind) -> Step:
     key = drain_key(drain.node)
     return store_write_step(
         store,
-        _("Mark {node} as drained in {store}").format(node=drain.node, store=store.label),
+        _drain_title(drain.node, store),
         Txn.if_unchanged(Put(key, serialize_drain(drain)), mod_revision=0),
         undo=Txn.unconditional(Delete(key)),
         undo_text=_("Undo: undrain the node"),
-    )
+    ).with_undo_title(_undrain_title(drain.node, store))
 
 
 def undrain_step(node: str, current: DrainKeyState, store: StoreKind) -> Step:
@@ -113,11 +113,19 @@ def undrain_step(node: str, current: DrainKeyState, store: StoreKind) -> Step:
     key = drain_key(node)
     return store_write_step(
         store,
-        _("Remove the drain mark of {node} from {store}").format(node=node, store=store.label),
+        _undrain_title(node, store),
         Txn.if_unchanged(Delete(key), current.revision),
         undo=Txn.unconditional(Put(key, current.text)),
         undo_text=_("Undo: drain the node again"),
-    )
+    ).with_undo_title(_drain_title(node, store))
+
+
+def _drain_title(node: str, store: StoreKind) -> str:
+    return _("Mark {node} as drained in {store}").format(node=node, store=store.label)
+
+
+def _undrain_title(node: str, store: StoreKind) -> str:
+    return _("Remove the drain mark of {node} from {store}").format(node=node, store=store.label)
 
 
 def mark_replaced_step(node: str, successor: str, store: StoreKind) -> Step:

@@ -28,13 +28,11 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
             state, node, [(balancer, server) for balancer, server in servers if not server.is_discovered]
         )
     target_state = AdminState.READY if event == LifecycleEvent.UNDRAIN else AdminState.DRAIN
-    title = (
-        _("Send clients to {node} again")
-        if target_state is AdminState.READY
-        else _("Stop sending new clients to {node}")
-    )
+    ready_title = _("Send clients to {node} again").format(node=node)
+    drain_title = _("Stop sending new clients to {node}").format(node=node)
+    title, undo_title = (ready_title, drain_title) if target_state is AdminState.READY else (drain_title, ready_title)
     try:
-        steps = plans.server_steps(state, servers, target_state, title.format(node=node))
+        steps = plans.server_steps(state, servers, target_state, title)
     except InvalidInput as error:
         title = _("The load balancers cannot be updated for {node}").format(node=node)
         return LifecycleSteps(
@@ -44,7 +42,7 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
             )
         )
     return LifecycleSteps(
-        steps,
+        tuple(step.with_undo_title(undo_title) for step in steps),
         (
             *(plans.server_consequences(servers, target_state) if steps else ()),
             *_remaining_duties(state, node, target_state),

@@ -78,9 +78,11 @@ def _noout_setting(osd: Osd) -> str:
 def _noout_step(state: CephState, node: str, osds: Sequence[str], *, enable: bool) -> Step:
     set_flag = commands.ceph(state.profile, "osd", "set-group", "noout", *osds)
     clear_flag = commands.ceph(state.profile, "osd", "unset-group", "noout", *osds)
-    title = _("Set noout for {osds}") if enable else _("Clear noout for {osds}")
+    set_title = _("Set noout for {osds}").format(osds=summarize_names(osds))
+    clear_title = _("Clear noout for {osds}").format(osds=summarize_names(osds))
     step = Step(
-        title=title.format(osds=summarize_names(osds)),
+        title=set_title if enable else clear_title,
+        undo_title=clear_title if enable else set_title,
         node=_admin_node_other_than(state, node),
         command=set_flag if enable else clear_flag,
         driver=DRIVER,

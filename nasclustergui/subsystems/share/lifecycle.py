@@ -66,6 +66,7 @@ def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
         command=_DISABLE,
         driver=DRIVER,
         undo_command=_ENABLE,
+        undo_title=_("Enable {node} in CTDB").format(node=node),
         postconditions=(command_succeeds(has_moved, shell(_HOLDS_NO_ADDRESS), timeout=60.0),),
         undo_postconditions=(_is_enabled(node),),
     )

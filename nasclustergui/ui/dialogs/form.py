@@ -14,6 +14,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.frame import DialogFrame
+from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.layout import LayoutItem
@@ -44,7 +45,7 @@ class ProposalDialog(DialogFrame):
     """A dialog that produces a plan but does not run it. Subclasses implement `make_plan`.
 
     Signals:
-        plan_ready: Carries the Plan. The dialog is hidden but keeps its content.
+        plan_ready: Carries the Plan. The dialog is hidden, and finishes once the user can no longer go back to it.
         discarded: The dialog was closed without a plan.
         refused: Carries the NasError that prevented the plan.
     """
@@ -75,8 +76,7 @@ class ProposalDialog(DialogFrame):
         except NasError as error:
             self.report_planning_error(error)
         else:
-            super().accept()
-            self.plan_ready.emit(plan)
+            submit_plan(self, plan)
 
     def reject(self) -> None:
         super().reject()

@@ -1,4 +1,4 @@
-"""The cards of the plan dialog that explain a plan: its consequences, undo and verification."""
+"""The notes of the plan dialog on a plan's undo and verification."""
 
 from __future__ import annotations
 
@@ -8,38 +8,11 @@ from collections.abc import Iterator
 from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QLayout, QWidget
 
-from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.plan import Consequence, Plan, Risk
-from nasclustergui.ui.widgets.event_list import DISPLAY_STATE_BY_SEVERITY
-from nasclustergui.ui.widgets.parts import Icon, Label, Panel, col, row, state_icon, stretched
+from nasclustergui.core.plan import Plan
+from nasclustergui.ui.widgets.parts import Icon, Label, col, row, stretched
 
 MAX_LISTED_RESULTS = 4
-_CONSEQUENCE_STATES = DISPLAY_STATE_BY_SEVERITY | {Severity.UNKNOWN: "unknown"}
-
-
-def consequences_card(plan: Plan, extra: QWidget) -> Panel:
-    """Build the list of consequences, followed by the `extra` widget."""
-    has_diff = any(step.file_change is not None for step in plan.steps)
-    consequences = plan.consequences or (_consequence_of_risk(plan.risk),)
-    bullets = [_bullet(item, with_text=not (has_diff and item.is_diff_excerpt)) for item in consequences]
-    return Panel(col(Label(_("Consequences"), "heading"), *bullets, extra, gap=8, margins=(14, 10, 14, 12)))
-
-
-def _consequence_of_risk(risk: Risk) -> Consequence:
-    """Return a generic consequence, based on the risk, for a plan that lists none."""
-    return {
-        Risk.SAFE: Consequence(Severity.OK, _("Nothing is interrupted and nothing is lost")),
-        Risk.CAUTION: Consequence(Severity.WARN, _("A service may be interrupted")),
-        Risk.DESTRUCTIVE: Consequence(Severity.CRITICAL, _("Data or redundancy can be lost permanently")),
-    }[risk]
-
-
-def _bullet(consequence: Consequence, with_text: bool) -> QLayout:
-    texts = [Label(allow_line_breaks(consequence.title), "medium", wrap=True)]
-    if consequence.text and with_text:
-        texts.append(Label(allow_line_breaks(consequence.text), "caption", "text_secondary", wrap=True))
-    return icon_row(state_icon(_CONSEQUENCE_STATES[consequence.severity]), *texts)
 
 
 def plan_note_rows(plan: Plan) -> Iterator[QLayout]:
@@ -67,7 +40,7 @@ def _verification_lines(plan: Plan) -> list[str]:
     return lines
 
 
-def icon_row(icon: QWidget, *texts: Label) -> QLayout:
+def icon_row(icon: QWidget, *texts: QWidget) -> QLayout:
     layout = row(icon, stretched(col(*texts, gap=1)), gap=8)
     layout.setAlignment(icon, Qt.AlignmentFlag.AlignTop)
     return layout

@@ -19,6 +19,7 @@ from nasclustergui.core.script import to_script
 from nasclustergui.core.units import format_duration
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.plans import cards
+from nasclustergui.ui.plans.consequences import ConsequencesCard
 from nasclustergui.ui.plans.diff_view import file_change_cards
 from nasclustergui.ui.plans.step_model import RISK_STATE, risk_label
 from nasclustergui.ui.plans.steps import StepList
@@ -59,6 +60,7 @@ class PlanDialog(DialogFrame):
 
     Attributes:
         typed_confirmation: The text to pass to the executor; empty if no confirmation was required.
+        went_back: Whether it was rejected with Back, to return to the plan's form.
         waits_for_lock: Whether the plan has to wait for another administrator's change.
         changes_banner: Lists the differences from the previously confirmed plan; None if there are none.
         confirm_field: The confirmation field; None if nothing has to be typed.
@@ -76,6 +78,8 @@ class PlanDialog(DialogFrame):
         write_file: Callable[[Path, str], None],
         parent: QWidget | None = None,
         changes_since_confirmed: Sequence[str] = (),
+        *,
+        can_go_back: bool = False,
     ) -> None:
         """`changes_since_confirmed` lists the differences that kept a previously confirmed plan from running."""
         risk_badge = Badge(RISK_STATE[plan.risk], risk_label(plan.risk))
@@ -98,6 +102,8 @@ class PlanDialog(DialogFrame):
         self._required_confirmation = required_confirmation(plan, profile)
         self.confirm_field: QLineEdit | None = None
         self.changes_banner: Banner | None = None
+        self.went_back = False
+        self.back_button = button(_("Back"), icon="arrow-left", on_click=self._go_back)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.run_button = button(plan.title, _BUTTON_KINDS[plan.risk], plan.icon, on_click=self._run)
         self._status_label: Label = Label("", "caption", "text_secondary", wrap=True)
@@ -122,7 +128,10 @@ class PlanDialog(DialogFrame):
         above = [self.changes_banner] if self.changes_banner is not None else []
         middle = self._build_body()
         below = [self._confirm_card()] if self._required_confirmation else []
-        buttons = (self.cancel_button, self.run_button)
+        buttons = [self.cancel_button, self.run_button]
+        if can_go_back:
+            buttons.insert(0, self.back_button)
+            QShortcut(QKeySequence(Qt.Modifier.ALT | Qt.Key.Key_Left), self).activated.connect(self._go_back)
         footer = row(
             Icon("list-checks", "text_muted"), stretched(self._status_label), *buttons, gap=8, margins=(24, 12, 24, 12)
         )
@@ -147,7 +156,7 @@ class PlanDialog(DialogFrame):
                 "Your change can be queued; each step checks the cluster again before it runs."
             )
             self.lock_banner.set_message(DisplayState.WAITING, status.holder.description, text)
-        is_missing = status.state is LockState.UNAVAILABLE
+        is_missing = status.is_out_of_order
         notices_change = (self.waits_for_lock, is_missing) != (
             self.lock_banner.isVisible(),
             self._no_lock_notice.isVisible(),
@@ -177,7 +186,8 @@ class PlanDialog(DialogFrame):
 
     def _build_body(self) -> QLayout:
         """Put the consequences above the steps of a short plan, and to the left of those of a long one."""
-        consequences = cards.consequences_card(self.plan, self._no_lock_notice)
+        consequences = self.consequences = ConsequencesCard(self.plan, self._no_lock_notice)
+        consequences.unfolded.connect(self._refit)
         notes = col(*cards.plan_note_rows(self._full_plan), gap=10, margins=(15, 0, 14, 0))
         diffs = list(file_change_cards(self._full_plan.steps))
         if self._is_short_plan:
@@ -293,6 +303,10 @@ class PlanDialog(DialogFrame):
     def _on_ctrl_return(self) -> None:
         if self.plan.risk is not Risk.DESTRUCTIVE:
             self._run()
+
+    def _go_back(self) -> None:
+        self.went_back = True
+        self.reject()
 
     def _run(self) -> None:
         if not self._blocking_reason():

@@ -8,9 +8,10 @@ from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLayout, QWidget
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.form import FormDialog
+from nasclustergui.ui.plans.consequences import detail_widgets
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Label,
@@ -42,7 +43,7 @@ class PlanForm(FormDialog):
     def refresh(self) -> None:
         """Validate the form and show the consequences of the resulting plan."""
         super().refresh()
-        consequences = self.plan.consequences if self.plan else ()
+        consequences = sort_by_severity(self.plan.consequences) if self.plan else ()
         clear_layout(self._consequences_layout)
         self.consequences_panel.setVisible(bool(consequences))
         for consequence in consequences:
@@ -51,9 +52,7 @@ class PlanForm(FormDialog):
 
 def message_row(severity: Severity, title: str, text: str, style: str = "strong") -> QWidget:
     """Build a row with a severity icon, a title and an optional explanation."""
-    texts = [Label(title, style, wrap=True)]
-    if text:
-        texts.append(Label(text, "caption", "text_secondary", wrap=True))
+    texts = (Label(title, style, wrap=True), *detail_widgets(text))
     return as_widget(row(col(state_icon(severity.name.lower()), FLEXIBLE_SPACE), stretched(col(*texts, gap=2)), gap=10))
 
 

@@ -13,10 +13,11 @@ from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.command import Command
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan, Risk, Step
+from nasclustergui.execution.guard import NullLockGuard
 from nasclustergui.ui.jobs.dock import job_rows
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.widgets.status_bar import StatusBar
-from nasclustergui.window.polling_status import ClusterLockWatcher
+from nasclustergui.window.polling_status import ClusterLockWatcher, describe_lock
 from tests.support import cluster_scenes
 
 HOLDER = LockHolder(
@@ -46,6 +47,18 @@ def make_dialog(qtbot: QtBot, **more: bool) -> PlanDialog:
     qtbot.addWidget(made)
     made.show()
     return made
+
+
+def test_only_a_configured_lock_is_missed(dialog: PlanDialog) -> None:
+    dialog.set_lock_status(MISSING)
+    assert dialog._no_lock_notice.isVisible()
+    guard = NullLockGuard("The cluster has no store.", is_configured=False)
+    dialog.set_lock_status(guard.lock_status)
+    assert not dialog._no_lock_notice.isVisible()
+    assert describe_lock(guard.lock_status) == ("", "", "")
+    job = Job("Stop volume data")
+    guard.acquire(dialog.plan, job, wait=0.0)
+    assert not job.notices
 
 
 def test_plan_waits_while_the_lock_is_taken(dialog: PlanDialog, qtbot: QtBot) -> None:

@@ -33,6 +33,12 @@ SET = step(
 )
 
 
+def test_undo_title_survives_the_audit_log_in_both_directions() -> None:
+    undo = from_json(undo_plan_json(plan(SET.with_undo_title("cache: 2 → 1"))))
+    redo = from_json(undo_plan_json(undo))
+    assert (undo.steps[0].title, redo.steps[0].title) == ("cache: 2 → 1", "cache: 1 → 2")
+
+
 def test_undo_reverses_steps_and_rates_deletion_as_destructive() -> None:
     reverse = undo_plan(plan(CREATE, START))
     assert reverse is not None

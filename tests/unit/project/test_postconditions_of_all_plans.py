@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import pkgutil
+import re
 import sys
 from functools import cache
 from importlib import import_module
@@ -15,6 +16,7 @@ import tests.plans
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_json import plan_data
 from nasclustergui.core.postcondition import COMMAND_VERIFIER, TASK_WAITER_VERIFIER
+from nasclustergui.core.undo import undo_plan
 from tests.support.source import PACKAGE, trees
 
 AREAS = sorted(module.name for module in pkgutil.iter_modules(tests.plans.__path__))
@@ -60,6 +62,19 @@ def run_examples(area: str) -> tuple[list[Plan], set[tuple[str, str]]]:
     finally:
         sys.setprofile(None)
     return plans, called
+
+
+@pytest.mark.parametrize("area", AREAS)
+def test_cleanup_steps_say_what_they_do(area):
+    steps = [step for plan in run_examples(area)[0] for step in plan.steps]
+    assert [step.title for step in steps if step.is_cleanup and step.title.startswith("Undo: ")] == []
+
+
+@pytest.mark.parametrize("area", AREAS)
+def test_undo_of_a_change_between_two_values_names_its_own_direction(area):
+    undo_plans = filter(None, map(undo_plan, run_examples(area)[0]))
+    titles = [step.title for plan in undo_plans for step in plan.steps]
+    assert [title for title in titles if re.fullmatch(r"Undo: .*(→|from \d+ to \d+).*", title)] == []
 
 
 @pytest.mark.parametrize("area", AREAS)

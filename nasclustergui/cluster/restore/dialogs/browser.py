@@ -30,6 +30,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import DialogFrame
+from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -179,8 +180,8 @@ class RestoreBrowser(DialogFrame):
         self._update_footer()
 
     def _on_planned(self, plan: Plan) -> None:
-        self.accept()
-        self.plan_ready.emit(plan)
+        self._update_footer()
+        submit_plan(self, plan)
 
     def _on_planning_failed(self, error: NasError) -> None:
         self._update_footer()

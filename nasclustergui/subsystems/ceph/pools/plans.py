@@ -362,6 +362,7 @@ def _allow_deletion_step(state: CephState) -> Step:
     """Override the option only in the leading monitor's memory, so that the cluster's configuration stays as it is."""
     leader = next((monitor.name for monitor in state.monitors if monitor.is_leader), "*")
     config = ("tell", f"mon.{leader}", "config")
-    return ceph_step(
+    step = ceph_step(
         state, _("Allow pool deletion"), (*config, "set", _ALLOW_DELETE, "true"), undo=(*config, "unset", _ALLOW_DELETE)
     )
+    return step.with_undo_title(_("Stop allowing pool deletion"))

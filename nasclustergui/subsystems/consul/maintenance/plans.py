@@ -84,11 +84,13 @@ def maintenance_step(node: ConsulNode, instance_id: str = "", *, enable: bool, r
     end = ApiWriteRequest(path, {"enable": "false"}, agent=agent)
     is_on = _has_mode(node, instance_id, enabled=True)
     is_off = _has_mode(node, instance_id, enabled=False)
+    start_title = _("Start maintenance mode for {target}").format(target=target)
+    end_title = _("End maintenance mode for {target}").format(target=target)
     if not enable:
-        title = _("End maintenance mode for {target}").format(target=target)
-        return planning.api_step(title, end, undo=start).with_postconditions(is_off, after_undo=[is_on])
-    title = _("Start maintenance mode for {target}").format(target=target)
-    return planning.api_step(title, start, risk=Risk.CAUTION, undo=end).with_postconditions(is_on, after_undo=[is_off])
+        step = planning.api_step(end_title, end, undo=start).with_undo_title(start_title)
+        return step.with_postconditions(is_off, after_undo=[is_on])
+    step = planning.api_step(start_title, start, risk=Risk.CAUTION, undo=end).with_undo_title(end_title)
+    return step.with_postconditions(is_on, after_undo=[is_off])
 
 
 def _has_mode(node: ConsulNode, instance_id: str, *, enabled: bool) -> Postcondition:

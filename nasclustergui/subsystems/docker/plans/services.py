@@ -114,9 +114,9 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
     if old_spec.replicas == replicas:
         text = ngettext("{name} already has {n} replica.", "{name} already has {n} replicas.", replicas)
         raise AlreadyInEffect(text.format(name=name, n=format_count(replicas)))
-    title = _("Scale {name} from {old} to {new}").format(
-        name=name, old=format_count(old_spec.replicas), new=format_count(replicas)
-    )
+    template = _("Scale {name} from {old} to {new}")
+    title = template.format(name=name, old=format_count(old_spec.replicas), new=format_count(replicas))
+    undo_title = template.format(name=name, old=format_count(replicas), new=format_count(old_spec.replicas))
     command, undo = (docker("service", "scale", "--detach", f"{name}={n}") for n in (replicas, old_spec.replicas))
     scaled = old_spec.with_setting("replicas", str(replicas))
     task_consequences = _change_consequences(state, service, scaled)
@@ -126,7 +126,7 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
         title,
         cluster,
         locked_resource=("service", name),
-        steps=[_with_settings_verified(scale, service, scaled)],
+        steps=[_with_settings_verified(scale.with_undo_title(undo_title), service, scaled)],
         consequences=all_consequences,
     )
 

@@ -429,11 +429,13 @@ def _rescheduling_consequences(state: DockerState, target: SwarmNode) -> Iterato
 
 
 def _availability_step(node: str, target: SwarmNode, availability: Availability) -> Step:
-    title = {
+    titles: dict[str, str] = {
         Availability.ACTIVE: _("Activate {node}"),
         Availability.PAUSE: _("Pause {node}"),
         Availability.DRAIN: _("Drain {node}"),
-    }[availability].format(node=target.name)
+    }
+    title = titles[availability].format(node=target.name)
+    undo_title = titles.get(target.availability, "").format(node=target.name)
     command, undo_command = (
         docker("node", "update", "--availability", item, target.id)
         for item in (availability.value, target.availability)
@@ -454,7 +456,7 @@ def _availability_step(node: str, target: SwarmNode, availability: Availability)
     else:
         change = docker_step(title, node, command, undo=undo_command)
     undo_condition = postconditions.member_has_availability(target, target.availability)
-    return change.with_postconditions(
+    return change.with_undo_title(undo_title).with_postconditions(
         postconditions.member_has_availability(target, availability.value), after_undo=[undo_condition]
     )
 

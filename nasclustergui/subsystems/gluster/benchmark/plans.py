@@ -44,7 +44,7 @@ def plan_benchmark(
         last_test, background_task=WaitFor.BENCHMARK_RESULTS, driver_args={**last_test.driver_args, **result_args}
     )
     last_test = last_test.with_postconditions(verified_by_task_waiter(_("The results are saved on this workstation")))
-    cleanup = [replace(step, title=_("Remove the test program"), driver_args={}) for step in cleanup_steps(preparation)]
+    cleanup = [replace(step, driver_args={}) for step in cleanup_steps(preparation)]
     fio_seconds = (len(clients) + len(bricks)) * len(Workload) * (settings.workload_seconds + 1)
     return Plan(
         title=_("Benchmark volume {volume}").format(volume=volume.name),
@@ -73,6 +73,7 @@ def _copy_program_step(node: str) -> Step:
         command=commands.install(),
         driver="nodes",
         undo_command=commands.remove(),
+        undo_title=_("Remove the test program"),
         driver_args=SHOW_STDIN,
         postconditions=(command_succeeds(_("The test program is on the node"), commands.CHECK_INSTALLED),),
         undo_postconditions=(command_succeeds(_("The test program is removed"), commands.CHECK_REMOVED),),

@@ -234,7 +234,7 @@ def _option_step(
         undo = set_option_command(scope, name, previous)
     unchanged = OptionUnchanged(scope, name, old=previous or "", was_set=previous is not None)
     preconditions: Preconditions = [unchanged] if change.volume is None else [same_volume(change.volume), unchanged]
-    title = _step_title(options.get(name) or VolumeOption(name), previous, value)
+    title, undo_title = _step_titles(options.get(name) or VolumeOption(name), previous, value)
     risk = Risk.worst(*(warning.risk for warning in warnings))
     prompt = next((warning.prompt for warning in warnings), "")
     background_task = WaitFor.OPTION_APPLIED  # reads the option back after the command
@@ -250,21 +250,25 @@ def _option_step(
         background_task=background_task,
         auto_confirmed_prompt=prompt,
     )
-    step = with_preconditions(step, before_undo=preconditions)
+    step = with_preconditions(step.with_undo_title(undo_title), before_undo=preconditions)
     return step.with_postconditions(
         option_is(scope, name, value), after_undo=[option_is(scope, name, previous)] if undo else []
     )
 
 
-def _step_title(option: VolumeOption, previous: str | None, value: str | None) -> str:
-    """Return a title such as "performance.cache-size: 32MB (default) → 64MB"."""
+def _step_titles(option: VolumeOption, previous: str | None, value: str | None) -> tuple[str, str]:
+    """Return a title such as "performance.cache-size: 32MB (default) → 64MB", and that of the undo."""
 
     def default_text(known: str | None) -> str:
         return _("{value} (default)").format(value=known) if known else _("default")
 
     before = previous if previous is not None else default_text(option.value)
     after = value if value is not None else default_text(option.default)
-    return _("{option}: {before} → {after}").format(option=option.name, before=before, after=after)
+    title = _("{option}: {before} → {after}")
+    return (
+        title.format(option=option.name, before=before, after=after),
+        title.format(option=option.name, before=after, after=before),
+    )
 
 
 def _plan_title(scope: str, pending: OptionValues) -> str:

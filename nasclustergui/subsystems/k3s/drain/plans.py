@@ -109,6 +109,7 @@ def require_node(state: K3sState, key: str) -> KubeNode:
 def cordon_step(state: K3sState, node: KubeNode, *, cordoned: bool) -> Step:
     return Step(
         title=(_("Cordon {node}") if cordoned else _("Uncordon {node}")).format(node=node.display_name),
+        undo_title=(_("Uncordon {node}") if cordoned else _("Cordon {node}")).format(node=node.display_name),
         node=state.queried_server,
         command=kubectl_object_command(node.ref, "cordon" if cordoned else "uncordon"),
         driver=DRIVER,

@@ -71,6 +71,8 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
         consequence = replace(consequence, text=join_sentences(silence.reason, disk_note))
     before = next((item for item in state.silences if item.id == silence.id), None)
     step = store_setting_step(state, title, key=f"silences/{silence.id}", value=silence, cluster=cluster, before=before)
+    if before is None:
+        step = step.with_undo_title(_("End silence: {reason}").format(reason=silence.reason))
     steps = (
         step,
         *add_silence_steps(silence, nodes_running(state, ALERTMANAGER), before),
@@ -131,6 +133,7 @@ def add_silence_steps(
                 add,
                 driver="nodes",
                 undo_command=shell(_EXPIRE_SCRIPT, mark),
+                undo_title=_("End the silence in Alertmanager"),
             )
             conditions = [postconditions.silence_is_present(silence.id, count)]
             if commands.saves_silences_promptly(node_state):

@@ -35,7 +35,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
-from nasclustergui.core.recipe import with_steps_of_chained_plans
+from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.keyvalue.nodes.drain import DrainKeyState
 from nasclustergui.keyvalue.nodes.model import DrainMarker
 from nasclustergui.remote.ssh.link import LinkState
@@ -64,8 +64,8 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
         drain,
         "Drain node2",
         "Reboot node2",
-        "Undo: Drain node2",
-        f"Undo: {drain}",
+        "Activate node2",
+        "Remove the drain mark of node2 from etcd",
         "Remove the maintenance record of node2 from etcd",
     ]
     begun = {step.undo_command for step in plan.steps if step.undo_text == "Reverted when this node's maintenance ends"}
@@ -89,8 +89,9 @@ def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
 def test_plan_shows_the_current_reboot_decisions() -> None:
     bad = replace(FACTS, state=cluster(gluster=state(volume(nodes=(1, 1, 2))), etcd=voters(True, True, True)))
     reported = plan_maintenance(replace(bad, live_check_effects={"node3": ()}), ["node1", "node3"], REBOOT).consequences
-    assert [(line.severity, line.title) for line in reported[:3]] == [
+    assert [(line.severity, line.title) for line in reported[:4]] == [
         (Severity.UNKNOWN, "Taking a node down now would stop a service"),
+        (Severity.INFO, "Clients that are connected to the node itself can be interrupted"),
         (Severity.WARN, "Reboot check for node1: NO"), (Severity.OK, "Reboot check for node3: GO"),
     ]  # fmt: skip
 
@@ -102,10 +103,10 @@ def test_end_of_an_obstacle_brings_no_new_warning(monkeypatch: pytest.MonkeyPatc
         SubsystemEffect("share", FailureEffect(Harm.UNKNOWN, "CTDB is in recovery", temporary=True)),
     ]
     monkeypatch.setattr(client_impact, "failure_effects", lambda *_arguments: effects)
-    obstacle, warning = client_impact.client_consequences(STATE, ["node1"])
+    obstacle, warning, note = client_impact.client_consequences(STATE, ["node1"])
     assert (obstacle.severity, warning.severity) == (Severity.UNKNOWN, Severity.WARN)
     effects.pop()
-    assert list(client_impact.client_consequences(STATE, ["node1"])) == [warning]
+    assert list(client_impact.client_consequences(STATE, ["node1"])) == [warning, note]
 
 
 @pytest.mark.parametrize("work", [REBOOT, MaintenanceWork(upgrade=True)])
@@ -114,7 +115,21 @@ def test_plan_begins_with_the_effect_on_clients(work: MaintenanceWork) -> None:
     first = plan_maintenance(replace(FACTS, state=fresh), ["node3"], work).consequences[0]
     assert (first.severity, first.title) == (Severity.OK, "Volumes and services stay available to clients")
     assert "would remain readable and writable" in first.text
-    assert "SMB or NFS" in first.text
+
+
+def test_every_effect_that_clients_notice_is_an_item_of_a_list(monkeypatch: pytest.MonkeyPatch) -> None:
+    effects = [SubsystemEffect("docker", FailureEffect(Harm.DEGRADED, f"Container {n} would stop")) for n in range(9)]
+    monkeypatch.setattr(client_impact, "failure_effects", lambda *_arguments: effects)
+    warning = next(client_impact.client_consequences(STATE, ["node1", "node2"]))
+    assert warning.text.splitlines() == [f"• Container {n} would stop." for n in range(9)]
+
+
+def test_one_node_is_confirmed_by_its_name_and_a_chain_by_the_clusters() -> None:
+    assert plan_maintenance(FACTS, ["node2"], REBOOT).confirmation_name == "node2"
+    assert plan_maintenance(FACTS, ["node2", "node3"], REBOOT, pause_after_first=True).confirmation_name == "node2"
+    chain = plan_maintenance(FACTS, ["node2", "node3"], REBOOT)
+    assert chain.follow_up_recipe is not None
+    assert (chain.confirmation_name, build_plan(chain.follow_up_recipe).confirmation_name) == ("", "")
 
 
 def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
@@ -123,7 +138,7 @@ def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
     reported = plan_maintenance(
         replace(FACTS, state=fresh, live_check_effects={"node2": (disabled,)}), ["node2", "node3"], REBOOT
     ).consequences
-    assert [(line.severity, line.title) for line in reported[1:3]] == [
+    assert [(line.severity, line.title) for line in reported[2:4]] == [
         (Severity.WARN, "Reboot check for node2: NO"),
         (Severity.INFO, "Reboot check for node3: no obstacles so far"),
     ]

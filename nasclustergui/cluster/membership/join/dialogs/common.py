@@ -30,6 +30,7 @@ from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.subsystems.etcd.registration import heartbeat_user
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import DialogFrame
+from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.jobs.runner import JobRunner, is_finished
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR, DisplayState
@@ -219,8 +220,8 @@ class JoinPlanningDialog(InspectionDialog):
 
     def _on_planned(self, plan: Plan) -> None:
         self._is_planning = False
-        super().accept()
-        self.plan_ready.emit(plan)
+        self._refresh()
+        submit_plan(self, plan)
 
     def _on_planning_failed(self, error: Exception) -> None:
         self._is_planning = False
