@@ -102,6 +102,8 @@ def print_error(error: NasError) -> None:
     print_stderr(str(error))
     if error.hint:
         print_stderr(f"  {error.hint}")
+    if error.missing_packages is not None:
+        print_stderr("  " + _("To install: {command}").format(command=error.missing_packages.command_line))
     if error.details != str(error):
         for line in mask_secret_patterns(error.details).splitlines():
             print_stderr(f"  | {line}")

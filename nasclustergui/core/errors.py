@@ -6,21 +6,31 @@ exit status, stderr). Exceptions from libraries are translated once, in the I/O 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Self
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.text import elide_scripts
 
 
 class NasError(Exception):
-    """The base class of expected errors, with a message, a `hint` on what to do and technical `details`."""
+    """The base class of expected errors, with a message, a `hint` on what to do and technical `details`.
+
+    If it has `missing_packages`, the window and the command line offer to install them.
+    """
+
+    missing_packages: MissingPackages | None = None
 
     def __init__(self, message: str, *, hint: str = "", details: str = "") -> None:
         super().__init__(message)
         self.hint = hint
         self.details = details
+
+    def with_missing_packages(self, *packages: str, nodes: Iterable[str] = ()) -> Self:
+        self.missing_packages = MissingPackages.named(*packages, nodes=nodes)
+        return self
 
     @property
     def message_with_hint(self) -> str:

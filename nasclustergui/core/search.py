@@ -41,6 +41,7 @@ class SearchItem(NamedTuple):
         destructive: Whether the action removes something. It is then listed after equally good matches.
         row_action_id: The declared action to start in the view that `action_id` shows; see `actions.action_items`.
         row_key: The row that this action is for; empty to ask the user.
+        description: A sentence that is shown below the title, unless there is an `unavailable_reason`.
     """
 
     title: str
@@ -54,6 +55,7 @@ class SearchItem(NamedTuple):
     destructive: bool = False
     row_action_id: str = ""
     row_key: str = ""
+    description: str = ""
 
     @property
     def key(self) -> str:

@@ -260,6 +260,8 @@ class ClusterOpener(QObject):
         self._host_keys.rebuild_requested.connect(lambda node: workspace.run_action(f"node.rebuild:{node}"))
         workspace.nodes_page.add_requested.connect(self._add_node)
         workspace.discovery_flow.profile_update_requested.connect(self.extend_profile)
+        workspace.setup_guide.action_deferred.connect(partial(self._defer_action, profile.name))
+        workspace.setup_guide.item_chosen.connect(self.search.open_item)
         workspace.share_flow.action_deferred.connect(partial(self._defer_action, profile.name))
         workspace.controller.plan_ended.connect(self._on_plan_ended)
         self._host_keys.start()
@@ -433,7 +435,7 @@ class ClusterOpener(QObject):
         from nasclustergui.window.services_dialog import ServicesDialog
 
         if self.workspace is not None:
-            ServicesDialog(self.main_window).open()
+            ServicesDialog(self.main_window, self.workspace.controller.state).open()
 
     def extend_profile(self) -> None:
         """Open the current profile's form and discover what can be added to it."""

@@ -7,6 +7,7 @@ from functools import cached_property, partial
 
 from PySide6.QtCore import QObject, QTimer, Signal
 
+from nasclustergui.cluster.add_service.search import page_keywords
 from nasclustergui.cluster.search.index import SearchIndex, SearchResults
 from nasclustergui.cluster.search.sources import index_source, remote_sources, sources_from_state
 from nasclustergui.core.bugs import as_nas_error
@@ -187,15 +188,17 @@ class SearchController(QObject):
 
     def _window_items(self) -> Iterator[SearchItem]:
         """Yield the pages that the cluster has, followed by the other commands of the menu bar."""
+        workspace = self._current_workspace()
         for name, command in sorted(self._commands.items(), key=lambda pair: not pair[1].page_id):
             if not command.page_id or command.page_id in self._window.pages:
+                more_keywords = page_keywords(command.page_id, workspace.controller.state) if workspace else ""
                 yield SearchItem(
                     title=command.title,
                     action_id=name,
                     kind=SearchKind.PAGE if command.page_id else SearchKind.ACTION,
                     icon=command.icon or "chevron-right",
                     category=native_shortcut_text(command.shortcuts[0]) if command.shortcuts else "",
-                    keywords=f"{command.english_title} {command.keywords}",
+                    keywords=f"{command.english_title} {command.keywords} {more_keywords}",
                     unavailable_reason=command.unavailable_reason(self._window),
                 )
 
@@ -251,6 +254,9 @@ class SearchController(QObject):
     def _run(self, item: SearchItem) -> None:
         if item.kind is not SearchKind.SETTING and not item.destructive:
             self._recent = list(dict.fromkeys([item.key, *self._recent]))[:MAX_RECENT]
+        self.open_item(item)
+
+    def open_item(self, item: SearchItem) -> None:
         if item.action_id in self._commands:
             self._commands[item.action_id].run()
         elif not item.row_action_id:

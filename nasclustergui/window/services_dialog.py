@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import partial
 
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.add_service.flow import INSTALL_ACTION, SMB_SETUP_ACTION
-from nasclustergui.cluster.add_service.services import INSTALLERS
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.cluster.add_service.flow import INSTALL_ACTION
+from nasclustergui.cluster.add_service.offers import ServiceOffer, missing_offers, missing_prerequisites
+from nasclustergui.cluster.add_service.search import START_SETUP_ACTION
 from nasclustergui.core.i18n import _
-from nasclustergui.registry import RegistryEntry, subsystem_entries
+from nasclustergui.registry import MORE, subsystem_entries
+from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Icon, Label, as_widget, button, col, row, stretched
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
@@ -23,78 +25,72 @@ class ServicesDialog(DialogFrame):
 
     Attributes:
         page_buttons: The buttons that show the page of a service that was not found on any node, by page ID.
-        install_buttons: The buttons that install a missing service, by page ID.
+        setup_buttons: The buttons that lead to a setup, by the ID of the offer.
     """
 
-    def __init__(self, window: MainWindow) -> None:
-        profile = window.profile
-        assert profile is not None
-        missing = window.missing_services()
-        subtitle = _("These services are not in use yet.") if missing else _("All supported services are in use.")
-        super().__init__(_("Add service"), subtitle, profile, size=QSize(640, 580), parent=window)
+    def __init__(self, window: MainWindow, state: ClusterState) -> None:
+        subtitle = _("Nothing is changed until you confirm a plan.")
+        super().__init__(_("Add service"), subtitle, state.profile, size=QSize(720, 620), parent=window)
         self._window = window
+        self._state = state
         self.page_buttons: dict[str, Button] = {}
-        self.install_buttons: dict[str, Button] = {}
-        errors = {entry.id: subsystem.not_configured_error(profile) for entry, subsystem in subsystem_entries()}
-        lines = [self._service_row(entry, errors[entry.id]) for entry in missing]
+        self.setup_buttons: dict[str, Button] = {}
         self.install_button = button(
-            _("Install a service…"), icon="plus", small=True, on_click=partial(self._install, "")
+            _("Install a service…"), icon="plus", small=True, on_click=partial(self._run, f"{INSTALL_ACTION}:")
         )
         more = Label(_("Add keepalived, or extend a service to more nodes."), "caption", "text_secondary", wrap=True)
-        lines.append(as_widget(row(stretched(more), self.install_button, gap=10)))
-        self.grafana_button = button(_("Set up Grafana…"), icon="plus", small=True, on_click=self.accept)
-        self.grafana_button.clicked.connect(lambda: window.action_requested.emit("grafana.setup"))
-        about = _("Dashboards of the whole cluster, with Prometheus and Loki as data sources.")
-        lines.append(
-            as_widget(row(stretched(Label(about, "caption", "text_secondary", wrap=True)), self.grafana_button, gap=10))
+        lines = (
+            *map(self._offer_row, missing_offers(state)),
+            *self._third_party_rows(),
+            as_widget(row(stretched(more), self.install_button, gap=10)),
         )
-        self.s3_button = button(_("Set up S3…"), icon="plus", small=True, on_click=self.accept)
-        self.s3_button.clicked.connect(lambda: window.action_requested.emit("s3.setup"))
-        if profile.ceph.nodes:
-            about = _("Object gateways serve Ceph's storage over HTTPS, behind a virtual IP.")
-            description = Label(about, "caption", "text_secondary", wrap=True)
-            lines.append(as_widget(row(stretched(description), self.s3_button, gap=10)))
-        self.edit_button = button(_("Open cluster settings…"), "primary", on_click=self.accept)
+        self.edit_button = button(_("Open cluster settings…"), on_click=self.accept)
         self.edit_button.clicked.connect(window.edit_cluster_requested)
         self.discover_button = button(_("Discover services…"), icon="search", on_click=self.accept)
         self.discover_button.clicked.connect(window.discovery_requested)
         close = button(_("Close"), on_click=self.reject)
         service_list = FormScrollArea(as_widget(col(*lines, FLEXIBLE_SPACE, gap=12, margins=(24, 16, 24, 20))))
-        footer = row(self.discover_button, FLEXIBLE_SPACE, close, self.edit_button, margins=(24, 12, 24, 12))
+        footer = row(self.discover_button, self.edit_button, FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12))
         self.set_body_and_footer(col(service_list), footer)
         self.finished.connect(self.deleteLater)
 
-    def _service_row(self, entry: RegistryEntry, absence: InvalidInput | None) -> QWidget:
-        """Build a service's line. `absence` says what the profile lacks for it; None if it was only not found."""
-        service = next((key for key, item in INSTALLERS.items() if item.subsystem == entry.subsystem_id), "")
-        if absence is None:
-            text = _("Not found on any node. Its page appears as soon as it is installed on one.")
-        elif service:
-            text = _("Install it, or add an existing installation in the cluster settings.")
-        else:
-            text = absence.message_with_hint
-        hint = Label(text, "caption", "text_secondary", wrap=True)
-        layout = row(
-            Icon(entry.icon, "text_secondary", 16), stretched(col(Label(entry.title, "strong"), hint, gap=2)), gap=10
-        )
-        if absence is None:
-            show = button(_("Show page"), small=True, on_click=partial(self._show_page, entry.id))
-            self.page_buttons[entry.id] = show
-            layout.addWidget(show)
-        if service:
-            install = button(_("Install…"), small=True, on_click=partial(self._install, service))
-            self.install_buttons[entry.id] = install
-            layout.addWidget(install)
-        elif entry.subsystem_id == "share":
-            set_up = button(_("Set up…"), small=True, on_click=self.accept)
-            set_up.clicked.connect(lambda: self._window.action_requested.emit(SMB_SETUP_ACTION))
-            self.install_buttons[entry.id] = set_up
-            layout.addWidget(set_up)
-        return as_widget(layout)
+    def _offer_row(self, offer: ServiceOffer) -> QWidget:
+        texts = [_(offer.purpose)]
+        if prerequisites := missing_prerequisites(offer, self._state):
+            names = ", ".join(_(prerequisite.title) for prerequisite in prerequisites)
+            texts.append(_("Needs first: {services}").format(services=names))
+        set_up = button(_("Set up…"), small=True, on_click=partial(self._run, f"{START_SETUP_ACTION}:{offer.id}"))
+        set_up.setAccessibleDescription(_(offer.title))
+        self.setup_buttons[offer.id] = set_up
+        return self._service_row(offer.icon, _(offer.title), texts, [*self._page_button(offer.page_id), set_up])
 
-    def _install(self, service: str) -> None:
+    def _third_party_rows(self) -> Iterator[QWidget]:
+        """Yield the missing subsystems from outside the package, which say what the profile lacks for them."""
+        missing = self._window.missing_services()
+        for entry, subsystem in subsystem_entries():
+            if entry in MORE and entry in missing:
+                absence = subsystem.not_configured_error(self._state.profile)
+                not_found = _("Not found on any node. Its page appears as soon as it is installed on one.")
+                text = absence.message_with_hint if absence is not None else not_found
+                yield self._service_row(entry.icon, entry.title, [text], self._page_button(entry.id))
+
+    def _page_button(self, page_id: str) -> list[Button]:
+        """Return the button that shows a page which the sidebar leaves out, if this is one."""
+        is_hidden = any(entry.id == page_id for entry in self._window.missing_services())
+        if not is_hidden or page_id not in self._window.pages:
+            return []
+        self.page_buttons[page_id] = button(_("Show page"), small=True, on_click=partial(self._show_page, page_id))
+        return [self.page_buttons[page_id]]
+
+    @staticmethod
+    def _service_row(icon: str, title: str, texts: list[str], buttons: list[Button]) -> QWidget:
+        captions = (Label(text, "caption", "text_secondary", wrap=True) for text in texts)
+        description = col(Label(title, "strong"), *captions, gap=2)
+        return as_widget(row(Icon(icon, "text_secondary", 16), stretched(description), *buttons, gap=10))
+
+    def _run(self, action: str) -> None:
         self.accept()
-        self._window.action_requested.emit(f"{INSTALL_ACTION}:{service}")
+        self._window.action_requested.emit(action)
 
     def _show_page(self, page_id: str) -> None:
         self.accept()

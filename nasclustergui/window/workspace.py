@@ -10,6 +10,7 @@ from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtWidgets import QDialog
 
 from nasclustergui.cluster.add_service.flow import AddServiceFlow
+from nasclustergui.cluster.add_service.guide import SetupGuideFlow
 from nasclustergui.cluster.add_service.share_flow import ShareVolumeFlow
 from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION
 from nasclustergui.cluster.alerts.history import EventHistory
@@ -29,6 +30,7 @@ from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
 from nasclustergui.cluster.nodes.page import NodesPage
 from nasclustergui.cluster.objects import build_object_graph
 from nasclustergui.cluster.overview.page import OverviewPage
+from nasclustergui.cluster.packages.flow import InstallPackagesFlow
 from nasclustergui.cluster.power.flow import PowerFlow
 from nasclustergui.cluster.probes.availability_log import AvailabilityLog
 from nasclustergui.cluster.probes.health import PROBLEM_KEY_PREFIX
@@ -41,7 +43,7 @@ from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState
-from nasclustergui.core.errors import LockHeld
+from nasclustergui.core.errors import LockHeld, NasError
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job, JobState
@@ -140,7 +142,9 @@ class Workspace(QObject):
         self.backup_flow = BackupFlow(session, jobs, window)
         self.backup_flow.reminder_changed.connect(self.overview.show_backup_reminder)
         self.share_flow = ShareVolumeFlow(session, jobs, window)
+        self.setup_guide = SetupGuideFlow(self.controller.state, window)
         own_flows = (
+            self.setup_guide,
             NodeFlow(session, jobs, window),
             RebuildFlow(session, jobs, window),
             FileRestoreFlow(session, jobs, window),
@@ -151,6 +155,7 @@ class Workspace(QObject):
             S3SetupFlow(session, jobs, window),
             CopyKeysFlow(session, jobs, window),
             AddServiceFlow(session, jobs, window),
+            InstallPackagesFlow(session, jobs, window),
             self.share_flow,
             self.discovery_flow,
             self.backup_flow,
@@ -552,6 +557,8 @@ class Workspace(QObject):
             )
         elif error is not None:
             remedy = next(filter(None, (subsystem.error_action(error) for subsystem in subsystems())), None)
+            if isinstance(error, NasError) and error.missing_packages is not None:
+                remedy = error.missing_packages.action
             if remedy is not None:
                 self.main_window.toasts.show(
                     DisplayState.CRITICAL, str(error), self._toast_link(remedy.label, remedy.command)

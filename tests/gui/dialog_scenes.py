@@ -13,6 +13,8 @@ from unittest.mock import Mock
 from PySide6.QtWidgets import QDialog, QWidget
 
 from nasclustergui.cluster.add_service.dialog import InstallServiceDialog
+from nasclustergui.cluster.add_service.offers import OFFERS_BY_ID
+from nasclustergui.cluster.add_service.prerequisites_dialog import PrerequisitesDialog
 from nasclustergui.cluster.addresses.dialogs import ChangeAddressDialog, RenameNodeDialog
 from nasclustergui.cluster.disks.dialog import PrepareDiskDialog
 from nasclustergui.cluster.grafana.dialogs import GrafanaSetupDialog, PushDashboardsDialog
@@ -106,7 +108,8 @@ HOLDER = LockHolder(
 def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog]:
     """Yield the dialogs, not yet opened. Files are written to `folder`."""
     window = opener.main_window
-    yield ServicesDialog(window)
+    yield ServicesDialog(window, opener.workspace.controller.state)
+    yield PrerequisitesDialog(OFFERS_BY_ID["s3"], [OFFERS_BY_ID["ceph"], OFFERS_BY_ID["osds"]], window.profile, window)
     yield InstallServiceDialog(PROFILE, BackgroundReader(), window, service="keepalived")
     yield RebuildDialog(RebuildRequest("node3", ""), PROFILE, BackgroundReader(), window)
     yield GrafanaSetupDialog(grafana_facts(), GrafanaFrontend(), window)

@@ -50,7 +50,7 @@ def set_up_in_window(window: FullWindow) -> GatewayService:
     """Put the gateways on node2 and node3, so that the only manager, on node1, outlasts either."""
     window.wait(lambda: gateway_service(window).is_loaded, "Ceph's state", TIMEOUT)
     window.click(window.frame.sidebar.add_service_button)
-    window.click(window.dialog(ServicesDialog).s3_button)
+    window.click(window.dialog(ServicesDialog).setup_buttons["s3"])
     dialog = window.dialog(S3SetupDialog)
     window.wait(lambda: dialog.facts, "the nodes' facts", TIMEOUT)
     for name, choice in dialog.nodes.items():

@@ -53,7 +53,7 @@ def test_haproxy_is_installed_from_the_sidebar(cluster: Lab, window: FullWindow,
     window.click(window.frame.sidebar.add_service_button)
     services = window.dialog(ServicesDialog)
     window.shot(output, "lab-add-service-list", services)
-    window.click(services.install_buttons["balancer"])
+    window.click(services.setup_buttons["balancer"])
     window.click(window.dialog(InstallServiceDialog).review_button)
     plan = window.dialog(PlanDialog, 120)
     window.shot(output, "lab-add-service-plan", plan)
@@ -91,6 +91,14 @@ def test_docker_nodes_that_are_added_one_by_one_can_form_a_swarm(cluster: Lab) -
     cluster.exec(3, "docker", "swarm", "init", "--advertise-addr", cluster.address(3))
     token = cluster.exec(3, "docker", "swarm", "join-token", "--quiet", "worker").stdout.strip()
     assert "joined" in cluster.exec(4, "docker", "swarm", "join", "--token", token, cluster.address(3)).stdout
+
+
+@pytest.mark.long
+def test_missing_package_is_installed_once(cluster: Lab) -> None:
+    run = CommandLine(cluster)
+    run("node install-packages logrotate --node node1 --yes --ensure")
+    assert cluster.exec(1, "dpkg-query", "-W", "-f", "${db:Status-Abbrev}", "logrotate").stdout.strip() == "ii"
+    assert run.data("node install-packages logrotate --node node1 --yes --ensure")["changed"] is False
 
 
 @pytest.mark.long

@@ -39,7 +39,7 @@ def set_up_ceph(cluster: Lab) -> None:
     with on_hub(cluster.name), closing(FullWindow(cluster.profile_path)) as window:
         window.wait(window.frame.sidebar.add_service_button.isVisible, "the sidebar")
         window.click(window.frame.sidebar.add_service_button)
-        window.click(window.dialog(ServicesDialog).install_buttons["ceph"])
+        window.click(window.dialog(ServicesDialog).setup_buttons["ceph"])
         window.click(window.dialog(InstallServiceDialog).review_button)
         window.dialog(PlanDialog, TIMEOUT).accept()
         window.wait(lambda: "ceph" in window.frame.pages, "the Ceph page", TIMEOUT)

@@ -90,7 +90,7 @@ def test_stand_in_is_installed_beside_etcd_and_haproxy(cluster: Lab, output: Pat
     with on_hub(cluster.name), closing(FullWindow(cluster.profile_path)) as window:
         window.wait(window.frame.sidebar.add_service_button.isVisible, "the sidebar")
         window.click(window.frame.sidebar.add_service_button)
-        window.click(window.dialog(ServicesDialog).install_buttons["k3s"])
+        window.click(window.dialog(ServicesDialog).setup_buttons["k3s"])
         form = window.dialog(InstallServiceDialog)
         form.nodes["node2"].setChecked(False)
         form.binary.edit.setText(str(STAND_IN))

@@ -64,7 +64,7 @@ def set_up_in_window(lab: Lab) -> None:
     with on_hub(lab.name), closing(FullWindow(lab.profile_path)) as window:
         window.wait(window.frame.sidebar.add_service_button.isVisible, "the sidebar")
         window.click(window.frame.sidebar.add_service_button)
-        window.click(window.dialog(ServicesDialog).install_buttons["share"])
+        window.click(window.dialog(ServicesDialog).setup_buttons["smb"])
         dialog = window.dialog(SmbSetupDialog)
         window.wait(lambda: dialog.facts, "the nodes", TIMEOUT)
         window.type(dialog.addresses, " ".join(FLOATING_ADDRESSES))

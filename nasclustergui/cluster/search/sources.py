@@ -7,6 +7,7 @@ from functools import partial
 from itertools import islice
 from typing import Any
 
+from nasclustergui.cluster.add_service.search import offer_items
 from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION, alert_actions
 from nasclustergui.cluster.drift.actions import drift_actions
 from nasclustergui.cluster.nodes.actions import node_actions
@@ -32,6 +33,7 @@ MAX_ITEMS_PER_SOURCE = 150_000
 _NODE_ACTION_KEYWORDS = {
     "terminal.open": "shell ssh console",
     "node.reboot": "restart",
+    "node.shutdown": "shut down power off halt",
     "node.maintain": "maintenance upgrade update rolling",
     "node.remove": "delete from cluster",
     "monitoring.node": "silence mute",
@@ -51,6 +53,7 @@ def _stateless_items(state: ClusterState, _job: Job) -> Iterator[SearchItem]:
     for subsystem in configured_subsystems(state.profile):
         yield from subsystem.stateless_search_items()
     yield from cluster_action_items(state.profile)
+    yield from offer_items(state)
 
 
 def cluster_action_items(profile: Profile) -> Iterator[SearchItem]:

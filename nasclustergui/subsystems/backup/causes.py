@@ -9,6 +9,7 @@ from nasclustergui.subsystems.backup.model import RunFault
 
 _RUN_AGAIN = N_("Run the job again.")
 _EDIT_CREDENTIALS = N_("Correct the job's credentials.")
+RESTIC_MISSING = "restic-missing"
 _REPAIR = N_("Use “Repair…” on the Backup jobs tab, or “nasclustergui backup repair”.")
 _UNLOCK = N_("If nothing uses the repository, unlock it.")
 _NEW_REPOSITORY = N_("Do not rely on this repository. Check its disks, and back up to a new one.")
@@ -84,7 +85,7 @@ _CAUSES = {
     "no-scratch-space": (N_("The node has no space for the sample"), N_("Free space on the node's system disk.")),
     "drill-failed": (N_("The repository records a failed drill"), N_("Run a drill.")),
     "damage-found": (N_("Damage was found in the repository"), N_("Run a drill.")),
-    "restic-missing": (N_("restic is not installed"), _REPAIR),
+    RESTIC_MISSING: (N_("restic is not installed"), _REPAIR),
     "bad-job": (N_("The job's files are invalid"), _REPAIR),
 }
 _OTHER_CAUSE = (N_("An unexpected error occurred"), _RUN_AGAIN)
@@ -118,4 +119,5 @@ def warning_text(fault: RunFault) -> str:
 
 
 def fault_error(node: str, fault: RunFault) -> NasError:
-    return NasError(f"{node}: {cause_text(fault)}", hint=cause_advice(fault), details=fault.detail)
+    error = NasError(f"{node}: {cause_text(fault)}", hint=cause_advice(fault), details=fault.detail)
+    return error.with_missing_packages("restic", nodes=[node]) if fault.cause == RESTIC_MISSING else error

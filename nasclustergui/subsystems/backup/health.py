@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 
 from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.units import short_time
-from nasclustergui.subsystems.backup.causes import cause_advice, cause_text
+from nasclustergui.subsystems.backup.causes import RESTIC_MISSING, cause_advice, cause_text
 from nasclustergui.subsystems.backup.commands import job_file, timer_unit
 from nasclustergui.subsystems.backup.model import (
     BackupJob,
@@ -64,7 +66,10 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         text = cause_text(failed.fault)
         if failed.fault.cause != "saved-after-failed-drill":  # The last backup is the one in doubt.
             text = join_sentences(text, last_backup)
-        yield _("Failed"), problem("failed", _("Backup job {name} failed"), text, cause_advice(failed.fault))
+        failure = problem("failed", _("Backup job {name} failed"), text, cause_advice(failed.fault))
+        if failed.fault.cause == RESTIC_MISSING:
+            failure = replace(failure, action=MissingPackages.named("restic", nodes=status.job.node_names).action)
+        yield _("Failed"), failure
     if status.nodes_ahead:
         title = _("Backup job {name} has results that are dated in the future")
         text = _("They do not count. The clock is or was ahead on {nodes}, or this workstation's clock is behind.")

@@ -148,7 +148,8 @@ def _require_permission(cluster: Cluster, member: _Member, job: Job, *, has_quor
 def _require_python(change: AddressChange, members: Sequence[_Member]) -> None:
     for references in change.references:
         if not references.has_python and any(member.node == references.node for member in members):
-            raise InvalidInput(_("Install python3 on {node} first.").format(node=references.node))
+            error = InvalidInput(_("Install python3 on {node} first.").format(node=references.node))
+            raise error.with_missing_packages("python3", nodes=[references.node])
 
 
 def _certificate_steps(cluster: Cluster, member: _Member, job: Job) -> Iterator[Step]:

@@ -327,7 +327,9 @@ def _require_prerequisites(engine: ScalingEngineStatus, store: StoreKind) -> Non
             prerequisite,
             _("The node has no {store} credentials. Install its heartbeat first.").format(store=store.label),
         )
-        raise InvalidInput(text, hint=hint, field="nodes")
+        error = InvalidInput(text, hint=hint, field="nodes")
+        package = {"python3": "python3", "etcdctl": "etcd-client"}.get(prerequisite)
+        raise error.with_missing_packages(package, nodes=[engine.node]) if package else error
 
 
 def _stop_step(engine: ScalingEngineStatus) -> Step:

@@ -89,7 +89,7 @@ def _share_actions() -> list[RowAction]:
             _dialog("smb.dialogs:CreateShareDialog"),
             needs_no_selection=True,
             menu_group="create",
-            keywords="new samba",
+            keywords="new samba windows time machine",
         ),
         RowAction(
             "setup",

@@ -18,6 +18,7 @@ from nasclustergui.ui.widgets.badge import state_icon
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import BackgroundWidget, Separator
 from nasclustergui.ui.widgets.console import OutputView
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row, stretched
 
@@ -90,9 +91,9 @@ class ErrorDialog(QDialog):
         close = Button(_("Close"))
         close.clicked.connect(self.accept)
         close.setDefault(True)
-        footer = row(
-            self.details.toggle_button, self.details.copy_button, FLEXIBLE_SPACE, close, margins=(24, 12, 24, 12)
-        )
+        self.install_button = InstallButton()
+        detail_buttons = (self.details.toggle_button, self.details.copy_button)
+        footer = row(*detail_buttons, FLEXIBLE_SPACE, self.install_button, close, margins=(24, 12, 24, 12))
         middle = row(stretched(self.details), margins=(24, 0, 24, 16))
         self.setLayout(
             col(
@@ -103,6 +104,7 @@ class ErrorDialog(QDialog):
             )
         )
         self.setMinimumWidth(theme.px(520))
+        self.install_button.offer_for_error(error)
         close.setFocus()
 
 

@@ -17,6 +17,7 @@ from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.dialogs.submission import submit_plan
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.buttons import Button, button
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.layout import LayoutItem
 from nasclustergui.ui.widgets.parts import Field, Label, col, row, stretched
 
@@ -94,10 +95,11 @@ class ValidatingDialog(ProposalDialog):
     ) -> None:
         super().__init__(title=title, description=description, profile=profile, size=size, parent=parent)
         self._note: Label = Label("", "body", "text_secondary", wrap=True)
+        self.install_button = InstallButton()
 
     def build_layout(self, *items: LayoutItem, buttons: Iterable[Button] = ()) -> None:
         """Stack the items vertically. `buttons` go into the footer, before the standard ones."""
-        footer_buttons = (*buttons, self.cancel_button, self.review_button)
+        footer_buttons = (self.install_button, *buttons, self.cancel_button, self.review_button)
         footer = row(stretched(self._note), *footer_buttons, gap=8, margins=(24, 12, 24, 12))
         self.set_body_and_footer(col(*items, gap=12, margins=(24, 16, 24, 16)), footer)
         self.refresh()
@@ -163,6 +165,7 @@ class FormDialog(ValidatingDialog):
     def mark_invalid_field(self, error: NasError | None) -> str:
         """Show the error at the field that it names, clear the other fields' errors, and return its message."""
         reason = error.message_with_hint if error is not None else ""
+        self.install_button.offer_for_error(error)
         invalid_field = self.fields.get(error.field) if isinstance(error, InvalidInput) else None
         for field in self.fields.values():
             # An empty field is not marked as invalid

@@ -54,12 +54,12 @@ class _ResultModel(QAbstractListModel):
         if role not in _TEXT_ROLES:
             return None
         item = self.items[index.row()]
-        parts = (item.title, item.parent_name, _category(item), item.unavailable_reason)
+        parts = (item.title, item.parent_name, _category(item), item.unavailable_reason or item.description)
         return ", ".join(_one_line(part) for part in parts if part)
 
 
 class _ResultDelegate(QStyledItemDelegate):
-    """Draws an item's icon, title, subject and category, and below them why it is unavailable."""
+    """Draws an item's icon, title, subject and category, and below them its description or why it is unavailable."""
 
     def __init__(self, model: _ResultModel, view: QListView) -> None:
         super().__init__(view)
@@ -83,10 +83,9 @@ class _ResultDelegate(QStyledItemDelegate):
         category = _category(item)
         theme.draw_text(painter, rect, category, style="caption", color_role="text_muted", align=_ALIGN_RIGHT)
         rect.adjust(icon_size + 10, 0, -theme.text_width(category, "caption") - 16, 0)
-        if item.unavailable_reason:
+        if note := item.unavailable_reason or item.description:
             lower_half = rect.adjusted(0, rect.height() / 2, 0, -px(2))
-            reason = _one_line(item.unavailable_reason)
-            theme.draw_text(painter, lower_half, reason, style="caption", color_role="text_muted", elide=True)
+            theme.draw_text(painter, lower_half, _one_line(note), style="caption", color_role="text_muted", elide=True)
             rect.adjust(0, px(2), 0, -rect.height() / 2)
         self._draw_names(painter, rect, item, role)
         painter.restore()

@@ -17,6 +17,7 @@ from nasclustergui.ui.theme.manager import role_color
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import Button, button
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, as_widget, col, row
 
@@ -75,14 +76,16 @@ class ErrorPlaceholder(MessagePlaceholder):
     def __init__(self, error: BaseException | None = None) -> None:
         retry_button = Button(_("Try again"), icon="refresh-cw")
         details = ErrorDetails()
+        install_button = InstallButton()
         super().__init__(
             icon="octagon-x",
             role="critical",
             title="",
             text="",
-            buttons=[retry_button, details.toggle_button, details.copy_button],
+            buttons=[install_button, retry_button, details.toggle_button, details.copy_button],
         )
         self.details = details
+        self.install_button = install_button
         self.below.addWidget(self.details)
         retry_button.clicked.connect(self.retry_requested)
         if error is not None:
@@ -92,6 +95,7 @@ class ErrorPlaceholder(MessagePlaceholder):
         title, hint, _details = describe_error(error)
         self.set_message("octagon-x", "critical", title, hint)
         self.details.set_error(error)
+        self.install_button.offer_for_error(error)
 
 
 class SkeletonRows(QWidget):

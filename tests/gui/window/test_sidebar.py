@@ -98,7 +98,7 @@ def test_missing_services_are_left_out_with_their_headings(storage_only: Workspa
 
 
 def test_add_service_leads_to_the_cluster_settings(storage_only: Workspace, qtbot: QtBot) -> None:
-    dialog = ServicesDialog(storage_only.main_window)
+    dialog = ServicesDialog(storage_only.main_window, storage_only.controller.state)
     dialog.show()
     with qtbot.waitSignal(storage_only.main_window.edit_cluster_requested):
         qtbot.mouseClick(dialog.edit_button, Qt.MouseButton.LeftButton)
@@ -107,7 +107,8 @@ def test_add_service_leads_to_the_cluster_settings(storage_only: Workspace, qtbo
 
 def test_page_of_an_unused_service_is_listed_while_it_is_shown(storage_only: Workspace, qtbot: QtBot) -> None:
     window = storage_only.main_window
-    dialog = ServicesDialog(window)
+    read_docker(storage_only, WITHOUT_DOCKER)
+    dialog = ServicesDialog(window, storage_only.controller.state)
     dialog.show()
     qtbot.mouseClick(dialog.page_buttons["docker"], Qt.MouseButton.LeftButton)
     read_docker(storage_only, WITHOUT_DOCKER)

@@ -140,7 +140,13 @@ def _check_versions(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
 def _check_gluster_version(facts: JoinFacts, version: str) -> Iterator[JoinFinding]:
     if not version:
         hint = _("Install the glusterfs-server package in the same version as on the other nodes.")
-        yield JoinFinding(JoinCheck.VERSIONS, Severity.CRITICAL, _("GlusterFS is not installed"), hint)
+        yield JoinFinding(
+            JoinCheck.VERSIONS,
+            Severity.CRITICAL,
+            _("GlusterFS is not installed"),
+            hint,
+            missing_package="glusterfs-server",
+        )
         return
     op_versions = [
         int(config.op_version) for config in facts.other_glusterd_configs.values() if config.op_version.isdigit()
@@ -169,7 +175,11 @@ def _check_etcd_version(facts: JoinFacts, version: str) -> Iterator[JoinFinding]
     if not version and facts.role == NodeRole.MANAGER:
         hint = _("Install the etcd-server package in the same version as on the etcd members.")
         yield JoinFinding(
-            JoinCheck.VERSIONS, Severity.CRITICAL, _("etcd is not installed, but a manager needs it"), hint
+            JoinCheck.VERSIONS,
+            Severity.CRITICAL,
+            _("etcd is not installed, but a manager needs it"),
+            hint,
+            missing_package="etcd-server",
         )
     elif (
         version
@@ -251,7 +261,13 @@ def _etcd_obstacle(facts: JoinFacts, machine: MachineInspection) -> JoinFinding 
         )
     if not machine.versions.get("etcdctl"):
         hint = _("Install the etcd-client package. The heartbeat needs it.")
-        return JoinFinding(JoinCheck.CLUSTER_STORE, Severity.CRITICAL, _("etcdctl is not installed"), hint)
+        return JoinFinding(
+            JoinCheck.CLUSTER_STORE,
+            Severity.CRITICAL,
+            _("etcdctl is not installed"),
+            hint,
+            missing_package="etcd-client",
+        )
     return None
 
 
@@ -475,7 +491,11 @@ def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[
     elif not machine.leftover_bricks_checked:
         text = _("Cannot check for former brick directories")
         yield JoinFinding(
-            JoinCheck.LEFTOVERS, Severity.UNKNOWN, text, _("Install the attr package to enable this check.")
+            JoinCheck.LEFTOVERS,
+            Severity.UNKNOWN,
+            text,
+            _("Install the attr package to enable this check."),
+            missing_package="attr",
         )
 
 

@@ -32,6 +32,7 @@ def find_obstacle(consul: ConsulNodeFacts) -> JoinFinding | None:
     elif not consul.has_python:
         text = _("Python 3 is not installed")
         hint = _("Install the python3 package. The heartbeat needs it.")
+        return JoinFinding(JoinCheck.CLUSTER_STORE, Severity.CRITICAL, text, hint, missing_package="python3")
     else:
         return None
     return JoinFinding(JoinCheck.CLUSTER_STORE, Severity.CRITICAL, text, hint)

@@ -70,6 +70,7 @@ class JoinFinding:
         planned_fix: What the join plan does about it. A finding with a fix does not block the join.
         error: The login error, for the host key dialogs.
         needs_certificate: Whether it blocks only until the heartbeat is given a client certificate.
+        missing_package: The package whose installation resolves it.
     """
 
     check: JoinCheck
@@ -79,6 +80,7 @@ class JoinFinding:
     planned_fix: str = ""
     error: NodeError | None = None
     needs_certificate: bool = False
+    missing_package: str = ""
 
     @property
     def is_blocking(self) -> bool:

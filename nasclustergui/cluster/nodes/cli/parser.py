@@ -37,6 +37,7 @@ def add_node_commands(commands: CommandGroup) -> None:
         commands.add_command("shutdown", shutdown_help, "cluster.power.cli:shut_down_node", runs_plan=True)
     )
     _add_maintain_command(commands)
+    _add_install_packages_command(commands)
     simulate = commands.add_command(
         "simulate-failure",
         _("simulate the failure of nodes or disks; changes nothing"),
@@ -122,6 +123,16 @@ def _add_reboot_commands(commands: CommandGroup) -> None:
     prepare_help = _("fix what would prevent a node's services from starting after a reboot")
     parser = commands.add_command("prepare-reboot", prepare_help, "cluster.reboot.cli:prepare", runs_plan=True)
     parser.add_argument("names", nargs="+", metavar="NAME", help=names)
+
+
+def _add_install_packages_command(commands: CommandGroup) -> None:
+    help_text = _("install packages on the nodes that lack them")
+    parser = commands.add_command(
+        "install-packages", help_text, "cluster.packages.cli:install_packages", runs_plan=True
+    )
+    parser.add_argument("packages", nargs="+", metavar="PACKAGE", help=_("a package by its Debian name, such as lvm2"))
+    node_help = _("install only on this node; may be repeated")
+    parser.add_argument("--node", dest="nodes", action="append", default=[], metavar="NAME", help=node_help)
 
 
 def _add_maintain_command(commands: CommandGroup) -> None:

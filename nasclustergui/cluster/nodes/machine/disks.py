@@ -6,6 +6,7 @@ from nasclustergui.cluster.nodes.machine.health import components_on_disk, disk_
 from nasclustergui.cluster.nodes.machine.status_text import health_label, smart_unavailable_text, warning_signs
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
 from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.units import (
     DASH,
     NBSP,
@@ -71,6 +72,8 @@ class DisksView(TableWithNote):
         self.tree.update_rows(rows if node.online else list(map(as_stale, rows)))
         errors = disk_errors(state, node.name)
         self._general_note = (join_sentences(*errors), "critical") if errors else _general_note(facts, reading.smart)
+        smartmontools = MissingPackages.named("smartmontools", nodes=[node.name])
+        self.note.install_button.offer(smartmontools if _lacks_smartctl(reading.smart) and not errors else None)
         self._update_note()
 
 
@@ -84,8 +87,12 @@ def _with_contents(row: Row, survey: DiskSurvey) -> Row:
     return row._replace(cells=tuple(cells))
 
 
+def _lacks_smartctl(smart: tuple[SmartData, ...] | None) -> bool:
+    return any(item.unavailable_reason is SmartUnavailableReason.NOT_INSTALLED for item in smart or ())
+
+
 def _general_note(facts: MachineFacts, smart: tuple[SmartData, ...] | None) -> tuple[str, str]:
-    if smart is not None and any(item.unavailable_reason is SmartUnavailableReason.NOT_INSTALLED for item in smart):
+    if _lacks_smartctl(smart):
         text = smart_unavailable_text(SmartUnavailableReason.NOT_INSTALLED)
         return text + " " + _("Install the smartmontools package to see disk health."), "warn"
     if "lsblk" in facts.unreadable_sections or "df" in facts.unreadable_sections:

@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.theme.manager import STATE_ICON_AND_COLOR
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import Icon, Label, Tree, col, row, stretched
 
 
@@ -20,7 +21,8 @@ class TableNote(QWidget):
         super().__init__()
         self._icon = Icon("info", "text_secondary", 14)
         self._text = Label("", "caption", "text_secondary", wrap=True, selectable=True)
-        self.setLayout(row(self._icon, stretched(self._text), gap=8, margins=(14, 8, 14, 8)))
+        self.install_button = InstallButton(small=True)
+        self.setLayout(row(self._icon, stretched(self._text), self.install_button, gap=8, margins=(14, 8, 14, 8)))
         self.hide()
 
     def text(self) -> str:

@@ -190,7 +190,8 @@ class CanMap(MappingCheck, precondition="mapping.possible"):
             hint = _(
                 "The node needs the package ceph-common, and the cluster's ceph.conf and admin keyring in /etc/ceph."
             )
-            raise PlanOutdated(_("{node} is not set up as a Ceph client.").format(node=self.node), hint=hint)
+            error = PlanOutdated(_("{node} is not set up as a Ceph client.").format(node=self.node), hint=hint)
+            raise error.with_missing_packages("ceph-common", nodes=[self.node])
         configuration = manager.run(self.node, Command(("sed", "-n", _PRINT_FSID, "/etc/ceph/ceph.conf")), job)
         if set(configuration.stdout.lower().split()) - {manager.read(job).fsid}:
             raise PlanOutdated(_("/etc/ceph/ceph.conf on {node} belongs to another cluster.").format(node=self.node))

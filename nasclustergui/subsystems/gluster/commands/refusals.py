@@ -22,6 +22,7 @@ PHASE_PREFIX = re.compile(
     r"^(?:Pre Validation|Post Validation|Staging|Brick op|Commit) failed on (\S+?)\.(?:\s+Error:)?\s+(?=\S)"
 )
 HEAL_LAUNCH_PREFIX = re.compile(r"^(?:Launching heal operation|Gathering .*) .* has been unsuccessful:\s*(?=\S)")
+LVM_PACKAGES = ("lvm2", "thin-provisioning-tools")
 LVM_MISSING = "LVM commands not found"
 PHASE_WITHOUT_REASON = re.compile(
     r"^(Pre Validation|Post Validation|Staging|Brick op|Commit) failed on (\S+?)\.? *(Please check .*)?$"

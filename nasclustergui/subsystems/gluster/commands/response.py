@@ -121,7 +121,7 @@ def raise_if_glusterd_down(response: GlusterResponse) -> None:
         text = _with_node_prefix(response, _("GlusterFS is not installed"))
         raise ServiceDown(
             text, hint=_("Install the glusterfs-server package on the node."), details=error_details(response)
-        )
+        ).with_missing_packages("glusterfs-server", nodes=[response.node])
 
 
 def failed_on_non_utf8(response: GlusterResponse) -> bool:
@@ -137,7 +137,7 @@ def rejection_error(response: GlusterResponse, reason: str = "", errno: int = 0,
     reason = reason or _first_line(response)
     refusal = refusals.explain(reason, errno, command=str(response.command))
     error_class = refusal.error_class
-    return error_class(
+    error = error_class(
         response.node,
         str(response.command),
         response.result.status,
@@ -147,6 +147,7 @@ def rejection_error(response: GlusterResponse, reason: str = "", errno: int = 0,
         stdout=_truncate(response.result.stdout),
         affected_node=refusal.node,
     )
+    return error.with_missing_packages(*refusals.LVM_PACKAGES) if refusals.LVM_MISSING in reason else error
 
 
 def unexpected_output_error(response: GlusterResponse, reason: str) -> UnexpectedOutput:

@@ -138,7 +138,7 @@ def _node_with_login(prerequisites: Sequence[GeoPrerequisites], target: Secondar
             nodes=", ".join(check_result.node for check_result in prerequisites)
         )
         hint = _("Install the package glusterfs-geo-replication (on Debian it is part of glusterfs-server).")
-        raise InvalidInput(text, hint=hint)
+        raise InvalidInput(text, hint=hint).with_missing_packages("glusterfs-geo-replication")
     text = _("No node can log in to {host} as {user} without a password.")
     hint = _("Run this on one node: ssh-copy-id {user}@{host}. {message}")
     placeholders = {

@@ -103,7 +103,8 @@ def _require_installed(response: GlusterResponse) -> None:
     if NOT_INSTALLED_PATTERN.search(response.result.stdout + response.result.stderr):
         text = _("{node}: geo-replication is not installed").format(node=response.node)
         hint = _("The gsyncd daemon is missing. Install the package glusterfs-geo-replication on all nodes.")
-        raise GsyncdNotInstalled(text, hint=hint, details=response.result.stdout)
+        error = GsyncdNotInstalled(text, hint=hint, details=response.result.stdout)
+        raise error.with_missing_packages("glusterfs-geo-replication")
 
 
 class GsyncdNotInstalled(NasError):

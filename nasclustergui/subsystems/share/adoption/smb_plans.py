@@ -68,7 +68,8 @@ def _require_same_everywhere(state: ShareState, share: SmbShare) -> None:
             text = _("{path} is not on the same mounted volume on {node}.")
             raise InvalidInput(text.format(path=share.path, node=member.name))
         if missing := member.missing_modules(share.vfs_modules):
-            raise InvalidInput(_("Samba's VFS module {name} is not installed.").format(name=missing[0]))
+            error = InvalidInput(_("Samba's VFS module {name} is not installed.").format(name=missing[0]))
+            raise error.with_missing_packages("samba-vfs-glusterfs", nodes=[member.name])
         differing = _differing_names(member.global_parameters, defining[0].global_parameters)
         if differing and member not in defining:
             text = _("{node} would serve the share with other global parameters: {names}.")

@@ -37,8 +37,13 @@ from nasclustergui.subsystems.share.setup.model import (
 
 Tags = Mapping[str, Sequence[str]]
 _SSH_ADDRESS = replace(shell('set -- $SSH_CONNECTION; echo "$3"'), needs_root=False)  # sudo would hide the variable
-_VFS_PACKAGE = "samba-vfs-glusterfs"
+VFS_PACKAGE = "samba-vfs-glusterfs"
 _OLDER_VFS_PACKAGES = {"debian-12": "samba-vfs-modules", "ubuntu-24.04": "samba-vfs-modules-extra"}
+
+
+def vfs_package_for(distribution: str) -> str:
+    """Return the package that has Samba's GlusterFS modules in a distribution such as "debian-12"."""
+    return _OLDER_VFS_PACKAGES.get(distribution, VFS_PACKAGE)
 
 
 def read_facts_for_plan(session: Session, job: Job) -> SmbSetupFacts:
@@ -96,7 +101,7 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
         packages=read_packages(node, (*SAMBA.packages, *DOMAIN_PACKAGES), job),
         firewall=read_firewall(node, job),
         all_addresses=held,
-        vfs_packages=() if "module" in tags else (_OLDER_VFS_PACKAGES.get(tags.get("system", [""])[0], _VFS_PACKAGE),),
+        vfs_packages=() if "module" in tags else (vfs_package_for(tags.get("system", [""])[0]),),
         allows_realtime="realtime" in tags,
         smb_listeners=tuple(tags.get("listener", ())),
         active_units=tuple(tags.get("active", ())),

@@ -304,7 +304,8 @@ def _require_modules(state: ShareState, modules: Sequence[str]) -> None:
         if missing := node.missing_modules(modules):
             text = _("Samba's VFS module {name} is not installed.").format(name=missing[0])
             hint = _("Install the package samba-vfs-modules or samba-vfs-glusterfs on {node}.")
-            raise InvalidInput(text, hint=hint.format(node=node.name))
+            error = InvalidInput(text, hint=hint.format(node=node.name))
+            raise error.with_missing_packages("samba-vfs-glusterfs", nodes=[node.name])
 
 
 def _require_snapshot_support(state: ShareState, name: str) -> None:

@@ -24,6 +24,7 @@ from nasclustergui.cluster.membership.join.plans import (
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import DASH, format_duration, short_time
@@ -33,6 +34,7 @@ from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Badge,
@@ -89,7 +91,9 @@ class JoinDialog(JoinPlanningDialog):
         self.recheck_button = button(_("Check again"), icon="refresh-cw", on_click=self.start)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.review_button = button(_("Review plan…"), "primary", "list-checks", on_click=self.accept)
-        self.lay_out(body, self.stop_button, self.recheck_button, self.cancel_button, self.review_button)
+        self.install_button = InstallButton()
+        buttons = (self.stop_button, self.recheck_button, self.cancel_button, self.review_button)
+        self.lay_out(body, self.install_button, *buttons)
 
     def start(self) -> None:
         self.check_list.reset()
@@ -105,6 +109,8 @@ class JoinDialog(JoinPlanningDialog):
                 DisplayState.INFO, _("Join incomplete: {parts}").format(parts=", ".join(missing_now)), text=""
             )
             self.banner.setVisible(bool(missing_now))
+            packages = [finding.missing_package for finding in report.findings if finding.missing_package]
+            self.install_button.offer(MissingPackages.named(*packages, nodes=[report.facts.name]) if packages else None)
         self.check_list.finish(report)
         self._refresh()
 

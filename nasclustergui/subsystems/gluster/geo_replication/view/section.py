@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
+from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.geo_replication import plans
@@ -31,6 +32,7 @@ from nasclustergui.subsystems.gluster.page.selection_card import SelectionCard
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import ContentStack, as_widget, col, stretched
 
 
@@ -49,6 +51,7 @@ class GeoReplicationSection(GlusterSection):
             handlers={"new": self._open_new_session, "settings": self._open_settings},
         )
         self.empty_state_button = self.action_set.create_button("new")
+        self.install_button = InstallButton("primary")
         self.details_pane = self.card = SelectionCard(self)
         self.action_bar: ActionBar = self.action_set.create_bar(self.create_refresh_button())
         self.content_stack = ContentStack(
@@ -85,6 +88,10 @@ class GeoReplicationSection(GlusterSection):
             return _("The geo-replication status is currently unavailable.")
         return super().blocked_reason()
 
+    def _show_empty(self, title: str, text: str, missing: MissingPackages | None) -> None:
+        self.content_stack.show_empty("send", title, text, [self.install_button, self.empty_state_button])
+        self.install_button.offer(missing)
+
     def _show(self) -> None:
         volume = self.volume
         result = self.reading.value
@@ -99,15 +106,13 @@ class GeoReplicationSection(GlusterSection):
                 _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.read_at))
             )
         elif isinstance(result, GsyncdNotInstalled):
-            self.content_stack.show_empty(
-                "send", _("Geo-replication is not installed"), result.hint, [self.empty_state_button]
-            )
+            self._show_empty(_("Geo-replication is not installed"), result.hint, result.missing_packages)
         else:
             text = _(
                 "Geo-replication copies every change to a volume in another pool, in the background over "
                 "SSH. This volume is not replicated to any other pool."
             )
-            self.content_stack.show_empty("send", _("No geo-replication sessions"), text, [self.empty_state_button])
+            self._show_empty(_("No geo-replication sessions"), text, missing=None)
 
     def _show_rows(self, is_stale: bool) -> None:
         self.tree.update_rows(geo_rows(self.sessions, is_stale))

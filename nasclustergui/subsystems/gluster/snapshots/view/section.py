@@ -8,10 +8,11 @@ from functools import partial
 from nasclustergui.core.errors import CommandFailed, InvalidInput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
+from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.read import read_disk_survey
-from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
+from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING, LVM_PACKAGES
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
@@ -43,6 +44,7 @@ from nasclustergui.subsystems.gluster.thin_pools.read import read_disk_contents,
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.section import PolledQuery
+from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import ContentStack, Row, as_widget, col, stretched
 
 # the inventory is one query without a lock; node info queries every node
@@ -88,6 +90,7 @@ class SnapshotsSection(GlusterSection):
         self.setLayout(col(self.stack, gap=0))
         self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.tree.row_activated.connect(self._on_activated)
+        self.install_button = InstallButton("primary")
         self.reading: PolledQuery[SnapshotInventory | None] = self.add_polled_query(
             self._read_inventory, self._show, self.stack, INVENTORY_INTERVAL_MS
         )
@@ -177,13 +180,15 @@ class SnapshotsSection(GlusterSection):
         if inventory is None:
             if self.reading.read_at is not None and self.reading.error is None:
                 text = _("Snapshots require the lvm2 package on all nodes, and every brick on a thin logical volume.")
-                self.stack.show_empty("camera", _("LVM is not installed"), text)
+                self.stack.show_empty("camera", _("LVM is not installed"), text, [self.install_button])
+                self.install_button.offer(MissingPackages(LVM_PACKAGES))
                 self.card.hide()
             return
         if self.reading.error is None:
             if not self.state.volumes and not inventory.snapshots:
                 text = _("To take snapshots, first create a volume on thin logical volumes.")
-                self.stack.show_empty("camera", _("No volumes"), text)
+                self.stack.show_empty("camera", _("No volumes"), text, [self.install_button])
+                self.install_button.offer(None)
                 self.tree.update_rows([])
                 self.card.hide()
                 return

@@ -1,0 +1,1 @@
+"""Install packages that a feature needs and the nodes lack."""
