@@ -11,7 +11,6 @@ from urllib.parse import quote, unquote
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.search import SearchItem
 from nasclustergui.core.topology import WORKING_STATES
 
 _OPEN_ROW_PREFIX = "details:"
@@ -46,9 +45,6 @@ class ClusterObject(NamedTuple):
         state = self.status[0] if self.status else ""
         return "stale" if self.is_stale and state in WORKING_STATES else state
 
-    def search_item(self, keywords: str = "") -> SearchItem:
-        return SearchItem(self.name, self.open_action_id, icon=self.icon, category=self.category, keywords=keywords)
-
 
 class ObjectGraph:
     """Finds an object's neighbours in both directions."""
@@ -61,9 +57,13 @@ class ObjectGraph:
                 self._dependents.setdefault(path, []).append(item)
 
     def dependencies(self, path: str) -> list[ClusterObject]:
-        """Return what the object needs directly. One that no subsystem reports has the status Unknown and no page."""
+        """Return what the object needs directly."""
         paths = self.objects[path].depends_on if path in self.objects else ()
-        return [self.objects.get(needed) or _unknown_object(needed) for needed in dict.fromkeys(paths)]
+        return self.resolve(paths)
+
+    def resolve(self, paths: Iterable[str]) -> list[ClusterObject]:
+        """Return the objects with these paths. One that no subsystem reports has the status Unknown and no page."""
+        return [self.objects.get(path) or _unknown_object(path) for path in dict.fromkeys(paths)]
 
     def dependents(self, path: str) -> list[ClusterObject]:
         """Return the objects that need this one directly."""
@@ -103,6 +103,11 @@ def nfs_export_path(export: str) -> str:
 
 def swarm_service_path(service: str) -> str:
     return resource_path("docker", "service", service)
+
+
+def registered_service_path(store: str, service: str) -> str:
+    """Return the path of a service in Consul or etcd."""
+    return resource_path("services", store, service)
 
 
 # ---- Action IDs

@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import join_host_port
 from nasclustergui.core.profile_validation import host_errors
 
+FOLLOW_SERVICE_ACTION = "services.follow"  # Followed by ":STORE/SERVICE"
 MAX_PORT = 65535
 MAX_CHECK_SECONDS = 3600
 MAX_TAGS = 64

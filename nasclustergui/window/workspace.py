@@ -39,6 +39,7 @@ from nasclustergui.cluster.protection.page import ProtectionPage
 from nasclustergui.cluster.rebuild.flow import RebuildFlow
 from nasclustergui.cluster.restore.flow import FileRestoreFlow
 from nasclustergui.cluster.s3_setup.flow import S3SetupFlow
+from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.clock import wall_time
@@ -154,6 +155,7 @@ class Workspace(QObject):
             GrafanaFlow(session, jobs, window),
             S3SetupFlow(session, jobs, window),
             CopyKeysFlow(session, jobs, window),
+            FollowServiceFlow(session, window),
             AddServiceFlow(session, jobs, window),
             InstallPackagesFlow(session, jobs, window),
             self.share_flow,
@@ -181,7 +183,7 @@ class Workspace(QObject):
             self.timeline,
             self.audit,
             DriftPage(self.drift),
-            *([self.service_discovery] if cluster_store_kind(self.session.profile) else []),
+            *([self.service_discovery] if self.session.profile.etcd.endpoints else []),
             *self.services.values(),
         )
         pages_by_id = {page.page_id: page for page in pages}

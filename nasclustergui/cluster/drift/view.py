@@ -11,10 +11,13 @@ from nasclustergui.cluster.drift.report import (
     plan_ignore,
     read_drift,
 )
-from nasclustergui.cluster.drift.table import drift_columns, drift_explanation, drift_status
+from nasclustergui.cluster.drift.table import drift_columns, drift_explanation
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.drift import Drift
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    node_paths,
+)
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import exact_time, short_time
 from nasclustergui.session.session import Session
@@ -22,15 +25,14 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
-from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.buttons import Button
-from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.layout import FLEXIBLE_SPACE, col
+from nasclustergui.ui.widgets.facts import Fact
 
 COMPARE_TIMEOUT_MS = 60_000
 
@@ -60,11 +62,8 @@ class DriftSection(ActionTable):
             self.stack,
             timeout_ms=COMPARE_TIMEOUT_MS,
         )
-        self.facts = FactGrid()
-        self._pane = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
-        self._pane.hide()
-        self.details_pane = self._pane
-        tree.current_row_changed.connect(self._show_details)
+        self.details = self.row_details.create_pane()
+        self.details_pane = self.details
         self.action_requested.connect(lambda _action, row: self.command_requested.emit(row.data.repair_action.command))
 
     def set_state(self, state: ClusterState) -> None:
@@ -88,18 +87,14 @@ class DriftSection(ActionTable):
     def _show(self) -> None:
         if self.report_query.value is not None:
             self.show_state(self.report_query.value, self.report_query.error)
-            self._show_details()
 
     def status_text(self) -> str:
         at = self.report_query.read_at
         return _("Compared at {time}").format(time=short_time(at)) if at else ""
 
-    def _show_details(self) -> None:
-        drift = self.selected_item(Drift)
-        self._pane.setVisible(drift is not None)
-        if drift is None:
-            return
-        self._pane.set_title(drift.setting, *drift_status(drift), subtitle=drift.node)
+    def describe_row(self, row: Row) -> RowDescription:
+        drift = row.data
+        assert isinstance(drift, Drift)
         facts = [
             Fact(_("Desired"), drift.desired_value),
             Fact(_("On disk"), drift.file_value),
@@ -107,7 +102,7 @@ class DriftSection(ActionTable):
             Fact(_("Since"), exact_time(drift.first_seen_at) if drift.first_seen_at else ""),
             Fact(_("Explanation"), drift_explanation(drift)),
         ]
-        self.facts.show_facts(facts, stale=self.report_query.error is not None)
+        return RowDescription(_("Drift"), facts=facts, name=drift.setting, depends_on=node_paths([drift.node]))
 
 
 def _rows(report: DriftReport, is_stale: bool) -> list[Row]:

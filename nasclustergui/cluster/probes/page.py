@@ -28,7 +28,9 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page, badge_for
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import ContentStack, Tree, button
@@ -60,7 +62,7 @@ class ProbesPage(Page):
         self.set_page_layout(PageLayout(_("Probes"), [Tab("endpoints", _("Endpoints"), table)]))
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self._menu_groups()))
         self.tree.current_row_changed.connect(lambda _key: self._update_buttons())
-        self.tree.row_activated.connect(lambda _key: self._open_endpoint())
+        self.row_details = RowDetails(self.tree, _describe_row, menu=lambda: [[self.open_button]])
         self._update_buttons()
 
     def header_actions(self) -> list[QWidget]:
@@ -159,3 +161,9 @@ class ProbesPage(Page):
     def _set_planning(self, is_planning: bool) -> None:
         self._is_planning = is_planning
         self._update_buttons()
+
+
+def _describe_row(row: Row) -> RowDescription:
+    assert isinstance(row.data, EndpointStatus)
+    is_endpoint = row.key == row.data.endpoint.key
+    return RowDescription(_("Endpoint") if is_endpoint else _("Probe"), children_title=_("Probes"))

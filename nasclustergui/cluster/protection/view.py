@@ -2,24 +2,44 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 
 from nasclustergui.cluster.protection.actions import protection_actions
 from nasclustergui.cluster.protection.columns import protection_columns
 from nasclustergui.cluster.protection.model import DataKind, Protection
 from nasclustergui.cluster.protection.report import protection_report, read_snapshots, snapshot_count
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    nfs_export_path,
+    open_row_action_id,
+    smb_share_path,
+    volume_path,
+)
 from nasclustergui.core.profile import Profile
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.health import SHOW_JOB_ACTION
+from nasclustergui.subsystems.backup.objects import job_path
+from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
+from nasclustergui.subsystems.ceph.objects import ceph_path
+from nasclustergui.subsystems.drbd.objects import drbd_resource_path
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.parts import Button, Row
 
 _SNAPSHOT_INTERVAL_MS = 60_000
+_PATH_FUNCTIONS: dict[DataKind, Callable[[str], str]] = {
+    DataKind.VOLUME: volume_path,
+    DataKind.SMB_SHARE: smb_share_path,
+    DataKind.NFS_EXPORT: nfs_export_path,
+    DataKind.CEPH_IMAGE: partial(ceph_path, "images"),
+    DataKind.CEPH_FILE_SYSTEM: partial(ceph_path, FILE_SYSTEMS_TAB),
+    DataKind.DRBD_RESOURCE: drbd_resource_path,
+}
 
 
 class ProtectionTable(ActionTable):
@@ -46,7 +66,7 @@ class ProtectionTable(ActionTable):
         )
         self.action_set.handlers = {
             "restore": self._restore,
-            "job": lambda item: self.command_requested.emit(f"{SHOW_JOB_ACTION}:{item.job}"),
+            "job": lambda item: self.command_requested.emit(open_row_action_id(SHOW_JOB_ACTION, item.job)),
         }
 
     def show_cluster(self, state: ClusterState) -> None:
@@ -55,6 +75,12 @@ class ProtectionTable(ActionTable):
         if has_other_snapshots:
             self._snapshots.refresh()
         self._show_items()
+
+    def describe_row(self, row: Row) -> RowDescription:
+        item = row.data
+        assert isinstance(item, Protection)
+        data = [_PATH_FUNCTIONS[item.kind](item.name)] if item.kind in _PATH_FUNCTIONS else []
+        return RowDescription(_("Protection"), depends_on=[*data, *([job_path(item.job)] if item.job else [])])
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         return "shield", _("No data found"), _("Volumes, shares and other storage are listed here."), ()

@@ -22,7 +22,6 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.pacing import Pacer
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
-from nasclustergui.core.store_kind import configured_stores
 from nasclustergui.core.units import format_count
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.state import ClusterState
@@ -61,8 +60,8 @@ def cluster_action_items(profile: Profile) -> Iterator[SearchItem]:
     yield from action_items(alert_actions(), SHOW_ALERTS_ACTION, parent_name=_("Alerts"))
     yield from action_items(drift_actions(user=""), "page:drift", parent_name=_("Drift"))
     yield from action_items(protection_actions(), SHOW_DATA_ACTION, parent_name=_("Protection"))
-    if configured_stores(profile):
-        yield from action_items(service_actions(profile), "page:services", parent_name=_("Service discovery"))
+    if profile.etcd.endpoints:
+        yield from action_items(service_actions(), "page:services", parent_name=_("Service discovery"))
 
 
 def _subsystem_items(subsystem: Subsystem[Any, Any], state: object, _job: Job) -> Iterator[SearchItem]:

@@ -14,6 +14,9 @@ from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import Tab
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.banner import Banner
+from nasclustergui.ui.widgets.buttons import Button
 
 if TYPE_CHECKING:
     from nasclustergui.cluster.services.view import ServicesSection
@@ -27,7 +30,7 @@ class ServiceDiscoveryPage(Page):
         self.section: ServicesSection | None = None
         self._reader = BackgroundReader(jobs, lambda: session)
         self._cluster_state = ClusterState(session.profile)
-        self.set_subtitle(_("What is registered where, and whether it is healthy"))
+        self.set_subtitle(_("What is registered in etcd, and whether it is healthy"))
 
     def set_state(self, state: ClusterState) -> None:
         self._cluster_state = state
@@ -37,12 +40,17 @@ class ServiceDiscoveryPage(Page):
             from nasclustergui.cluster.services.view import ServicesSection
 
             self.section = ServicesSection(self._reader, lambda: self._cluster_state)
-            self.section.plan_proposed.connect(self.plan_proposed)
-            self.section.toast_requested.connect(self.toast_requested)
+            self.forward_requests(self.section)
             tabs = [Tab("services", _("Services"), self.section)]
-            self.set_page_layout(PageLayout(_("Services"), tabs, banners=[self.section.banner]))
+            self.set_page_layout(PageLayout(_("Services"), tabs, banners=self._consul_banners()))
             self.page_layout.show()  # Qt would do so later, after the search has looked for the actions.
         super().showEvent(event)
+
+    def _consul_banners(self) -> list[Banner]:
+        if not self._cluster_state.profile.consul.nodes:
+            return []
+        show = Button(_("Show"), small=True, on_click=lambda: self.command_requested.emit("consul.show:services"))
+        return [Banner(DisplayState.INFO, _("The services in Consul are listed on the Consul page"), buttons=[show])]
 
     def create_new(self) -> None:
         if self.section is not None:

@@ -33,19 +33,20 @@ MAX_CHECKS = 200  # resources/services/health_checks.py runs 100 at a time, for 
 CHECKING_NODES = 3  # How many nodes are tried for running the checks
 
 
-def read_catalog(session: Session, job: Job, consul: ConsulState | None = None) -> ServiceCatalog:
-    """Read each store, unless a current state of Consul is given. Raises NasError if no store responds."""
+def read_catalog(session: Session, job: Job, stores: Sequence[StoreKind] = ()) -> ServiceCatalog:
+    """Read these stores, by default all of the cluster. Raises NasError if no store responds."""
     require_cluster_store_kind(session.profile)
     instances: list[ServiceInstance] = []
     errors: dict[StoreKind, NasError] = {}
     etcd = None
-    for store in configured_stores(session.profile):
+    consul = None
+    for store in stores or configured_stores(session.profile):
         try:
             if store is StoreKind.ETCD:
                 etcd = read_etcd_services(session, job)
                 instances += _checked_instances(session, etcd, job)
             else:
-                consul = consul or session.require_manager(CONSUL).read(job)
+                consul = session.require_manager(CONSUL).read(job)
                 instances += consul_instances(consul)
         except NasError as error:
             errors[store] = error

@@ -6,6 +6,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.actions import action_items, object_action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem
 from nasclustergui.subsystems.backup.actions import job_actions
 from nasclustergui.subsystems.backup.health import SHOW_JOB_ACTION
@@ -18,5 +21,7 @@ def search_items(state: BackupState) -> Iterator[SearchItem]:
     category = _("Backup job")
     for status in state.jobs:
         name = status.name
-        yield SearchItem(name, f"{SHOW_JOB_ACTION}:{name}", icon="shield", category=category, keywords="backup restic")
+        yield SearchItem(
+            name, open_row_action_id(SHOW_JOB_ACTION, name), icon="shield", category=category, keywords="backup restic"
+        )
         yield from object_action_items(actions, SHOW_JOB_ACTION, status, name, category)

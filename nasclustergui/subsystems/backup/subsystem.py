@@ -29,6 +29,7 @@ class BackupSubsystem(Subsystem[BackupState, "BackupManager"]):
     read_lifecycle_steps = lazy_hook("lifecycle")
     next_action = lazy_hook("actions")
     plan_consequence = lazy_hook("bucket_users")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")

@@ -6,6 +6,9 @@ from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.actions import RowAction, action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem
 from nasclustergui.subsystems.balancer import actions
 from nasclustergui.subsystems.balancer.model import Balancer, BalancerState
@@ -46,7 +49,8 @@ def _server_items(balancer: Balancer) -> Iterator[SearchItem]:
     templates = list(action_items(actions.server_actions(), place="", parent_name="", category=category))
     for server in balancer.servers:
         key = f"{balancer.name}/{server.name}"
-        yield SearchItem(key, f"balancer.show:{key}", icon="server", category=category, keywords=server.address)
+        open_action_id = open_row_action_id(f"balancer.show:{key}", key)
+        yield SearchItem(key, open_action_id, icon="server", category=category, keywords=server.address)
         for item in templates:
             if not actions.why_not_change_server(item.row_action_id, server):
                 yield item._replace(action_id=f"balancer.{item.row_action_id}:{key}", parent_name=key, row_action_id="")

@@ -31,6 +31,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     read_address_steps = lazy_hook("address_change")
     read_rename_steps = lazy_hook("address_change")
     endpoints = lazy_hook("endpoints")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     topology_rows = lazy_hook("topology")
     drifts = lazy_hook("drift")

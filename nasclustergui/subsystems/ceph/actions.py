@@ -75,8 +75,8 @@ def _pool_actions() -> list[RowAction]:
         _table_action("create", _("Create pool…"), "plus", _dialog("pools.dialogs:CreatePoolDialog"), keywords="new"),
         pool_action("edit", _("Edit…"), "pencil", _dialog("pools.dialogs:EditPoolDialog")),
         RowAction(
-            "open",
-            _("Open"),
+            "service",
+            _("Show service"),
             "arrow-right",
             applies_to=lambda item: isinstance(item, PoolGroup),
             has_button=False,

@@ -109,7 +109,7 @@ def image_columns(state: CephState, used_bytes: Mapping[str, int] | None = None)
     """`used_bytes` has the usage of the images for which it was measured. Without it, there is no such column."""
     columns: list[Column[RbdImage]] = [
         Column(pgettext("RBD", "Image"), lambda image: image.spec, ColumnKind.NAME, width=STRETCH, icon="disc"),
-        Column(_("Status"), partial(_image_badge, state), ColumnKind.STATE, tip=partial(_image_remark, state)),
+        Column(_("Status"), partial(image_badge, state), ColumnKind.STATE, tip=partial(_image_remark, state)),
         Column(_("Size"), lambda image: image.size, ColumnKind.SIZE),
     ]
     if used_bytes is not None:
@@ -122,7 +122,7 @@ def image_columns(state: CephState, used_bytes: Mapping[str, int] | None = None)
     ]
 
 
-def _image_badge(state: CephState, image: RbdImage) -> StatusBadge:
+def image_badge(state: CephState, image: RbdImage) -> StatusBadge:
     if state.image_stale_reason(image):
         return StatusBadge(DisplayState.STALE, _("Stale"))
     if image.error:

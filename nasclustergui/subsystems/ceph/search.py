@@ -10,6 +10,7 @@ from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.ceph.actions import row_actions
 from nasclustergui.subsystems.ceph.features import feature_functions, feature_tabs
 from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.objects import open_action_id
 
 
 def tab_titles() -> dict[str, str]:
@@ -34,9 +35,15 @@ def search_items(state: CephState) -> Iterator[SearchItem]:
     for feature_items in feature_functions("search", "search_items"):
         yield from feature_items(state)
     for osd in state.osds:
-        yield SearchItem(osd.name, f"ceph.osds:{osd.id}", icon="hard-drive", category="Ceph", keywords=osd.host)
+        yield SearchItem(
+            osd.name, open_action_id("osds", osd.id), icon="hard-drive", category="Ceph", keywords=osd.host
+        )
     for pool in state.pools:
-        yield SearchItem(pool.name, f"ceph.pools:{pool.name}", icon="database", category=_("Pool"), keywords="ceph")
+        yield SearchItem(
+            pool.name, open_action_id("pools", pool.name), icon="database", category=_("Pool"), keywords="ceph"
+        )
     category = pgettext("RBD", "Image")
     for image in state.images:
-        yield SearchItem(image.spec, f"ceph.images:{image.spec}", icon="disc", category=category, keywords="ceph rbd")
+        yield SearchItem(
+            image.spec, open_action_id("images", image.spec), icon="disc", category=category, keywords="ceph rbd"
+        )

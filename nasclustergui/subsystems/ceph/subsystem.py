@@ -41,6 +41,7 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     charts = lazy_hook("charts")
     dashboards = lazy_hook("dashboards")
     metrics_endpoints = lazy_hook("dashboards")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     print_status = lazy_hook("status_text")
 

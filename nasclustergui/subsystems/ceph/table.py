@@ -9,10 +9,12 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.ceph.actions import row_actions
+from nasclustergui.subsystems.ceph.descriptions import describe_row
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.search import tab_titles
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
@@ -34,6 +36,7 @@ class CephTable(ActionTable):
         build_rows: Callable[[CephState, bool], list[Row]],
         empty_text: str = "",
         is_tree: bool = False,
+        has_pane: bool = False,
     ) -> None:
         name = f"Ceph: {tab_titles()[tab]}"
         tree = build_table(name, table_columns, flat=not is_tree, sort_by_severity=tab == "health")
@@ -44,11 +47,17 @@ class CephTable(ActionTable):
         self.tab = tab
         self._empty_text = empty_text
         self._bar.setVisible(bool(actions))
+        if has_pane:
+            self.details = self.row_details.create_pane()
+            self.details_pane = self.details
 
     def show_state(self, state: CephState | None, error: NasError | None = None) -> None:
         super().show_state(state, error)
         if state is not None:
             self.tree.set_placeholder(_("Unknown") if error else self.placeholder_text(state))
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return describe_row(self.state, self.tab, row)
 
     def placeholder_text(self, state: CephState) -> str:
         """Return what is shown instead of rows."""

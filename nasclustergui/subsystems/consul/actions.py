@@ -25,7 +25,7 @@ _WHOLE_NODE = ""  # In place of an instance ID.
 
 
 def row_actions() -> dict[ConsulTab, list[RowAction]]:
-    force_leave = RowAction("remove", _("Force leave…"), "log-out", plan_force_leave)
+    force_leave = RowAction("remove", _("Force leave…"), "log-out", plan_force_leave, button_kind="danger")
     return {
         ConsulTab.SERVICES: _service_actions(),
         ConsulTab.NODES: [*_maintenance_actions(_WHOLE_NODE), force_leave],
@@ -37,6 +37,7 @@ def row_actions() -> dict[ConsulTab, list[RowAction]]:
 def _service_actions() -> list[RowAction]:
     return [
         *_maintenance_actions(),
+        RowAction("follow", _("Use in a load balancer…"), "scale", applies_to=lambda item: item.name != SERVER_SERVICE),
         RowAction(
             "remove",
             _("Deregister instance…"),
@@ -76,7 +77,7 @@ def _session_actions() -> list[RowAction]:
             needs_no_selection=True,
         ),
         RowAction("release", _("Release…"), "lock-open", plan_release),
-        RowAction("remove", _("Destroy session…"), "trash-2", plan_destroy_session),
+        RowAction("remove", _("Destroy session…"), "trash-2", plan_destroy_session, button_kind="danger"),
     ]
 
 

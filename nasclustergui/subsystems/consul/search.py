@@ -7,6 +7,9 @@ from functools import partial
 
 from nasclustergui.core.actions import action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.consul.actions import cluster_actions, row_actions
 from nasclustergui.subsystems.consul.keys.search import key_search_items
@@ -25,6 +28,7 @@ def search_items(state: ConsulState) -> Iterator[SearchItem]:
     for tab, actions in row_actions().items():
         yield from action_items(actions, f"consul.show:{tab}", parent_name="Consul", category=tab_titles()[tab])
     for name, service in state.services.items():
-        yield _object(name, f"consul.show:services/{name}", category=_("Service"), keywords=" ".join(service.tags))
+        open_action_id = open_row_action_id("consul.show:services", name)
+        yield _object(name, open_action_id, category=_("Service"), keywords=" ".join(service.tags))
     for datacenter in state.datacenters:
         yield _object(datacenter.name, f"consul.datacenter:{datacenter.name}", icon="globe", category=_("Datacenter"))

@@ -58,7 +58,7 @@ def service_actions() -> tuple[RowAction, ...]:
     view = partial(RowAction, works_when_blocked=True)
     change = partial(RowAction, menu_group="change")
     return (
-        view("open", _("Open"), "arrow-right", applies_to=lambda item: not is_stack(item), has_button=True),
+        view("open", _("Open"), "arrow-right", has_button=True),
         view("logs", _("Logs"), "scroll-text", has_button=True),
         view("shell", _("Shell"), "terminal", applies_to=_is_running_task),
         change(

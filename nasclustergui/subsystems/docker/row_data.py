@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from nasclustergui.subsystems.docker.model import Container
+from nasclustergui.subsystems.docker.model import Container, DockerObject
 
 
 class NodeContainer(NamedTuple):
@@ -18,3 +18,8 @@ class NodeContainer(NamedTuple):
 def stack_key(name: str) -> str:
     """Return the row key of a stack. The space avoids a clash with a service of the same name."""
     return f" {name}"
+
+
+def object_key(item: DockerObject) -> str:
+    """Return the row key of a network, secret, config or volume."""
+    return f"{item.kind}/{item.name}/{item.node}"

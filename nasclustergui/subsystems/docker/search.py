@@ -7,6 +7,9 @@ from functools import partial
 
 from nasclustergui.core.actions import action_items, object_action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.docker import actions
 from nasclustergui.subsystems.docker.model import DockerState
@@ -27,7 +30,7 @@ def search_items(state: DockerState) -> Iterator[SearchItem]:
         yield from action_items(row_actions, f"docker.tab:{tab}", parent_name="Docker Swarm", category=title)
     for engine in state.engines:
         for container in engine.standalone_containers:
-            command = f"docker.container:{engine.node}/{container.name}"
+            command = open_row_action_id("docker.tab:containers", f"{engine.node}/{container.name}")
             yield SearchItem(
                 container.name, command, icon="container", parent_name=engine.node, category=_("Container")
             )
@@ -35,7 +38,8 @@ def search_items(state: DockerState) -> Iterator[SearchItem]:
     yield from action_items(offered, "page:docker", parent_name="Docker Swarm")
     actions_on = partial(object_action_items, service_actions, "docker.tab:services")
     for name, services in state.stacks.items():
-        yield SearchItem(name, f"docker.open-stack:{name}", icon="boxes", category=_("Stack"), keywords="stack")
+        command = open_row_action_id("docker.tab:services", stack_key(name))
+        yield SearchItem(name, command, icon="boxes", category=_("Stack"), keywords="stack")
         yield from actions_on(tuple(services), name, _("Stack"), row_key=stack_key(name))
     for service in state.services:
         name = service.name

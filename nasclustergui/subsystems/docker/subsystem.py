@@ -35,6 +35,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     read_address_steps = lazy_hook("address_change")
     read_rename_steps = lazy_hook("address_change")
     topology_rows = lazy_hook("topology")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("lifecycle")

@@ -31,6 +31,7 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     check_reboot = lazy_hook("reboot")
     switchover_steps = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     lifecycle_steps = lazy_hook("lifecycle")
     read_rebuild_steps = lazy_hook("rebuild.read")

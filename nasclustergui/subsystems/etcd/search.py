@@ -8,6 +8,9 @@ from typing import TYPE_CHECKING
 
 from nasclustergui.core.actions import action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
 from nasclustergui.keyvalue.actions import key_action_items
 from nasclustergui.keyvalue.keys.search import key_source
@@ -38,7 +41,7 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
     for title, command, keywords in tabs:
         yield SearchItem(title, command, SearchKind.PAGE, "key-round", parent_name="etcd", keywords=keywords)
     for member in state.members:
-        command = f"config.members:{member.id:x}"
+        command = open_row_action_id("config.members", f"{member.id:x}")
         yield SearchItem(member.label, command, icon="crown", category=_("etcd member"), keywords="etcd member")
     yield from _action_items(state)
 

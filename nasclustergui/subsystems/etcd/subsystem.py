@@ -54,6 +54,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     read_rename_steps = lazy_hook("address_change")
     endpoints = lazy_hook("endpoints")
     topology_rows = lazy_hook("topology")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
 

@@ -20,7 +20,7 @@ _dialog = dialogs_in("nasclustergui.subsystems.k3s")
 
 def row_actions(listing: TableKind) -> list[RowAction]:
     view = partial(RowAction, menu_group="view", works_when_blocked=True)  # They show the last known state
-    details = view("open", _("Details"), "info", has_button=True)
+    details = view("open", _("Open"), "arrow-right", has_button=True)
     if listing is TableKind.WORKLOADS:
         logs = view("logs", _("Logs"), "scroll-text", has_button=True)
         shell = view("shell", _("Open shell"), "terminal", applies_to=_can_open_shell)

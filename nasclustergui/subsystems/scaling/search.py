@@ -6,6 +6,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.actions import action_items, object_action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem
 from nasclustergui.subsystems.scaling.actions import engine_actions, policy_actions
 from nasclustergui.subsystems.scaling.model import ScalingState
@@ -21,5 +24,7 @@ def search_items(state: ScalingState) -> Iterator[SearchItem]:
     category = _("Scaling policy")
     for policy in state.policies:
         name = policy.service
-        yield SearchItem(name, f"scaling.policy:{name}", icon="trending-up", category=category, keywords="policy")
+        yield SearchItem(
+            name, open_row_action_id("scaling.policy", name), icon="trending-up", category=category, keywords="policy"
+        )
         yield from object_action_items(actions, "scaling.policy", policy, name, category)

@@ -27,6 +27,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
     read_address_steps = lazy_hook("address_change")
     read_rename_steps = lazy_hook("address_change")
     drifts = lazy_hook("drift")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("plans")

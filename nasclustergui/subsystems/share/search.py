@@ -6,6 +6,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.actions import action_items, object_action_items
 from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.objects import (
+    open_row_action_id,
+)
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.share.actions import row_actions
 from nasclustergui.subsystems.share.model import ShareState
@@ -35,13 +38,26 @@ def search_items(state: ShareState) -> Iterator[SearchItem]:
         yield SearchItem(_("Add SMB nodes…"), "share.setup", SearchKind.ACTION, "wrench", parent_name="SMB")
     for share in state.shares:
         category = _("SMB share")
-        yield SearchItem(share.name, f"share.smb:{share.name}", icon="folder", category=category, keywords=share.path)
+        yield SearchItem(
+            share.name,
+            open_row_action_id("share.smb", share.name),
+            icon="folder",
+            category=category,
+            keywords=share.path,
+        )
         yield from object_action_items(actions["smb"], "share.smb", share, share.name, category)
     for export in state.nfs.exports:
-        yield SearchItem(export.path, f"share.nfs:{export.path}", icon="folder", category=_("NFS export"))
+        yield SearchItem(
+            export.path, open_row_action_id("share.nfs", export.path), icon="folder", category=_("NFS export")
+        )
     for user in smb_users(state):
         category = _("SMB user")
-        yield SearchItem(user.name, f"share.users:{user.name}", icon="user", category=category)
+        yield SearchItem(user.name, open_row_action_id("share.users", user.name), icon="user", category=category)
         yield from object_action_items(actions["users"], "share.users", user, user.name, category)
     for address in state.public_addresses:
-        yield SearchItem(address.address, f"share.nodes:{address.node}", icon="globe", category=_("Floating address"))
+        yield SearchItem(
+            address.address,
+            open_row_action_id("share.nodes", address.node),
+            icon="globe",
+            category=_("Floating address"),
+        )

@@ -35,6 +35,7 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("overview")

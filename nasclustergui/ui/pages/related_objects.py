@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Sequence
+from functools import partial
 
 from PySide6.QtCore import Qt
 from PySide6.QtGui import QHideEvent, QMouseEvent, QResizeEvent, QShowEvent
@@ -72,6 +74,7 @@ class RelatedObjects(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self.path = ""
+        self._depends_on: Sequence[str] = ()
         self._links: ObjectLinks | None = None
         self.dependencies = TableCard(_("Depends on"), LinkTree(_("Depends on")))
         self.dependents = TableCard(_("Used by"), LinkTree(_("Used by")))
@@ -85,12 +88,11 @@ class RelatedObjects(QWidget):
             card.tree.row_activated.connect(lambda key, tree=card.tree: self._open(tree.tree_model.row_by_key(key)))
             card.tree.expanded.connect(self._update, Qt.ConnectionType.QueuedConnection)
 
-    def show_object(self, path: str) -> None:
-        """Show the links of the object with this path, or none for ""."""
-        if path != self.path:
+    def show_object(self, path: str, depends_on: Sequence[str] = ()) -> None:
+        """Show the links of the object with this path. One that is not in the graph names what it `depends_on`."""
+        if (path, depends_on) != (self.path, self._depends_on):
             self.path = path
-            for card in (self.dependencies, self.dependents):
-                card.show_rows([])
+            self._depends_on = depends_on
             self._update()
 
     def showEvent(self, event: QShowEvent) -> None:
@@ -116,7 +118,12 @@ class RelatedObjects(QWidget):
         if self._links is None or not self.isVisible():
             return
         graph = self._links.graph or ObjectGraph()
-        for card, neighbours in ((self.dependencies, graph.dependencies), (self.dependents, graph.dependents)):
+
+        def dependencies(path: str) -> list[ClusterObject]:
+            is_own = path == self.path and path not in graph.objects and bool(graph.objects)
+            return graph.resolve(self._depends_on) if is_own else graph.dependencies(path)
+
+        for card, neighbours in ((self.dependencies, dependencies), (self.dependents, graph.dependents)):
             rows = _link_rows(card.tree, neighbours, chain=(self.path,))
             card.show_rows(rows)
             card.setVisible(bool(rows))
@@ -135,14 +142,16 @@ def _link_rows(tree: Tree, neighbours: Neighbours, chain: Sequence[str], is_show
 
     Rows get their children only if they are shown, since the whole tree can be very large.
     """
-    items = sorted((item for item in neighbours(chain[-1]) if item.path not in chain), key=_sort_key)
+    items = [item for item in neighbours(chain[-1]) if item.path not in chain]
+    counts = Counter(item.category for item in items)
+    items.sort(key=partial(_sort_key, list(counts)))
     rows = []
     for item in items[:MAX_LINKS_PER_OBJECT]:
         longer_chain = (*chain, item.path)
         key = _KEY_SEPARATOR.join(longer_chain)
         is_expanded = is_shown and tree.isExpanded(tree.tree_model.find(key))
         children = _link_rows(tree, neighbours, longer_chain, is_shown=is_expanded) if is_shown else []
-        starts_expanded = len(chain) == 1 and len(items) == 1
+        starts_expanded = len(chain) == 1 and counts[item.category] == 1
         rows.append(
             Row(key, _link_cells(item), tuple(children), data=item.open_action_id, initially_expanded=starts_expanded)
         )
@@ -152,9 +161,10 @@ def _link_rows(tree: Tree, neighbours: Neighbours, chain: Sequence[str], is_show
     return rows
 
 
-def _sort_key(item: ClusterObject) -> tuple[object, ...]:
+def _sort_key(categories: Sequence[str], item: ClusterObject) -> tuple[object, ...]:
+    """Sort what needs attention first, and the rest by category in the order of declaration."""
     rank = min(STATE_SORT_RANK[item.display_state or DisplayState.OK], STATE_SORT_RANK[DisplayState.INFO])
-    return rank, item.category, natural_sort_key(item.name)
+    return rank, categories.index(item.category), natural_sort_key(item.name)
 
 
 def _link_cells(item: ClusterObject) -> tuple[Cell, ...]:

@@ -19,6 +19,7 @@ class RowDescription(NamedTuple):
         facts: (name, value) pairs, optionally followed by a display state and a tooltip.
         name: Its name, if the row's name cell does not say enough.
         children_title: The heading above the row's children, such as "Snapshots".
+        depends_on: The paths of what it depends on, for a row that is no `ClusterObject` itself.
     """
 
     category: str = ""
@@ -26,6 +27,7 @@ class RowDescription(NamedTuple):
     facts: Sequence[Sequence[str]] = ()
     name: str = ""
     children_title: str = ""
+    depends_on: Sequence[str] = ()
 
 
 def name_cell(row: Row) -> Cell:

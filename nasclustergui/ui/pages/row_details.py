@@ -80,8 +80,8 @@ class RowDetails(QObject):
         self.tree = tree
         self.pages: list[RowPage] = []
         self._describe = (lambda _row: RowDescription(describe)) if isinstance(describe, str) else describe
-        self._action_set = action_set
-        self._menu = menu or (action_set.row_menu_groups if action_set is not None else None)
+        self._action_set: ActionSet | None = None
+        self._menu = menu
         self._create_tabs = create_tabs
         self._open_own_page = open_own_page
         self._pane: RowPane | None = None
@@ -93,7 +93,12 @@ class RowDetails(QObject):
         tree.current_row_changed.connect(self._update_pane)
         tree.key_selected.connect(self._on_key_selected)
         if action_set is not None:
-            action_set.updated.connect(self.refresh)
+            self.use_actions(action_set)
+
+    def use_actions(self, action_set: ActionSet) -> None:
+        """Offer these actions on the pages that are opened from now on."""
+        self._action_set = action_set
+        action_set.updated.connect(self.refresh)
 
     def create_pane(self) -> RowPane:
         """Build the pane for `TabContent.details_pane`. It is hidden while the selected row has no facts."""
@@ -111,7 +116,7 @@ class RowDetails(QObject):
         self._select(key)
         if self._open_own_page(row) or layout is None:
             return True
-        menu = partial(self._menu_groups, key) if self._menu is not None else None
+        menu = partial(self._menu_groups, key) if self._menu or self._action_set else None
         page = RowPage(layout.visible_title(), self.tree, row, self._describe(row), self._create_tabs(row), menu)
         page.children_card.tree.opens_details = True
         page.children_card.tree.row_activated.connect(self.open)
@@ -177,7 +182,11 @@ class RowDetails(QObject):
             self._is_selecting = False
 
     def _menu_groups(self, key: str) -> MenuGroups:
-        return self._menu() if self._menu is not None and self._select(key) else []
+        if not self._select(key):
+            return []
+        if self._menu is not None:
+            return self._menu()
+        return self._action_set.row_menu_groups() if self._action_set is not None else []
 
     def _start(self, key: str, action: RowAction) -> None:
         if self._action_set is not None and self._select(key):

@@ -90,7 +90,7 @@ class RowPage(DetailPage):
         self._summary.set_card_visible(self.facts_card, bool(facts))
         self.children_card.show_rows([as_stale(child) for child in row.children] if is_stale else row.children)
         self.children_card.setVisible(bool(row.children))
-        self.related.show_object(description.path)
+        self.related.show_object(description.path, description.depends_on)
         for content in self.tabs.created_widgets.values():
             if isinstance(content, RowTab):
                 content.show_row(row, is_stale)

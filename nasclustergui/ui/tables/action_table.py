@@ -72,7 +72,7 @@ class ActionTable(ActionSection):
             self.describe_row,
             self.action_set,
             create_tabs=self.create_row_tabs,
-            open_own_page=self._open_own_page,
+            open_own_page=self.open_own_page,
         )
         tree.row_activated.disconnect(self.row_details.open)  # Subclasses may override `activate_row`.
         tree.row_activated.connect(lambda _key: self.activate_row())
@@ -151,7 +151,8 @@ class ActionTable(ActionSection):
         """Open the detail page of the selected row. A subclass that overrides this replaces the detail page."""
         self.row_details.open(self.tree.current_key())
 
-    def _open_own_page(self, _row: Row) -> bool:
+    def open_own_page(self, row: Row) -> bool:
+        """Open another page for a row that has one, and return whether it did."""
         return bool(self.default_action) and self.trigger_action(self.default_action)
 
 

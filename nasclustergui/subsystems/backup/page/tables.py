@@ -8,10 +8,13 @@ from pathlib import Path
 
 from PySide6.QtWidgets import QFileDialog
 
-from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.object_storage import OfferedBucket
+from nasclustergui.core.objects import (
+    node_paths,
+)
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.backup import columns
 from nasclustergui.subsystems.backup.actions import job_actions
 from nasclustergui.subsystems.backup.commands import JobCredentials
@@ -19,17 +22,17 @@ from nasclustergui.subsystems.backup.dialogs.job import BackupJobDialog, PlanExt
 from nasclustergui.subsystems.backup.dialogs.retention import RetentionPreviewDialog
 from nasclustergui.subsystems.backup.manager import BackupManager
 from nasclustergui.subsystems.backup.model import BackupSource, BackupState, JobStatus
+from nasclustergui.subsystems.backup.objects import job_path
 from nasclustergui.subsystems.backup.plans.jobs import plan_repair_job
 from nasclustergui.subsystems.backup.read import read_credentials
 from nasclustergui.subsystems.backup.recovery_sheet import save_recovery_sheet, saved_sheet_text
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, Row, col
+from nasclustergui.ui.widgets.parts import Button, Row
 
 
 class JobsTable(ActionTable):
@@ -56,28 +59,16 @@ class JobsTable(ActionTable):
             "sheet": self._save_sheet,
         }
         self._empty_buttons = [self.action_set.create_button(action_id) for action_id in ("create", "attach")]
-        self.facts = FactGrid()
-        self._details = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
-        self.details_pane = self._details
-        self._details.setParent(self)  # Until the page places it
-        self._details.hide()
-        tree.current_row_changed.connect(lambda _key: self._show_details())
+        self.details = self.row_details.create_pane()
+        self.details_pane = self.details
 
-    def show_state(self, state: BackupState | None, error: NasError | None = None) -> None:
-        super().show_state(state, error)
-        self._show_details()
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, JobStatus)
+        return RowDescription(_("Backup job"), job_path(row.key), columns.job_facts(self.state, row.data))
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("A job copies volumes or shares to a disk or server outside the cluster, and tests the restore.")
         return "shield", _("No backup jobs yet"), text, self._empty_buttons
-
-    def _show_details(self) -> None:
-        status = self.selected_item(JobStatus)
-        self._details.setVisible(status is not None)
-        if status is not None:
-            self._details.title.set_title(status.name)
-            facts = [Fact(*fact) for fact in columns.job_facts(self.state, status)]
-            self.facts.show_facts(facts, stale=bool(self.blocked_reason()))
 
     def _open_job_dialog(self, name: str = "", stored: JobCredentials | None = None) -> None:
         self.start_action(
@@ -119,6 +110,14 @@ class RunsTable(ActionTable):
     def __init__(self, reader: BackgroundReader[BackupManager], profile: Profile) -> None:
         tree = build_table(_("Runs"), columns.run_columns(), flat=True, sort_by_severity=False)
         super().__init__(reader, profile, _("Loading…"), tree, _run_rows)
+
+    def describe_row(self, row: Row) -> RowDescription:
+        run = row.data
+        assert isinstance(run, columns.RunRow)
+        name = f"{run.job}, {short_time(run.result.started)}"
+        return RowDescription(
+            _("Backup run"), name=name, depends_on=[job_path(run.job), *node_paths([run.result.node])]
+        )
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         return "history", _("No runs yet"), _("The recent backups and drills of all jobs are listed here."), ()

@@ -11,16 +11,18 @@ from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_count, format_duration, format_percent, format_size
 from nasclustergui.subsystems.balancer.actions import balancer_actions
+from nasclustergui.subsystems.balancer.badges import balancer_badge, server_badge
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, HaproxyNode
-from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
+from nasclustergui.subsystems.balancer.objects import balancer_path
 from nasclustergui.subsystems.balancer.page.statistics import traffic_charts
 from nasclustergui.subsystems.balancer.page.table import BalancersSection
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.detail_page import DetailPage
 from nasclustergui.ui.pages.menus import MenuGroups
+from nasclustergui.ui.pages.related_objects import RelatedObjects
 from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.cell import Row
@@ -41,6 +43,7 @@ class BalancerDetail(DetailPage):
 
     def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager], history: MetricHistory) -> None:
         self.name = ""
+        self._last_seen: Balancer | None = None
         self.servers_section = BalancersSection(profile, reader, history, is_detail=True)
         self.servers_section.filter_placeholder = N_("Filter servers")
         self.statistics = traffic_charts(history, with_data_rate=True)
@@ -60,7 +63,8 @@ class BalancerDetail(DetailPage):
             Tab("servers", _("Servers"), self.servers_section),
             Tab("configuration", _("Configuration"), self.configuration),
         ]
-        summary = SummaryCardGrid(cards, below=[self.statistics])
+        self.related = RelatedObjects()
+        summary = SummaryCardGrid(cards, below=[self.statistics, self.related])
         super().__init__(_("Load balancers"), summary, tabs, self.action_set.bar_buttons(), menu=self._menu_groups)
         self.tabs.tab_changed.connect(lambda _tab_id: self._show_configuration())
 
@@ -69,14 +73,18 @@ class BalancerDetail(DetailPage):
         self.name = name
         self.servers_section.restrict_to(name)
         self.statistics.show_object(name, name)
+        self.related.show_object(balancer_path(name))
 
     def set_state(self, state: BalancerState, error: NasError | None) -> None:
-        """Show a state that contains the load balancer, and any error that prevents a newer one."""
-        balancer = state.balancer(self.name)
+        """Show a state and any error that prevents a newer one. A load balancer that is gone keeps its last values."""
+        current = state.balancer(self.name)
+        self._last_seen = current or self._last_seen
+        balancer = self._last_seen
         assert balancer is not None
-        stale = error is not None
+        stale = error is not None or current is None
         badge = balancer_badge(balancer)
         self.set_title(self.name, DisplayState.STALE if stale else badge.state, badge.label, balancer.address)
+        self.show_freshness(exists=current is not None, error=error)
         self.servers_section.set_state(state, error)
         self.action_set.update()
         self.settings_card.show_facts(list(_settings_facts(state, balancer)), stale)

@@ -81,7 +81,7 @@ class BalancerPage(ServicePage):
         self.body.details_pane = self.traffic
         tabs = [Tab("balancers", _("Load balancers"), self.body)]
         self.set_page_layout(PageLayout(_("Load balancers"), tabs, banners=[self.banner, self._cards]))
-        self.page_layout.detail_closed.connect(self._update_cards_visibility)
+        self.page_layout.view_changed.connect(self._update_cards_visibility)
         self._cards.hide()
         self.traffic.hide()
         self._update_buttons()
@@ -156,11 +156,11 @@ class BalancerPage(ServicePage):
         if self.detail is None:
             self.detail = BalancerDetail(self._profile, self.body.reader, self.history)
             self.connect_sections(self.detail.servers_section)
+            self.detail.servers_section.open_requested.connect(self.open_balancer)
         self.detail.show_balancer(name)
         self.detail.tabs.show_tab(SUMMARY_TAB)
         self.page_layout.open_detail(self.detail)
         self._update_detail()
-        self._update_cards_visibility()
         return True
 
     def select_row(self, key: str) -> bool:
@@ -173,16 +173,11 @@ class BalancerPage(ServicePage):
     # ---- Display
 
     def _update_detail(self) -> None:
-        """Update the open detail page, or close it if its load balancer is gone."""
-        if self.detail is None or self.page_layout.detail is None:
-            return
-        if self.body.state.balancer(self.detail.name) is None:
-            self.page_layout.close_detail()
-        else:
+        if self.detail is not None and self.page_layout.detail is not None:
             self.detail.set_state(self.body.state, self._error)
 
     def _update_cards_visibility(self) -> None:
-        self._cards.setVisible(bool(self.vip_cards) and self.page_layout.detail is None)
+        self._cards.setVisible(bool(self.vip_cards) and self.page_layout.visible_detail() is None)
 
     def _load_recorded_traffic(self) -> None:
         """Fill the charts from the recording. If that fails, they start at the playback position."""

@@ -16,15 +16,19 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.balancer import plans
 from nasclustergui.subsystems.balancer.actions import page_actions, tree_actions
+from nasclustergui.subsystems.balancer.badges import status_badge
 from nasclustergui.subsystems.balancer.dialogs.balancer import BalancerDialog
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
 from nasclustergui.subsystems.balancer.dialogs.statistics import HaproxyStatisticsDialog, StatisticsTab
 from nasclustergui.subsystems.balancer.dialogs.versions import ConfigHistoryDialog
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus
-from nasclustergui.subsystems.balancer.page.rows import BalancerRowBuilder, balancer_tree, status_badge
+from nasclustergui.subsystems.balancer.objects import balancer_path
+from nasclustergui.subsystems.balancer.page.rows import BalancerRowBuilder, balancer_tree
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.action_set import ActionSection, ActionSet
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.drop_tree import DropTree
 from nasclustergui.ui.widgets.drag_strip import DragStrip, DragStripMenu
 from nasclustergui.ui.widgets.parts import (
@@ -98,7 +102,7 @@ class BalancersSection(ActionSection):
             "edit-config": partial(self.start_action, HaproxyConfigDialog, self.reader),
             "versions": partial(self.start_action, ConfigHistoryDialog, self.reader),
             "statistics": self.show_statistics,
-            "open": lambda _server: self.open_requested.emit(self._selected_names()[0]),
+            "open": lambda _server: self.row_details.open(self.tree.current_key()),
             "edit": lambda _server: self.edit_balancer(self._selected_names()[0]),
             "add-server": lambda _server: self.add_button.showMenu(),
         }
@@ -106,7 +110,7 @@ class BalancersSection(ActionSection):
         self._create_first_button = self.page_actions.create_button("create")
         actions = [action for action in tree_actions() if action.id != "open" or not is_detail]
         self.action_set = ActionSet(self, actions, self.tree, handlers=handlers)
-        self.tree.row_activated.connect(lambda _key: self.action_set.trigger("edit" if is_detail else "open"))
+        self.row_details = RowDetails(self.tree, _describe_server, self.action_set, open_own_page=self._open_balancer)
         menu = DragStripMenu(self.nodes, "server", lambda node: self._drop_feedback(self.tree.current_key(), node))
         menu.triggered.connect(
             lambda item: self.start_action(self._plan_add_node, self.tree.current_key(), item.text())
@@ -184,6 +188,12 @@ class BalancersSection(ActionSection):
         """Return the name of the selected load balancer, followed by that of the server if one is selected."""
         return self.tree.current_key().split("/")
 
+    def _open_balancer(self, selected: Row) -> bool:
+        """Request the page of a load balancer. Return False for a server, whose row has data."""
+        if selected.data is None:
+            self.open_requested.emit(selected.key)
+        return selected.data is None
+
     def action_state(self) -> BalancerState:
         return self.state
 
@@ -219,3 +229,7 @@ class BalancersSection(ActionSection):
             return "info", self._plan_add_node(self.state, key, node, "").title
         except NasError as error:
             return "critical", str(error)
+
+
+def _describe_server(server_row: Row) -> RowDescription:
+    return RowDescription(_("Backend server"), balancer_path(server_row.key), name=server_row.key)

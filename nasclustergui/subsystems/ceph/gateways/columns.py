@@ -14,7 +14,7 @@ from nasclustergui.ui.theme.status_badge import StatusBadge
 def gateway_columns() -> list[Column[Gateway]]:
     return [
         Column(_("Name"), lambda gateway: gateway.full_name, ColumnKind.NAME, width=STRETCH, icon="globe"),
-        Column(_("Status"), _badge, ColumnKind.STATE, width=150),
+        Column(_("Status"), gateway_badge, ColumnKind.STATE, width=150),
         Column(_("Node"), lambda gateway: gateway.node, width=140),
         Column(_("Address"), _addresses_text, ColumnKind.MONO, width=200),
         Column(_("Managed by"), lambda gateway: _("S3 setup") if gateway.is_managed else _("Another tool"), width=160),
@@ -32,7 +32,7 @@ def certificate_text(service: GatewayService) -> str:
     return join_sentences(text, service.error)
 
 
-def _badge(gateway: Gateway) -> StatusBadge:
+def gateway_badge(gateway: Gateway) -> StatusBadge:
     if gateway.is_listed:
         return StatusBadge(DisplayState.INFO, _("Registered"))  # Only a probe can tell whether it answers.
     return StatusBadge(DisplayState.WARNING, _("Not running"))
@@ -40,3 +40,8 @@ def _badge(gateway: Gateway) -> StatusBadge:
 
 def _addresses_text(gateway: Gateway) -> str:
     return ", ".join(join_host_port(host, port) for host, port in gateway.addresses)
+
+
+def gateway_key(gateway: Gateway) -> str:
+    """Gateways that were set up by hand may have the same name on several nodes."""
+    return gateway.name if gateway.is_managed else f"{gateway.name}@{gateway.node}"

@@ -7,7 +7,7 @@ from PySide6.QtWidgets import QVBoxLayout
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.ceph.gateways.columns import certificate_text, gateway_columns
+from nasclustergui.subsystems.ceph.gateways.columns import certificate_text, gateway_columns, gateway_key
 from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways
 from nasclustergui.subsystems.ceph.gateways.model import REMOVE_GATEWAY_ACTION, Gateway
 from nasclustergui.subsystems.ceph.manager import CephManager
@@ -53,9 +53,4 @@ def create_table(tab: str, reader: BackgroundReader[CephManager], profile: Profi
 
 
 def _rows(state: CephState, stale: bool) -> list[Row]:
-    return build_rows(gateway_columns(), all_gateways(state), _row_key, stale)
-
-
-def _row_key(gateway: Gateway) -> str:
-    """Gateways that were set up by hand may have the same name on several nodes."""
-    return gateway.name if gateway.is_managed else f"{gateway.name}@{gateway.node}"
+    return build_rows(gateway_columns(), all_gateways(state), gateway_key, stale)

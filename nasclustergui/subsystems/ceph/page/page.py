@@ -56,7 +56,11 @@ class CephPage(ServicePage):
         tables = (
             self.health,
             self._create_table(
-                tab="osds", table_columns=columns.osd_columns(), build_rows=rows.OsdRowBuilder(), is_tree=True
+                tab="osds",
+                table_columns=columns.osd_columns(),
+                build_rows=rows.OsdRowBuilder(),
+                is_tree=True,
+                has_pane=True,
             ),
             self.pools,
             self.images,

@@ -8,15 +8,12 @@ from PySide6.QtWidgets import QBoxLayout, QWidget
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.text import printable
 from nasclustergui.subsystems.ceph import columns, summary
-from nasclustergui.subsystems.ceph.check_texts import check_advice
+from nasclustergui.subsystems.ceph.descriptions import check_facts
 from nasclustergui.subsystems.ceph.manager import CephManager
-from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, Pool
+from nasclustergui.subsystems.ceph.model import CephState, HealthCheck
 from nasclustergui.subsystems.ceph.page import rows
 from nasclustergui.subsystems.ceph.page.health_charts import HealthCharts
-from nasclustergui.subsystems.ceph.pools.description import group_figures, pool_figures
-from nasclustergui.subsystems.ceph.pools.groups import PoolGroup
 from nasclustergui.subsystems.ceph.table import CephTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.summary import SummaryCard
@@ -24,7 +21,6 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.facts import Fact, FactCard
 from nasclustergui.ui.widgets.parts import as_widget, col, row, stretched
 
-MAX_DETAIL_LINES = 20
 MAX_PLACEMENT_STATES = 6
 MIN_WIDTH_FOR_CHARTS = 1000
 CHARTS_WIDTH_FRACTION = 0.36
@@ -90,16 +86,7 @@ class HealthTable(CephTable):
         self._explanation_area.setVisible(check is not None)
         if check is None or self.state is None:
             return
-        advice = check_advice(self.state, check)
-        details = [printable(line) for line in check.details[:MAX_DETAIL_LINES]]
-        if len(check.details) > MAX_DETAIL_LINES:
-            details.append("…")
-        facts = (
-            Fact(_("Meaning"), advice.explanation),
-            Fact(_("Next step"), advice.remedy),
-            Fact(_("Details"), "\n".join(details)),
-        )
-        self.explanation.show_facts([fact for fact in facts if fact.value])
+        self.explanation.show_facts([Fact(*fact) for fact in check_facts(self.state, check)])
 
 
 class PoolTable(CephTable):
@@ -116,27 +103,9 @@ class PoolTable(CephTable):
             build_rows=rows.pool_rows,
             empty_text=_("No entries."),
             is_tree=True,
+            has_pane=True,
         )
-        self._is_stale = False
-        self.explanation = FactCard("")
-        self.explanation.hide()
-        self.details_pane = self.explanation
-        self.action_set.handlers["open"] = lambda group: self.command_requested.emit(group.open_action_id)
-        self.tree.current_row_changed.connect(lambda _key: self._explain_pool())
-
-    def show_state(self, state: CephState | None, error: NasError | None = None) -> None:
-        self._is_stale = error is not None
-        super().show_state(state, error)
-        self._explain_pool()
-
-    def _explain_pool(self) -> None:
-        figures = []
-        if pool := self.selected_item(Pool):
-            figures = pool_figures(self.state, pool)
-        elif group := self.selected_item(PoolGroup):
-            figures = group_figures(group)
-        self.explanation.setVisible(bool(figures))
-        self.explanation.show_facts([Fact(*figure) for figure in figures], stale=self._is_stale)
+        self.action_set.handlers["service"] = lambda group: self.command_requested.emit(group.open_action_id)
 
 
 class ImageTable(CephTable):
@@ -152,6 +121,7 @@ class ImageTable(CephTable):
             build_rows=builder,
             empty_text=_("No images yet."),
             is_tree=True,
+            has_pane=True,
         )
         self.used_bytes = builder.used_bytes
         self._error: NasError | None = None

@@ -8,6 +8,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState, Pool
 from nasclustergui.subsystems.ceph.pools.gateway_roles import GatewayPoolRole, gateway_role
 
+OBJECT_STORE_KEY = "rgw:pools"
+
 
 @dataclass(frozen=True)
 class PoolGroup:
@@ -101,7 +103,7 @@ def _object_store_group(state: CephState) -> PoolGroup | None:
         return None
     data_roles = (GatewayPoolRole.BUCKET_DATA, GatewayPoolRole.UNKNOWN)
     return PoolGroup(
-        key="rgw:pools",
+        key=OBJECT_STORE_KEY,
         name=_("Object store"),
         icon="boxes",
         open_action_id="ceph.buckets",

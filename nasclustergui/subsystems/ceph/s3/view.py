@@ -25,7 +25,6 @@ from nasclustergui.subsystems.ceph.table import CephTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import Column, build_rows
-from nasclustergui.ui.widgets.facts import Fact, FactCard
 from nasclustergui.ui.widgets.parts import as_widget, row
 
 _CHILD_SEPARATOR = "\t"  # Between the keys of a row and its child; neither a user nor a bucket can contain it.
@@ -74,19 +73,10 @@ class _ObjectStoreTable(CephTable):
             is_stale = stale or bool(store.error or store.usage_error)
             return cache.get_or_compute((store, is_stale), partial(build, store, is_stale))
 
-        super().__init__(reader, profile, tab=tab, table_columns=table_columns, build_rows=build_cached, is_tree=True)
-        self.details = FactCard("")
-        self.details.hide()
-        self.details_pane = self.details
-        self.tree.current_row_changed.connect(lambda _key: self._show_details())
+        super().__init__(
+            reader, profile, tab=tab, table_columns=table_columns, build_rows=build_cached, is_tree=True, has_pane=True
+        )
         self.action_set.handlers["connect"] = self._show_connection
-
-    def facts(self, store: ObjectStore, key: str) -> list[tuple[str, str]]:
-        raise NotImplementedError
-
-    def show_state(self, state: CephState | None, error: NasError | None = None) -> None:
-        super().show_state(state, error)
-        self._show_details()
 
     def status_text(self) -> str:
         store = self.state.object_store if self.state else ObjectStore()
@@ -100,12 +90,6 @@ class _ObjectStoreTable(CephTable):
         if not store.is_loaded:
             return _("Listing the users and buckets…")
         return join_sentences(_("The users and buckets have not been read."), store.error) if store.error else ""
-
-    def _show_details(self) -> None:
-        key = self.tree.current_key().partition(_CHILD_SEPARATOR)[0]
-        facts = self.facts(self.state.object_store, key) if self.state else []
-        self.details.setVisible(bool(facts))
-        self.details.show_facts([Fact(name, value) for name, value in facts])
 
     def _show_connection(self, item: Bucket | S3User) -> None:
         user_id, bucket = (item.owner, item.name) if isinstance(item, Bucket) else (item.id, "")
@@ -130,10 +114,6 @@ class BucketTable(_ObjectStoreTable):
 
     def row_arguments(self, key: str) -> Sequence[object]:
         return key.split(_CHILD_SEPARATOR, 1)
-
-    def facts(self, store: ObjectStore, key: str) -> list[tuple[str, str]]:
-        bucket = store.bucket(key)
-        return columns.bucket_facts(store, bucket) if bucket and not bucket.is_unreadable else []
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Any]] | None:
         store = self.state.object_store
@@ -160,10 +140,6 @@ class UserTable(_ObjectStoreTable):
 
     def row_arguments(self, key: str) -> Sequence[object]:
         return key.split(_CHILD_SEPARATOR, 1)[-1:]
-
-    def facts(self, store: ObjectStore, key: str) -> list[tuple[str, str]]:
-        user = store.user(key)
-        return columns.user_facts(store, user) if user and not user.is_unreadable else []
 
     def placeholder_text(self, state: CephState) -> str:
         return super().placeholder_text(state) or _("No S3 users yet")

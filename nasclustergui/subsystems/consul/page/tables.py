@@ -11,16 +11,32 @@ from PySide6.QtWidgets import QBoxLayout, QWidget
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.objects import (
+    node_paths,
+    registered_service_path,
+)
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.services import FOLLOW_SERVICE_ACTION
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.unchanged import LastResultCache
 from nasclustergui.subsystems.consul import tables, wording
 from nasclustergui.subsystems.consul.actions import row_actions
 from nasclustergui.subsystems.consul.manager import ConsulManager
-from nasclustergui.subsystems.consul.model import ConsulInstance, ConsulNode, ConsulService, ConsulSession, ConsulState
+from nasclustergui.subsystems.consul.model import (
+    ConsulCheck,
+    ConsulInstance,
+    ConsulNode,
+    ConsulServer,
+    ConsulService,
+    ConsulSession,
+    ConsulState,
+)
 from nasclustergui.subsystems.consul.page.check_details import CheckDetails
 from nasclustergui.subsystems.consul.tables import REQUIRED_RIGHTS, ConsulTab
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column, build_rows
@@ -52,6 +68,11 @@ class ConsulTable(ActionTable):
 
     def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
         raise NotImplementedError
+
+    def describe_row(self, row: Row) -> RowDescription:
+        """Nothing in another datacenter is linked, since its names may equal those of the cluster's own."""
+        description = _describe(self.state, row)
+        return description._replace(path="", depends_on=()) if self.state.is_remote_datacenter else description
 
     def add_header(self, widget: QWidget) -> None:
         """Show a widget above the table, also while that is empty."""
@@ -103,13 +124,24 @@ class TableWithChecks(ConsulTable):
     def _show_checks(self) -> None:
         row = self.tree.current_row()
         self.checks.setVisible(row is not None and not self._is_stale)
-        match row.data if row is not None else None:
-            case ConsulService() as service:
-                self.checks.show_checks(self.state, self.state.checks_affecting(service.instances))
-            case ConsulInstance() as instance:
-                self.checks.show_checks(self.state, self.state.checks_affecting([instance]))
-            case ConsulNode() as node:
-                self.checks.show_checks(self.state, [check for check in self.state.checks if check.node == node.name])
+        if row is not None:
+            self.checks.show_checks(self.state, _checks_of(self.state, row.data))
+
+    def create_row_tabs(self, row: Row) -> Sequence[Tab]:
+        return [Tab("checks", _("Health checks"), _ChecksTab(self))]
+
+
+class _ChecksTab(CheckDetails):
+    """The checks on the detail page of a row."""
+
+    def __init__(self, table: ConsulTable) -> None:
+        super().__init__(table.reader)
+        self._table = table
+
+    def show_row(self, row: Row, is_stale: bool) -> None:
+        self.output.setEnabled(not is_stale)
+        if not is_stale:
+            self.show_checks(self._table.state, _checks_of(self._table.state, row.data))
 
 
 class ServicesTable(TableWithChecks):
@@ -118,6 +150,9 @@ class ServicesTable(TableWithChecks):
     def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
         super().__init__(reader, profile, tables.service_columns())
         self._last_rows = LastResultCache[list[Row]]()
+        self.action_set.handlers["follow"] = lambda item: self.command_requested.emit(
+            f"{FOLLOW_SERVICE_ACTION}:{StoreKind.CONSUL}/{item.name}"
+        )
         self.add_check_details()
 
     def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
@@ -187,6 +222,32 @@ class SessionsTable(ConsulTable):
 
     def _show_locks(self) -> None:
         self.show_state(*self._reading)
+
+
+def _checks_of(state: ConsulState, item: object) -> Sequence[ConsulCheck]:
+    match item:
+        case ConsulService():
+            return state.checks_affecting(item.instances)
+        case ConsulInstance():
+            return state.checks_affecting([item])
+        case ConsulNode():
+            return [check for check in state.checks if check.node == item.name]
+    return ()
+
+
+def _describe(state: ConsulState, row: Row) -> RowDescription:
+    match row.data:
+        case ConsulService() as service:
+            path = registered_service_path(StoreKind.CONSUL, service.name)
+            return RowDescription(_("Consul service"), path, children_title=_("Instances"))
+        case ConsulInstance() as instance:
+            return RowDescription(_("Instance"), depends_on=node_paths([state.display_name(instance.node)]))
+        case ConsulSession() as session:
+            node = node_paths([state.display_name(session.node)])
+            return RowDescription(_("Consul session"), name=session.name or session.id, depends_on=node)
+        case ConsulNode() | ConsulServer() as agent:
+            return RowDescription(_("Consul agent"), depends_on=node_paths([agent.profile_node]))
+    return RowDescription()
 
 
 def _without_green(row: Row) -> Row:

@@ -215,6 +215,7 @@ class DockerPage(ServicePage):
             return True
         if action_id == "tab" and subject in self.tables:
             self._show_tab(subject)
+            self.type_filter.setCurrentIndex(0)
             return True
         if action_id == "open-stack":
             return self._run_row_action("service", stack_key(subject))
@@ -271,7 +272,7 @@ class DockerPage(ServicePage):
             self.set_subtitle(subtitle_text(self._state))
 
     def _update_details(self) -> None:
-        """Update the open detail page, or close it if its service is gone; otherwise update the details pane."""
+        """Update the open page of a service, or else the details pane."""
         state = self.service_rows.state
         rows_by_key = self.service_rows.rows_by_key
         if self.detail is None or self.page_layout.detail is None:
@@ -279,7 +280,7 @@ class DockerPage(ServicePage):
         elif self.detail.name in rows_by_key:
             self.detail.show_state(state, rows_by_key[self.detail.name], self._error)
         else:
-            self.page_layout.close_detail()
+            self.detail.show_missing(self._error)
 
     def _selected_service(self) -> str:
         """Return the row key of the selected stack or service, or of the selected task's service."""
@@ -333,8 +334,10 @@ class DockerPage(ServicePage):
         return table.tree.select_key(key) and table.trigger_action(action_id)
 
     def _on_row_action(self, action_id: str, source_row: Row) -> None:
-        if action_id == "open":
-            self.open_service(self._selected_service())
+        if action_id == "open" and isinstance(source_row.data, SwarmService):
+            self.open_service(source_row.key)
+        elif action_id == "open":
+            self.body.activate_row()
         elif action_id == "shell" and isinstance(source_row.data, NodeContainer | SwarmTask):
             self.open_shell(source_row.data)
         elif isinstance(source_row.data, SwarmService | SwarmTask):
@@ -362,6 +365,7 @@ class DockerPage(ServicePage):
 
     def _show_log_panel(self, source_row: Row) -> None:
         """Show the logs of a container or a stack next to its table."""
+        self.page_layout.close_detail()
         item = source_row.data
         if isinstance(item, NodeContainer):
             panel = self.container_logs

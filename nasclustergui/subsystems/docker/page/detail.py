@@ -7,6 +7,9 @@ from itertools import count
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    swarm_service_path,
+)
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.files import save_text
 from nasclustergui.subsystems.docker import actions
@@ -16,15 +19,16 @@ from nasclustergui.subsystems.docker.logs import ContainerLogQuery
 from nasclustergui.subsystems.docker.model import DockerState, ServiceSpec, SwarmTask
 from nasclustergui.subsystems.docker.page import rows
 from nasclustergui.subsystems.docker.page.summary import ServiceSummary
-from nasclustergui.subsystems.docker.page.tables import DockerTable
+from nasclustergui.subsystems.docker.page.tables import DockerTable, TasksTable
 from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB, DetailPage
 from nasclustergui.ui.pages.embedded_page import ObjectTab
+from nasclustergui.ui.pages.related_objects import RelatedObjects
 from nasclustergui.ui.pages.section import Section, build_table
 from nasclustergui.ui.pages.tabs import Tab, TableTab
-from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.log_panel import LogFollowPanel
 from nasclustergui.ui.widgets.parts import Panel, Row, Tree, col
 
@@ -76,7 +80,7 @@ class ServiceDetail(DetailPage):
         self._open_shell = open_shell
         self._object_tabs: list[ObjectTab] = []
         self._spec: ServiceSpec | None = None
-        self.tasks_table = ActionTable(
+        self.tasks_table = TasksTable(
             reader=services.reader,
             profile=profile,
             loading_text=_("Loading Docker data…"),
@@ -85,11 +89,11 @@ class ServiceDetail(DetailPage):
             actions=actions.task_actions(),
             title=_("Tasks"),
         )
-        self.tasks_table.default_action = "logs"
         self.tasks_table.tree.set_placeholder(_("This service has no tasks."))
         tasks_card = Panel(col(self.tasks_table, margins=(1, 1, 1, 8)))
         tasks_card.setMinimumHeight(theme.px(_MIN_TASKS_HEIGHT))
-        self.summary = ServiceSummary(footer_widgets=[tasks_card])
+        self.related = RelatedObjects()
+        self.summary = ServiceSummary(footer_widgets=[tasks_card, self.related])
         self.logs_tab = LogsTab(services)
         self.settings = build_table(_("Service settings"), _setting_columns(), flat=True, sort_by_severity=False)
         tabs = [
@@ -112,6 +116,7 @@ class ServiceDetail(DetailPage):
         self.name = name
         self.tabs.show_tab(SUMMARY_TAB)
         self._select_service_log()
+        self.related.show_object(swarm_service_path(name))
         for content in self._object_tabs:
             content.show_object(name)
 
@@ -120,6 +125,7 @@ class ServiceDetail(DetailPage):
         service = state.services_by_name[self.name]
         status = service_row.cells[rows.STATUS_COLUMN]
         self.set_title(self.name, status.state, status.text, subtitle=service.spec.image)
+        self.show_freshness(exists=True, error=error, read_at=state.read_at)
         self.summary.show_service(state, service_row)
         self.tasks_table.show_state(state, error)
         if service.spec is not self._spec:
@@ -129,6 +135,14 @@ class ServiceDetail(DetailPage):
         self.action_set.update()
         if service.spec.is_global:
             self.action_set.button("scale").set_enabled(False, _("A global service runs one task on every node."))
+
+    def show_missing(self, error: NasError | None) -> None:
+        """Keep the last values of a service that the state no longer has, greyed out."""
+        if self._row is not None:
+            cells = [cell._replace(state=DisplayState.STALE) if cell.state else cell for cell in self._row.cells]
+            self.summary.show_service(self.tasks_table.state, self._row._replace(cells=tuple(cells)))
+            self.tasks_table.tree.update_rows([])
+        self.show_freshness(exists=False, error=error)
 
     def show_logs(self, source_row: Row) -> None:
         """Switch to the log of the row's task, or else of the whole service."""

@@ -10,16 +10,19 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.i18n import _, language, summarize_names
+from nasclustergui.core.i18n import _, language
 from nasclustergui.core.units import exact_time, format_date, format_duration
-from nasclustergui.subsystems.docker.crash_loops import crash_loops
+from nasclustergui.subsystems.docker.badges import (
+    OBJECT_ICONS,
+    PROBLEM_STATES,
+    container_badge_state,
+    object_kind_labels,
+    service_badge,
+)
 from nasclustergui.subsystems.docker.error_messages import explain_error
 from nasclustergui.subsystems.docker.health import (
-    is_global_without_tasks,
     is_reachable,
     lacks_tasks,
-    missing_task_count,
-    task_failure_reason,
 )
 from nasclustergui.subsystems.docker.model import (
     DockerObject,
@@ -28,7 +31,7 @@ from nasclustergui.subsystems.docker.model import (
     SwarmService,
     SwarmTask,
 )
-from nasclustergui.subsystems.docker.row_data import NodeContainer, stack_key
+from nasclustergui.subsystems.docker.row_data import NodeContainer, object_key, stack_key
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.tables.tree import Tree, state_column_width
@@ -42,12 +45,9 @@ class TableContent(NamedTuple):
 
 
 STATUS_COLUMN = 1  # in the rows of stacks, services and tasks
-PROBLEM_STATES = ("critical", "warn")  # services in these states are expanded when they first appear
 # Docker's task state → badge state; all other states are "busy"
 TASK_BADGE_STATES = {"running": "ok", "new": "wait", "pending": "wait", "failed": "critical", "rejected": "critical"}
 TASK_BADGE_STATES |= {"complete": "stopped", "shutdown": "stopped", "remove": "stopped", "orphaned": "unknown"}
-CONTAINER_BADGE_STATES = {"running": "ok", "restarting": "warn", "dead": "critical"}  # all other states are "stopped"
-OBJECT_ICONS = {"network": "network", "secret": "key-round", "config": "file-text", "volume": "database"}  # kind → icon
 FULL_RATIO = 0.9  # the reserved share of CPU or memory above which a node counts as full
 
 
@@ -157,39 +157,11 @@ def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row
     )
 
 
-def service_status(service: SwarmService) -> tuple[str, str]:
-    """Return the badge state of a service and the reason for it."""
-    if is_global_without_tasks(service):
-        return DisplayState.WARNING, _("not running on any node")
-    update = service.update_status
-    error = task_failure_reason(service) if missing_task_count(service) or update.state.endswith("paused") else ""
-    if missing_task_count(service) and error:
-        return "warn" if service.running_tasks else "critical", error
-    if update.state.endswith("paused"):
-        return "warn", error or update.message
-    if missing_task_count(service):
-        return DisplayState.BUSY, _("tasks starting")
-    if service.spec.is_job:
-        return (DisplayState.BUSY, _("job running")) if service.running_tasks else (DisplayState.OK, _("job completed"))
-    if update.state in ("updating", "rollback_started"):
-        return DisplayState.BUSY, _("updating") if update.state == "updating" else _("rolling back")
-    return "ok" if service.desired_task_count else "stopped", ""
-
-
 def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, stale: bool) -> Row:
     spec = service.spec
-    badge_state, error = service_status(service)
-    if badge_state not in PROBLEM_STATES and crash_loops(service, state.swarm_read_at):
-        badge_state = "warn"
-        error = _("crash loop")
-    members = [
-        state.members_by_id[task.node_id] for task in service.running_tasks if task.node_id in state.members_by_id
-    ]
-    nodes = {member.name for member in members}
-    unreachable = [member.name for member in members if not is_reachable(member)]
-    if unreachable and badge_state == "ok":
-        badge_state = "unknown"
-        error = _("unknown on {nodes}").format(nodes=summarize_names(unreachable))
+    badge_state, progress_text, error = service_badge(state, service)
+    members = (state.members_by_id.get(task.node_id) for task in service.running_tasks)
+    nodes = {member.name for member in members if member is not None}
     node_text = _("global") if spec.is_global else ", ".join(sorted(nodes, key=natural_sort_key))
     tasks = [
         task for task in service.tasks if task.desired_state == "running" or task.error or task.state == "complete"
@@ -199,8 +171,7 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
     children = tuple(_task_row(state, service, task, stale, is_replaced=task.id not in newest) for task in tasks)
     name = Cell(spec.name, CellKind.NAME, "container", bold=True)
     image = Cell(spec.image, CellKind.MONO, tip=spec.image)
-    progress = len(service.completed_tasks) if spec.is_job else len(service.running_tasks) - len(unreachable)
-    status = status_cell(badge_state, f"{progress}/{service.desired_task_count}", error, stale)
+    status = status_cell(badge_state, progress_text, error, stale)
     published = service.published_ports
     brief = ", ".join(str(port._replace(mode="ingress")) for port in published)  # the tooltip has the details
     ports = Cell(brief, CellKind.MONO, tip="\n".join(map(str, published)))
@@ -343,10 +314,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
         text = item.container.state.capitalize()
         # omit the exit code of a successful container
         detail = item.container.status_text.removeprefix(text).strip().removeprefix("(0) ")
-        badge_state = CONTAINER_BADGE_STATES.get(item.container.state, DisplayState.STOPPED)
-        if item.container.fails_health_check:
-            badge_state = DisplayState.WARNING
-        return status_cell(badge_state, text, detail, stale=is_stale or item.is_stale)
+        return status_cell(container_badge_state(item.container), text, detail, stale=is_stale or item.is_stale)
 
     columns: Sequence[Column[NodeContainer]] = (
         Column(_("Container"), name, ColumnKind.NAME, width=STRETCH),
@@ -390,7 +358,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
 
 def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> TableContent:
     """Return the table of networks, secrets, configs and volumes, with the services that use them."""
-    labels = dict(zip(OBJECT_ICONS, (_("Network"), _("Secret"), _("Config"), _("Volume")), strict=True))
+    labels = object_kind_labels()
     users: dict[tuple[str, str], set[str]] = defaultdict(set)
     for spec in (service.spec for service in state.services):
         for entry in spec.used_objects:
@@ -416,4 +384,4 @@ def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> Ta
         (docker_object for docker_object in state.objects if only_kind in ("", docker_object.kind)),
         key=lambda item: ([*OBJECT_ICONS].index(item.kind), natural_sort_key(item.name), item.node),
     )
-    return TableContent(columns, objects, lambda item: f"{item.kind}/{item.name}/{item.node}")
+    return TableContent(columns, objects, object_key)

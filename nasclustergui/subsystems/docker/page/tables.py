@@ -7,8 +7,12 @@ from typing import Any
 
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.docker.actions import REGISTRY_LOGIN_DIALOG, UNLOCK_DIALOG
+from nasclustergui.subsystems.docker.model import SwarmService
+from nasclustergui.subsystems.docker.page.descriptions import describe_row
 from nasclustergui.subsystems.docker.plans import require_manager_node
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.tables.action_table import ActionTable
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.widgets.parts import Button
 
 
@@ -26,6 +30,9 @@ class DockerTable(ActionTable):
     def row_arguments(self, key: str) -> Sequence[str]:
         """Split a row key, such as "NODE/CONTAINER", into the arguments of its action."""
         return key.strip().split("/")
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return describe_row(self.state, row)
 
     def require_dialogs_available(self) -> None:
         """Raise InvalidInput if the swarm cannot be changed."""
@@ -61,6 +68,14 @@ class DockerTable(ActionTable):
 
 
 class ServicesTable(DockerTable):
-    """The stacks, services and tasks."""
+    """The stacks, services and tasks. The page handles "open" for a service."""
 
-    default_action = "open"
+    def open_own_page(self, row: Row) -> bool:
+        return isinstance(row.data, SwarmService) and self.trigger_action("open")
+
+
+class TasksTable(ActionTable):
+    """The tasks on the detail page of a service."""
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return describe_row(self.state, row)

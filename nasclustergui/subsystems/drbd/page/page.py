@@ -10,7 +10,6 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.drbd.facts import replica_facts, resource_facts
 from nasclustergui.subsystems.drbd.health import problems
 from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import DrbdState
@@ -22,7 +21,6 @@ from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.banner import ProblemBanner
-from nasclustergui.ui.widgets.facts import Fact, FactCard
 
 
 class DrbdPage(ServicePage):
@@ -36,13 +34,12 @@ class DrbdPage(ServicePage):
         self._error: NasError | None = None
         self.table = ResourcesTable(reader or BackgroundReader(), profile)
         self.connect_sections(self.table)
-        self.details = FactCard(title="")
+        self.details = self.table.row_details.create_pane()
         self.table.details_pane = self.details
         self.banner = ProblemBanner()
         self.banner.action_requested.connect(self.command_requested)
         self.create_button = self.table.action_set.create_button("create", "primary")
         self.set_page_layout(PageLayout("DRBD", [Tab("resources", _("Resources"), self.table)], banners=[self.banner]))
-        self.details.hide()
         self.table.tree.current_row_changed.connect(lambda _key: self._show_selection())
 
     def header_actions(self) -> list[QWidget]:
@@ -68,6 +65,7 @@ class DrbdPage(ServicePage):
         known = {"open", *(row_action.id for row_action in self.table.actions_by_button.values())}
         if not action.startswith("drbd.") or action_id not in known or self._state is None:
             return False
+        self.page_layout.close_detail()
         self.page_layout.tabs.filter_field.clear()
         if key and not self.table.tree.select_key(key):
             return False
@@ -80,10 +78,6 @@ class DrbdPage(ServicePage):
             return
         row = self.table.selected()
         self._show_problem(self._state, row.resource.name if row else "")
-        self.details.setVisible(row is not None)
-        if row is not None:
-            facts = replica_facts(self._state, row.replica) if row.replica else resource_facts(row.resource)
-            self.details.show_facts([Fact(name, value) for name, value in facts.items()], stale=self._error is not None)
 
     def _show_problem(self, state: DrbdState, selected: str) -> None:
         """Show the worst problem of the selected resource, or else the worst of all."""

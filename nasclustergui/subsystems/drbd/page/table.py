@@ -5,12 +5,18 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    node_path,
+)
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.drbd.actions import resource_actions
 from nasclustergui.subsystems.drbd.columns import ResourceRow, resource_columns
+from nasclustergui.subsystems.drbd.facts import replica_facts, resource_facts
 from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import DrbdState
+from nasclustergui.subsystems.drbd.objects import drbd_resource_path
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.columns import build_rows
@@ -35,6 +41,22 @@ class ResourcesTable(ActionTable):
 
     def selected(self) -> ResourceRow | None:
         return self.tree.current_item(ResourceRow)
+
+    def describe_row(self, row: Row) -> RowDescription:
+        item = row.data
+        assert isinstance(item, ResourceRow)
+        if item.replica is None:
+            facts = list(resource_facts(item.resource).items())
+            return RowDescription(
+                _("DRBD resource"), drbd_resource_path(item.resource.name), facts, children_title=_("Nodes")
+            )
+        return RowDescription(
+            _("Volume") if item.volume else _("Replica"),
+            facts=list(replica_facts(self.state, item.replica).items()),
+            name=row.key,
+            children_title=_("Volumes"),
+            depends_on=[node_path(item.replica.node)],
+        )
 
     def row_arguments(self, key: str) -> Sequence[str]:
         resource, _slash, rest = key.partition("/")

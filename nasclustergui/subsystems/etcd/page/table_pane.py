@@ -8,6 +8,7 @@ from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import N_
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.view_switcher import SwitchableView, ViewSwitcher
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.parts import EmptyPlaceholder, Label, Row, Tree, as_widget, col, row, stretched
@@ -27,6 +28,7 @@ class TablePane(EtcdSection):
         self.setLayout(col(self._note_row, stretched(tree), stretched(self._empty), gap=0))
         self.setFocusProxy(tree)
         self.action_set = ActionSet(self, (), tree)
+        self.row_details = RowDetails(tree, action_set=self.action_set)
         self.buttons: dict[str, Button] = {}
 
     def set_actions(
@@ -34,6 +36,7 @@ class TablePane(EtcdSection):
     ) -> None:
         """Offer actions on the table, which `section` checks and starts."""
         self.action_set = ActionSet(section, actions, self.tree, handlers=handlers)
+        self.row_details.use_actions(self.action_set)
         action_ids = dict.fromkeys(action.id for action in actions)
         self.buttons = {action_id: self.action_set.create_button(action_id, small=True) for action_id in action_ids}
 

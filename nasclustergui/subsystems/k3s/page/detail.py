@@ -2,27 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import N_, _, join_sentences
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
-from nasclustergui.core.units import short_time
 from nasclustergui.local.files import save_text
+from nasclustergui.subsystems.k3s.actions import row_actions
 from nasclustergui.subsystems.k3s.logs import PodLogQuery, read_logs
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState, ObjectRef
 from nasclustergui.subsystems.k3s.page.summary import ObjectSummary
+from nasclustergui.subsystems.k3s.page.table import K3sTable
 from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, read_recorded_detail
 from nasclustergui.subsystems.k3s.redaction import format_yaml, redact
 from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles, table_entry
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.detail_page import DetailPage
-from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.pages.tabs import Tab
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.log_panel import LogFollowPanel
 from nasclustergui.ui.widgets.parts import ContentStack, OutputView, col
@@ -85,9 +85,10 @@ class YamlTab(Section):
 class ObjectDetail(DetailPage):
     """The page of one object. It stays open when the object is deleted, so that the last log lines can be read."""
 
-    def __init__(
-        self, ref: ObjectRef, listing: TableKind, reader: BackgroundReader[K3sManager], menu: Callable[[], MenuGroups]
-    ) -> None:
+    def __init__(self, ref: ObjectRef, table: K3sTable) -> None:
+        """`table` lists the object, and starts its actions."""
+        listing = table.listing
+        reader = table.reader
         self.ref = ref
         self.summary = ObjectSummary()
         self.yaml = YamlTab(reader, ref)
@@ -95,7 +96,12 @@ class ObjectDetail(DetailPage):
         self._listing = listing
         self._last_state: K3sState | None = None  # The last one that had the object.
         tabs = [Tab("logs", _("Logs"), self.logs)] if self.logs is not None else []
-        super().__init__(tab_titles()[listing], self.summary, [*tabs, Tab("yaml", "YAML", self.yaml)], menu=menu)
+        self._row: Row | None = None
+        actions = [action for action in row_actions(listing) if action.id not in ("open", "logs")]
+        self.action_set = ActionSet(table, actions, current_row=lambda: self._row, view=self.summary)
+        tabs.append(Tab("yaml", "YAML", self.yaml))
+        buttons = self.action_set.bar_buttons()
+        super().__init__(tab_titles()[listing], self.summary, tabs, buttons, menu=self.action_set.menu_groups)
 
     def show_state(self, state: K3sState, error: NasError | None) -> None:
         exists = self.ref in state.objects
@@ -104,16 +110,14 @@ class ObjectDetail(DetailPage):
         if (known := self._last_state) is None:
             return
         entry = table_entry(known, known.objects[self.ref])
-        stale_reason = ""
-        if error is not None or not exists:
-            age = _("The values shown are from {time}.").format(time=short_time(known.read_at))
-            stale_reason = join_sentences(str(error or ""), age)
+        stale = error is not None or not exists
         self.set_title(
             self.ref.full_name,
-            state=DisplayState.STALE if stale_reason else entry.diagnosis.display_state,
-            status=entry.diagnosis.status_label if exists else _("Deleted"),
+            state=DisplayState.STALE if stale else entry.diagnosis.display_state,
+            status=entry.diagnosis.status_label,
             subtitle=self.ref.kind,
         )
-        self.summary.show_entry(known, entry, self._listing, stale_reason=stale_reason)
-        assert self.actions_button is not None
-        self.actions_button.set_enabled(exists, _("Deleted"))
+        self.show_freshness(exists, error, known.read_at)
+        self.summary.show_entry(known, entry, self._listing, stale=stale)
+        self._row = Row(self.ref.key, cells=(), data=entry.kube_object) if exists else None
+        self.action_set.update()

@@ -132,9 +132,9 @@ class K3sPage(ServicePage):
             self.table.set_namespace(state, self._namespace)
             totals = (health_summary(state), workload_count_text(state), pod_count_text(len(state.pods)))
             self.set_subtitle(" · ".join(totals) if self._error is None else _("API unavailable"))
-            if self.detail is not None:
-                self.detail.show_state(state, self._error)
         self.table.show_state(state, self._error)
+        if state is not None and self.detail is not None:
+            self.detail.show_state(state, self._error)
         reason = self._error.message_with_hint if self._error else _("Loading K3s data…")
         self.apply_button.set_enabled(state is not None and self._error is None, reason)
 
@@ -167,7 +167,7 @@ class K3sPage(ServicePage):
     def _open_detail(self, ref: ObjectRef) -> ObjectDetail:
         if self.detail is None or self.detail.ref != ref:
             self.page_layout.close_detail()
-            self.detail = ObjectDetail(ref, self.table.listing, self._reader, partial(self._detail_menu, ref))
+            self.detail = ObjectDetail(ref, self.table)
             self.page_layout.open_detail(self.detail)
             self._update_view()
         return self.detail
@@ -178,16 +178,6 @@ class K3sPage(ServicePage):
             self.detail = None
 
     # ---- Actions
-
-    def _detail_menu(self, ref: ObjectRef) -> MenuGroups:
-        """Return the actions of the object's row, except those that lead to the detail page."""
-        table = self.table
-        if table.tree.current_key() != ref.key:
-            self.tabs.filter_field.clear()
-        if not table.tree.select_key(ref.key):
-            return []
-        redundant = [item for item, action in table.actions_by_button.items() if action.id in ("open", "logs")]
-        return [[item for item in group if item not in redundant] for group in table.menu_groups()]
 
     def _cluster_menu(self) -> MenuGroups:
         entries = [

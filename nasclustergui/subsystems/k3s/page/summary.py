@@ -16,8 +16,10 @@ from nasclustergui.subsystems.k3s.model import (
     VolumeClaim,
     Workload,
 )
+from nasclustergui.subsystems.k3s.objects import dependency_paths, kube_object_path
 from nasclustergui.subsystems.k3s.page.rows import RowBuilder
 from nasclustergui.subsystems.k3s.tables import TableEntry, TableKind, columns_of
+from nasclustergui.ui.pages.related_objects import RelatedObjects
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.tables.columns import ColumnKind
@@ -39,19 +41,19 @@ class ObjectSummary(SummaryCardGrid):
         self.events.set_placeholder(_("No events"))
         events_card = Panel(col(self.events, margins=(1, 8, 1, 8)))
         events_card.setMinimumHeight(theme.px(_MIN_EVENTS_HEIGHT))
-        super().__init__([self.overview_card, self.details_card], above=[self.banner], below=[events_card])
+        self.related = RelatedObjects()
+        cards = [self.overview_card, self.details_card]
+        super().__init__(cards, above=[self.banner], after=[self.related], below=[events_card])
 
-    def show_entry(self, state: K3sState, entry: TableEntry, listing: TableKind, *, stale_reason: str) -> None:
-        stale = bool(stale_reason)
+    def show_entry(self, state: K3sState, entry: TableEntry, listing: TableKind, *, stale: bool) -> None:
         diagnosis = entry.diagnosis
-        self.banner.setVisible(stale or bool(diagnosis.explanation))
-        if stale:
-            self.banner.set_message(DisplayState.STALE, stale_reason, diagnosis.explanation)
-        else:
-            self.banner.set_message(diagnosis.display_state, diagnosis.status_label, diagnosis.explanation)
+        self.banner.setVisible(bool(diagnosis.explanation))
+        banner_state = DisplayState.STALE if stale else diagnosis.display_state
+        self.banner.set_message(banner_state, diagnosis.status_label, diagnosis.explanation)
+        self.related.show_object(kube_object_path(entry.kube_object.ref), dependency_paths(state, entry.kube_object))
         columns = (column for column in columns_of(listing) if column.kind not in (ColumnKind.NAME, ColumnKind.STATE))
         self.overview_card.show_facts([Fact(column.title, column.text(entry)) for column in columns], stale)
-        self.details_card.show_facts(list(_detail_facts(state, entry)), stale)
+        self.details_card.show_facts(list(detail_facts(state, entry)), stale)
         self.events.update_rows(self._event_rows.build(state, _events_of(state, entry.kube_object), stale))
 
 
@@ -62,7 +64,7 @@ def _events_of(state: K3sState, item: KubeObject) -> Sequence[KubeObject]:
     return [event for event in state.events if event.subject in subjects]
 
 
-def _detail_facts(state: K3sState, entry: TableEntry) -> Iterator[Fact]:
+def detail_facts(state: K3sState, entry: TableEntry) -> Iterator[Fact]:
     item = entry.kube_object
     yield Fact(_("Created"), format_day_and_time(item.created_at))
     if item.owner is not None:

@@ -8,12 +8,15 @@ from typing import Any
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.k3s.actions import row_actions
-from nasclustergui.subsystems.k3s.model import K3sState
+from nasclustergui.subsystems.k3s.model import K3sState, KubeObject
 from nasclustergui.subsystems.k3s.page.rows import RowBuilder
-from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles
+from nasclustergui.subsystems.k3s.page.summary import detail_facts
+from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles, table_entry
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.widgets.parts import Button, combo
 
 
@@ -35,10 +38,17 @@ class K3sTable(ActionTable):
             rows_factory=self.row_builder,
             actions=row_actions(listing),
         )
+        if listing is not TableKind.EVENTS:
+            self.details_pane = self.row_details.create_pane()
         self._namespaces: list[str] = []
         self.namespace_combo = combo([(_("All namespaces"), "")], _("Namespace"))
         if listing is not TableKind.NODES:
             self.filter_controls = [self.namespace_combo]
+
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, KubeObject)
+        facts = detail_facts(self.state, table_entry(self.state, row.data))
+        return RowDescription(row.data.kind, facts=[fact for fact in facts if fact.value])
 
     def set_namespace(self, state: K3sState, namespace: str) -> None:
         """Offer the state's namespaces and select one. It applies from the next `show_state`."""

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import format_duration
 from nasclustergui.subsystems.scaling import columns
 from nasclustergui.subsystems.scaling.actions import service_actions
-from nasclustergui.subsystems.scaling.columns import PolicyRow
 from nasclustergui.subsystems.scaling.dialogs import PolicyDialog
 from nasclustergui.subsystems.scaling.model import ScalingState
+from nasclustergui.subsystems.scaling.page.facts import limit_facts, policy_facts
 from nasclustergui.subsystems.scaling.page.tables import PoliciesTable, decision_rows, decisions_tree
-from nasclustergui.subsystems.scaling.schedule import format_schedule
 from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.embedded_page import ObjectTab
 from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
-from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, Row, as_widget, button, col, row, stretched
 
 
@@ -59,8 +56,8 @@ class ServiceScalingTab(ObjectTab):
     def _show_policy(self, state: ScalingState, stale: bool) -> None:
         policy_row = next((item for item in columns.policy_rows(state) if item.policy.service == self._service), None)
         if policy_row is not None:
-            self.policy_card.show_facts(_policy_facts(policy_row), stale)
-            self.limits_card.show_facts(_limit_facts(policy_row), stale)
+            self.policy_card.show_facts(policy_facts(policy_row), stale)
+            self.limits_card.show_facts(limit_facts(policy_row), stale)
             self.decisions.update_rows(decision_rows(state, stale, self._service))
             self.stack.show_content()
         elif not stale:
@@ -72,25 +69,3 @@ class ServiceScalingTab(ObjectTab):
 
     def _create_policy(self) -> None:
         self._policies.start_action(PolicyDialog, self._service)
-
-
-def _policy_facts(policy_row: PolicyRow) -> list[Fact]:
-    policy = policy_row.policy
-    state, status = policy_row.badge
-    facts = [
-        Fact(_("Status"), status, state),
-        Fact(_("Details"), policy_row.explanation),
-        Fact(_("Target range"), columns.target_range_text(policy)),
-        Fact(_("Duration"), format_duration(round(policy.seconds))),
-    ]
-    return [*facts, Fact(_("Query"), policy.query)] if policy.metric == "query" else facts
-
-
-def _limit_facts(policy_row: PolicyRow) -> list[Fact]:
-    policy = policy_row.policy
-    return [
-        Fact(_("Limits"), f"{policy.minimum}–{policy.maximum}"),
-        Fact(_("Step"), str(policy.step)),
-        Fact(_("Cooldown"), format_duration(round(policy.cooldown))),
-        Fact(_("Schedule"), "\n".join(map(format_schedule, policy.hours))),
-    ]

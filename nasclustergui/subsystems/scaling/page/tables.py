@@ -5,13 +5,19 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    node_path,
+)
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.scaling import columns
 from nasclustergui.subsystems.scaling.actions import engine_actions, policy_actions
 from nasclustergui.subsystems.scaling.dialogs import PolicyDialog
 from nasclustergui.subsystems.scaling.manager import ScalingManager
 from nasclustergui.subsystems.scaling.model import ScalingState
+from nasclustergui.subsystems.scaling.objects import policy_path
+from nasclustergui.subsystems.scaling.page.facts import limit_facts, policy_facts
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.columns import build_rows
@@ -47,6 +53,12 @@ class PoliciesTable(ActionTable):
     def _build_rows(state: ScalingState, stale: bool) -> list[Row]:
         return build_rows(columns.policy_columns(), columns.policy_rows(state), lambda row: row.policy.service, stale)
 
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, columns.PolicyRow)
+        return RowDescription(
+            _("Scaling policy"), policy_path(row.key), [*policy_facts(row.data), *limit_facts(row.data)]
+        )
+
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("A policy adds replicas to a service under load. A new policy only observes at first.")
         return "trending-up", _("No policies yet"), text, self._empty_buttons
@@ -67,6 +79,11 @@ def decision_rows(state: ScalingState, stale: bool, service: str = "") -> list[R
     return build_rows(columns.decision_columns(), decisions, lambda decision: str(decision.number), stale)
 
 
+class _EnginesTable(ActionTable):
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(_("Scaling engine"), depends_on=[node_path(row.key)])
+
+
 def engines_table(
     reader: BackgroundReader[ScalingManager], profile: Profile, is_stale: Callable[[], bool]
 ) -> ActionTable:
@@ -75,7 +92,7 @@ def engines_table(
     def engine_rows(state: ScalingState, _stale: bool) -> list[Row]:
         return build_rows(columns.engine_columns(), state.engines, lambda engine: engine.node, is_stale())
 
-    return ActionTable(
+    return _EnginesTable(
         reader=reader,
         profile=profile,
         loading_text=_("Loading policies…"),

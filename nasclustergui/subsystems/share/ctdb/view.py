@@ -4,9 +4,14 @@ from __future__ import annotations
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    node_path,
+)
 from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns
 from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.ui.pages.row_details import RowDescription
+from nasclustergui.ui.tables.cell import Row
 
 
 class ShareNodesTable(ShareStateTable[str]):
@@ -17,6 +22,9 @@ class ShareNodesTable(ShareStateTable[str]):
 
     def item_key(self, item: str) -> str:
         return item
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(_("Share node"), depends_on=[node_path(row.key)])
 
     def require_dialogs_available(self) -> None:
         if not self.state.public_addresses:

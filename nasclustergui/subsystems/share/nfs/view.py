@@ -8,12 +8,17 @@ from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    nfs_export_path,
+)
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.widgets.buttons import Button
 
@@ -21,9 +26,11 @@ from nasclustergui.ui.widgets.buttons import Button
 class ExportsTable(ShareStateTable[ExportRow]):
     tab = "nfs"
     title = N_("NFS exports")
+    details_stay_below = True
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
+        self.details_pane = self.row_details.create_pane()
         self._setup_button = self.action_set.create_button("setup", "primary")
         self._adopt_button = self.action_set.create_button("adopt")
         self._create_button = self.action_set.create_button("create", "primary")
@@ -41,6 +48,17 @@ class ExportsTable(ShareStateTable[ExportRow]):
 
     def item_key(self, item: ExportRow) -> str:
         return item.path
+
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, ExportRow)
+        export = row.data.export
+        facts = []
+        if export is not None:
+            facts = [
+                (_("Served by"), ", ".join(self.state.nfs.serving_nodes(export))),
+                (_("Mount command"), mount_command(self.state, export)),
+            ]
+        return RowDescription(_("NFS export"), nfs_export_path(row.key), facts)
 
     def read_error(self, state: ShareState) -> NasError | None:
         errors = [server.error for server in state.nfs.servers]

@@ -5,11 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    node_paths,
+    smb_share_path,
+)
 from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.model import ShareState, SmbSession
 from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
 from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles
 from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.ui.pages.row_details import RowDescription
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.widgets.parts import Button
 
@@ -28,6 +34,10 @@ class SessionsTable(ShareStateTable[SmbSession]):
     def item_key(self, item: SmbSession) -> str:
         return item.id
 
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, SmbSession)
+        return RowDescription(_("SMB session"), depends_on=_used_paths(row.data, row.data.shares))
+
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         return "users", _("No SMB sessions"), _("NFS clients are not listed here."), []
 
@@ -44,5 +54,13 @@ class OpenFilesTable(ShareStateTable[FileHandle]):
     def item_key(self, item: FileHandle) -> str:
         return item.id
 
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, FileHandle)
+        return RowDescription(_("Open file"), depends_on=_used_paths(row.data.session, row.data.shares))
+
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         return "file-text", _("No open files"), _("NFS clients are not listed here."), []
+
+
+def _used_paths(session: SmbSession, shares: Sequence[str]) -> list[str]:
+    return [*(smb_share_path(name) for name in shares if name != "IPC$"), *node_paths([session.node])]

@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import (
+    smb_share_path,
+)
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.availability import serving_nodes, share_failure_reason
@@ -21,7 +23,9 @@ from nasclustergui.subsystems.share.smb.parameters import AUDIT_TAG, share_purpo
 from nasclustergui.subsystems.share.smb.presets import purpose_title
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.widgets.facts import Fact, FactCard
+from nasclustergui.ui.pages.row_details import RowDescription
+from nasclustergui.ui.tables.cell import Row
+from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.parts import Button
 
 
@@ -34,12 +38,10 @@ class SharesTable(ShareStateTable[SmbShare]):
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
-        self.details = FactCard(title="")
+        self.details = self.row_details.create_pane()
         self.details_pane = self.details
         self._create_button = self.action_set.create_button("create", "primary")
         self._setup_button = self.action_set.create_button("setup", "primary")
-        self._is_stale = False
-        self.tree.current_row_changed.connect(lambda _key: self._show_details())
         self.action_set.handlers["effective-access"] = self._show_effective_access
         self.action_set.handlers["connect"] = self._show_how_to_connect
         self.action_set.handlers["restore-files"] = self._restore_files
@@ -60,16 +62,9 @@ class SharesTable(ShareStateTable[SmbShare]):
         text = _("A share offers a directory of a volume to Windows, macOS and Linux clients.")
         return "share-2", _("No SMB shares"), text, [self._create_button]
 
-    def show_state(self, state: ShareState | None, error: NasError | None = None) -> None:
-        self._is_stale = error is not None
-        super().show_state(state, error)
-        self._show_details()
-
-    def _show_details(self) -> None:
-        share = self.selected_item(SmbShare)
-        self.details.setVisible(share is not None)
-        if share is not None:
-            self.details.show_facts(_share_facts(self.state, share), stale=self._is_stale)
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, SmbShare)
+        return RowDescription(_("SMB share"), smb_share_path(row.key), _share_facts(self.state, row.data))
 
     def _restore_files(self, share: SmbShare) -> None:
         self.command_requested.emit(f"restore.files:share/{share.name}")

@@ -13,7 +13,7 @@ from nasclustergui.ui.theme.states import DisplayState
 def account_columns(state: ShareState) -> list[Column[ClusterAccount]]:
     return [
         Column(_("Name"), lambda account: account.samba_name, ColumnKind.NAME, width=180, icon=_icon),
-        Column(_("Status"), _status, ColumnKind.STATE, width=220),
+        Column(_("Status"), account_status, ColumnKind.STATE, width=220),
         Column(_("ID"), lambda account: account.ids_text or None),
         Column(_("Groups or members"), lambda account: ", ".join(account.memberships) or None, width=STRETCH),
         Column(
@@ -28,7 +28,7 @@ def _icon(account: ClusterAccount) -> str:
     return "users" if account.is_group else "user"
 
 
-def _status(account: ClusterAccount) -> Status:
+def account_status(account: ClusterAccount) -> Status:
     if account.ids_differ or account.memberships_differ:
         return DisplayState.WARNING, _("Differs between nodes")
     if account.missing_on_nodes:

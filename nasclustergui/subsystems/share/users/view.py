@@ -11,10 +11,13 @@ from nasclustergui.subsystems.share.domain.status_dialog import DomainStatusDial
 from nasclustergui.subsystems.share.guards import accounts_read_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.objects import account_category, account_path
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.users.columns import account_columns
 from nasclustergui.subsystems.share.users.model import ClusterAccount, smb_groups, smb_users
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.widgets.parts import Button
 
 
@@ -36,6 +39,10 @@ class UsersTable(ShareStateTable[ClusterAccount]):
 
     def item_key(self, item: ClusterAccount) -> str:
         return item.samba_name
+
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, ClusterAccount)
+        return RowDescription(account_category(row.data), account_path(row.key))
 
     def row_arguments(self, key: str) -> Sequence[str]:
         return (key.removeprefix("@"),)

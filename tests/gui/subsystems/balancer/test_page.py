@@ -16,9 +16,10 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import NBSP
+from nasclustergui.subsystems.balancer.badges import balancer_badge, server_badge
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
-from nasclustergui.subsystems.balancer.page.rows import STATUS_COLUMN, balancer_badge, server_badge
+from nasclustergui.subsystems.balancer.page.rows import STATUS_COLUMN
 from nasclustergui.subsystems.balancer.profile_form import BalancerProfileForm
 from nasclustergui.subsystems.balancer.search import search_items
 from nasclustergui.ui.tables.tree import Tree

@@ -180,21 +180,19 @@ def texts(buttons: tuple[Button, ...]) -> list[str]:
 
 def test_buttons_are_right_aligned_when_all_fit(flow: OverflowButtonRow) -> None:
     flow.resize(flow.sizeHint().width() + 100, 26)
-    assert flow.overflowed == []
+    assert texts(flow.overflowed) == ["Delete…"]
     visible = [b for b in flow.findChildren(Button) if b.isVisible()]
     assert max(b.geometry().right() for b in visible) == flow.width() - 1
     assert min(b.geometry().left() for b in visible) == 100
 
 
-def test_danger_overflows_first_then_rightmost_then_primary(flow: OverflowButtonRow) -> None:
+def test_danger_is_always_in_the_menu_and_the_primary_overflows_last(flow: OverflowButtonRow) -> None:
     flow.resize(flow.sizeHint().width() - 1, 26)
-    assert texts(flow.overflowed) == ["Delete…"]
-    flow.resize(flow.sizeHint().width() - 120, 26)
     assert texts(flow.overflowed) == ["Rebalance…", "Delete…"]
     flow.resize(flow.minimumSizeHint().width(), 26)
     assert texts(flow.overflowed) == ["Heal", "Rebalance…", "Delete…"]
     flow.resize(flow.sizeHint().width(), 26)
-    assert flow.overflowed == []
+    assert texts(flow.overflowed) == ["Delete…"]
 
 
 def test_overflow_menu_triggers_buttons_and_separates_danger(qtbot: QtBot, flow: OverflowButtonRow) -> None:

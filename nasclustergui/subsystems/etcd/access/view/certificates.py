@@ -78,7 +78,7 @@ class CertificatesPane(TablePane):
 
     def _on_cluster_changed(self) -> None:
         self._tls_read_at = 0.0
-        if self.isVisible():
+        if self.is_active:
             self.read_endpoints_if_outdated()
 
     def _on_tls_read(self, tls: TlsState) -> None:

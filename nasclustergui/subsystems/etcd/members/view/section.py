@@ -13,27 +13,27 @@ from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.etcd.diagnosis.model import EtcdOutage
 from nasclustergui.subsystems.etcd.members import plans, recovery
 from nasclustergui.subsystems.etcd.members.actions import MemberRow, cluster_actions, member_actions
+from nasclustergui.subsystems.etcd.members.status import member_status
 from nasclustergui.subsystems.etcd.members.view.rows import (
     card_facts,
     member_columns,
     member_rows,
-    member_status,
     problem_banner,
 )
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.objects import member_path
 from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader, EtcdSection, refresh_error_text
 from nasclustergui.subsystems.etcd.store import EtcdHandle
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
-from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Banner,
     ContentStack,
-    Label,
     as_widget,
     button,
     col,
@@ -53,9 +53,10 @@ class MembersSection(EtcdSection):
         super().__init__(reader, parent)
         self._pending_selection = ""
         self.tree = build_table(_("etcd members"), member_columns(EtcdState()), flat=True)
-        self.details_pane = self.card = MemberCard(self)
-        self.card.hide()
         self._create_actions()
+        self.row_details = RowDetails(self.tree, _describe_member, self.member_actions)
+        self.card = self.row_details.create_pane()
+        self.details_pane = self.card
         self.banner = Banner(DisplayState.CRITICAL, title="")
         self.banner.hide()
         self.action_bar: ActionBar = ActionBar(
@@ -73,7 +74,6 @@ class MembersSection(EtcdSection):
         self._outage_row.hide()
         self.setLayout(col(self._outage_row, stretched(self.stack), gap=0))
         self.stack.retry_requested.connect(lambda: self.command_requested.emit("etcd.read"))
-        self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.setFocusProxy(self.tree)
         self.stack.show_loading(_("Waiting for etcd"))
 
@@ -144,14 +144,6 @@ class MembersSection(EtcdSection):
                 [self.disarm_button, self.nospace_button] if problem.offer_free_space and not blocker else []
             )
             self.banner.set_buttons([self.login_button] if problem.offer_login else space_buttons)
-        self._show_card()
-
-    def _show_card(self) -> None:
-        member = self.selected_member()
-        state = self.poll_result.state
-        self.card.setVisible(member is not None)
-        if member is not None and state is not None:
-            self.card.show_member(member, state, stale=self.poll_result.error is not None)
 
     def selected_member(self) -> Member | None:
         selected = self.selected_item(MemberRow)
@@ -184,18 +176,9 @@ class MembersSection(EtcdSection):
         self.reader.read(self, work, self.plan_proposed.emit, self.report_error)
 
 
-class MemberCard(DetailsPane):
-    """The details of one member."""
-
-    def __init__(self, parent: QWidget | None = None) -> None:
-        self.note = Label("", "body", "text_secondary", wrap=True)
-        self._facts = FactGrid()
-        super().__init__(col(self.note, self._facts, FLEXIBLE_SPACE, gap=8))
-        self.setParent(parent)
-
-    def show_member(self, member: Member, state: EtcdState, *, stale: bool) -> None:
-        status = member_status(member, state)
-        self.set_title(member.label, DisplayState.STALE if stale else status.state, status.label)
-        self.note.set_text(status.explanation)
-        self.note.setVisible(bool(status.explanation))
-        self._facts.show_facts([Fact(*fact) for fact in card_facts(member, state)], stale=stale)
+def _describe_member(member_row: Row) -> RowDescription:
+    assert isinstance(member_row.data, MemberRow)
+    member, state = member_row.data
+    explanation = member_status(member, state).explanation
+    facts = [*([(_("Details"), explanation)] if explanation else []), *card_facts(member, state)]
+    return RowDescription(_("etcd member"), member_path(member), facts)

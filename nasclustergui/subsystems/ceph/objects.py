@@ -1,0 +1,128 @@
+"""Ceph's objects and what they depend on: images, buckets and file systems on pools, pools on OSDs, OSDs on nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.objects import (
+    ClusterObject,
+    node_paths,
+    open_row_action_id,
+)
+from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.subsystems.ceph import badges, columns
+from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
+from nasclustergui.subsystems.ceph.cephfs.columns import file_system_badge
+from nasclustergui.subsystems.ceph.gateways.columns import gateway_badge, gateway_key
+from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways
+from nasclustergui.subsystems.ceph.model import CephState, Pool
+from nasclustergui.subsystems.ceph.pools.groups import OBJECT_STORE_KEY, PoolGroup, grouped_pools
+from nasclustergui.subsystems.ceph.s3.actions import BUCKETS_TAB, USERS_TAB
+from nasclustergui.subsystems.ceph.s3.columns import access_badge, user_badge
+
+_GATEWAYS_TAB = "gateways"
+
+
+def ceph_path(tab: str, row_key: str | int) -> str:
+    """Return the path of the object that has this row in a tab of the Ceph page."""
+    return resource_path("ceph", tab, str(row_key))
+
+
+def open_action_id(tab: str, row_key: str | int) -> str:
+    return open_row_action_id(f"ceph.{tab}", str(row_key))
+
+
+def cluster_objects(state: CephState) -> Iterator[ClusterObject]:
+    yield from _rados_objects(state)
+    yield from _images(state)
+    yield from _file_systems(state)
+    yield from _s3_objects(state)
+
+
+def _object(tab: str, row_key: str | int, name: str, category: str, icon: str, **fields: Any) -> ClusterObject:
+    return ClusterObject(ceph_path(tab, row_key), name, category, icon, open_action_id(tab, row_key), **fields)
+
+
+def _pool_paths(names: Iterable[str | None]) -> list[str]:
+    return [ceph_path("pools", name) for name in names if name]
+
+
+def _rados_objects(state: CephState) -> Iterator[ClusterObject]:
+    for osd in state.osds:
+        host = osd.node or osd.host
+        status = badges.osd_badge(osd)
+        yield _object(
+            "osds", osd.id, osd.name, "OSD", "hard-drive", status=status, depends_on=node_paths([host]), detail=host
+        )
+    for pool in state.pools:
+        osds = [ceph_path("osds", osd_id) for osd_id in sorted(_osd_ids(state, pool))]
+        status = badges.pool_badge(state, pool)
+        yield _object("pools", pool.name, pool.name, _("Pool"), "database", status=status, depends_on=osds)
+
+
+def _osd_ids(state: CephState, pool: Pool) -> set[int]:
+    """Return the OSDs that hold the pool's data, and those that its rule allows. A failed OSD is only in the latter."""
+    rule = state.rule_of(pool)
+    acting = (groups.acting for groups in state.placement_groups_of(pool))
+    candidates = set[int]().union(*acting, *(rule.domains if rule else ()))
+    return candidates.intersection(osd.id for osd in state.osds)
+
+
+def _images(state: CephState) -> Iterator[ClusterObject]:
+    category = pgettext("RBD", "Image")
+    for image in state.images:
+        parent = [ceph_path("images", image.parent.partition("@")[0])] if image.parent else []
+        depends_on = [*_pool_paths([image.pool, image.data_pool]), *parent]
+        status = columns.image_badge(state, image)
+        yield _object("images", image.spec, image.spec, category, "disc", status=status, depends_on=depends_on)
+
+
+def _file_systems(state: CephState) -> Iterator[ClusterObject]:
+    for file_system in state.file_systems:
+        name = file_system.name
+        pools = _pool_paths(pool.name for pool in state.pools_of(file_system))
+        nodes = node_paths(server.node for server in state.metadata_servers_of(name))
+        status = file_system_badge(state, file_system)
+        yield _object(FILE_SYSTEMS_TAB, name, name, "CephFS", "folder-tree", status=status, depends_on=pools + nodes)
+
+
+def _s3_objects(state: CephState) -> Iterator[ClusterObject]:
+    """Buckets depend on all pools of the object store, because the placement of each is not read."""
+    store = state.object_store
+    pools = []
+    for group in grouped_pools(state):
+        if isinstance(group, PoolGroup) and group.key == OBJECT_STORE_KEY:
+            pools = _pool_paths([group.key])
+            members = _pool_paths(pool.name for pool in group.pools)
+            status = badges.pools_badge(state, group)
+            yield _object("pools", group.key, group.name, _("Pools"), group.icon, status=status, depends_on=members)
+    gateways = [
+        _object(
+            _GATEWAYS_TAB,
+            gateway_key(gateway),
+            gateway.full_name,
+            _("Object gateway"),
+            "globe",
+            status=gateway_badge(gateway),
+            depends_on=[*node_paths([gateway.node]), *pools],
+        )
+        for gateway in all_gateways(state)
+    ]
+    yield from gateways
+    is_stale = bool(store.error)
+    for user in store.users:
+        yield _object(USERS_TAB, user.id, user.id, _("S3 user"), "user", status=user_badge(user), is_stale=is_stale)
+    for bucket in store.buckets:
+        owner = [ceph_path(USERS_TAB, bucket.owner)] if bucket.owner else []
+        yield _object(
+            BUCKETS_TAB,
+            bucket.name,
+            bucket.name,
+            _("Bucket"),
+            "boxes",
+            status=access_badge(bucket),
+            depends_on=[*pools, *(gateway.path for gateway in gateways), *owner],
+            is_stale=is_stale,
+        )

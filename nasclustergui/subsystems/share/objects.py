@@ -1,0 +1,95 @@
+"""Shares and exports, which depend on their volume and their nodes, and the accounts that shares name."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import (
+    ClusterObject,
+    nfs_export_path,
+    node_path,
+    node_paths,
+    open_row_action_id,
+    smb_share_path,
+    volume_path,
+)
+from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.subsystems.share.availability import share_status
+from nasclustergui.subsystems.share.guards import accounts_read_error, config_read_error
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.columns import export_rows
+from nasclustergui.subsystems.share.nfs.servers import clustered_servers
+from nasclustergui.subsystems.share.users.columns import account_status
+from nasclustergui.subsystems.share.users.model import ClusterAccount, shares_referencing_account, smb_groups, smb_users
+
+
+def account_path(samba_name: str) -> str:
+    return resource_path("share", "account", samba_name)
+
+
+def account_category(account: ClusterAccount) -> str:
+    return _("SMB group") if account.is_group else _("SMB user")
+
+
+def cluster_objects(state: ShareState) -> Iterator[ClusterObject]:
+    accounts = [*smb_users(state), *smb_groups(state)]
+    yield from _shares(state, accounts)
+    yield from _exports(state)
+    yield from _accounts(state, accounts)
+
+
+def _shares(state: ShareState, accounts: list[ClusterAccount]) -> Iterator[ClusterObject]:
+    named_accounts: dict[str, list[str]] = {}
+    for account in accounts:
+        for name in shares_referencing_account(state, account):
+            named_accounts.setdefault(name, []).append(account_path(account.samba_name))
+    is_stale = config_read_error(state) is not None
+    for share in state.shares:
+        volume = [volume_path(share.volume)] if share.volume else []
+        yield ClusterObject(
+            path=smb_share_path(share.name),
+            name=share.name,
+            category=_("SMB share"),
+            icon="folder",
+            open_action_id=open_row_action_id("share.smb", share.name),
+            status=share_status(state, share),
+            depends_on=[*volume, *node_paths(share.nodes), *named_accounts.get(share.name, ())],
+            detail=f"/{share.directory}" if share.volume else share.path,
+            is_stale=is_stale,
+        )
+
+
+def _exports(state: ShareState) -> Iterator[ClusterObject]:
+    nodes = node_paths(server.node for server in clustered_servers(state))
+    is_stale = all(server.error for server in state.nfs.servers)
+    for row in export_rows(state):
+        export = row.export
+        yield ClusterObject(
+            path=nfs_export_path(row.path),
+            name=row.path,
+            category=_("NFS export"),
+            icon="folder",
+            open_action_id=open_row_action_id("share.nfs", row.path),
+            status=row.status,
+            depends_on=[volume_path(export.volume), *nodes] if export else [node_path(row.path.partition(":")[0])],
+            detail=f"/{export.directory}" if export else "",
+            is_stale=is_stale,
+        )
+
+
+def _accounts(state: ShareState, accounts: list[ClusterAccount]) -> Iterator[ClusterObject]:
+    """A user depends on its groups, through which it gets access."""
+    groups = {account.name: account_path(account.samba_name) for account in accounts if account.is_group}
+    is_stale = accounts_read_error(state) is not None
+    for account in accounts:
+        yield ClusterObject(
+            path=account_path(account.samba_name),
+            name=account.samba_name,
+            category=account_category(account),
+            icon="users" if account.is_group else "user",
+            open_action_id=open_row_action_id("share.users", account.samba_name),
+            status=account_status(account),
+            depends_on=[] if account.is_group else [groups[name] for name in account.memberships if name in groups],
+            is_stale=is_stale,
+        )
