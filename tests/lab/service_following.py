@@ -4,7 +4,9 @@ import json
 from pathlib import Path
 
 import pytest
+from PySide6.QtWidgets import QApplication
 
+from nasclustergui.ui.tables.action_table import ActionTable
 from tests.lab.app import App
 from tests.lab.balancer_helpers import run_cli
 from tests.lab.cluster import Lab
@@ -40,6 +42,17 @@ def wait_for_health(lab: Lab, *expected: str) -> None:
 class FollowingScenarios:
     store_unit = ""
 
+    def show_services(self, app: App) -> ActionTable:
+        if self.store_unit == "consul":
+            app.frame.action_requested.emit("consul.show:services")
+            return app.workspace.services["consul"].tables["services"]
+        app.page("services")
+        return app.workspace.service_discovery.section
+
+    def instance_key(self, node: str, instance_id: str) -> str:
+        key = f"site/{node}/{instance_id}"
+        return key if self.store_unit == "consul" else f"etcd/{key}"
+
     @pytest.fixture
     def lab(self, cluster: Lab) -> Lab:
         """Register and follow the service through the window, once per lab."""
@@ -49,20 +62,23 @@ class FollowingScenarios:
             cluster.sh(number, "systemctl stop stand-in-nas; " + WEB_SERVER.format(port=8080))
         command(cluster, "node heartbeat install node1 --yes --ensure")
         with App.on(cluster) as app:
-            app.page("services")
-            section = app.workspace.service_discovery.section
-            app.wait(lambda: section.stack.current_view_name() == "empty", "the empty list")
-            section.create_new()
-            app.type(section.dialog.name, "site")
-            app.type(section.dialog.path, "/ready")
-            section.dialog.port.setValue(8080)
-            section.dialog.timeout.setValue(3)
-            section.dialog.interval.setValue(3)
-            app.click(section.dialog.review_button)
+            table = self.show_services(app)
+            app.wait(lambda: table.state is not None, "the list")
+            app.frame.current_page().create_new()
+            app.wait(lambda: QApplication.activeModalWidget() is not None, "the form")
+            dialog = QApplication.activeModalWidget()
+            app.type(dialog.name, "site")
+            app.type(dialog.path, "/ready")
+            dialog.port.setValue(8080)
+            dialog.timeout.setValue(3)
+            dialog.interval.setValue(3)
+            app.click(dialog.review_button)
             app.finish(app.agree(app.plan()))
-            app.wait(lambda: [each.health for each in section.state.instances] == ["passing"] * 2, "passing checks")
-            section.trigger_action("follow")
-            app.click(section.dialog.review_button)
+            wait_for_health(cluster, "passing", "passing")
+            key = self.instance_key("node1", "site")
+            app.wait(lambda: table.tree.select_key(key), "the instance")
+            table.trigger_action("follow")
+            app.click(QApplication.activeModalWidget().review_button)
             app.finish(app.agree(app.plan()))
         return cluster
 
@@ -83,12 +99,10 @@ class FollowingScenarios:
         command(lab, "balancer confirm --yes")
         wait_for_servers(lab, "node1:8080", "node2:8080", "node2:9000")
         with App.on(lab) as app:
-            app.page("services")
-            section = app.workspace.service_discovery.section
-            app.wait(lambda: section.stack.current_view_name() == "content", "the list")
-            section.tree.select_key(f"{self.store_unit}/site/node2/spare")
+            table = self.show_services(app)
+            app.wait(lambda: table.tree.select_key(self.instance_key("node2", "spare")), "the instance")
             app.shot(output, f"service-discovery-{self.store_unit}")
-            section.trigger_action("remove")
+            table.trigger_action("remove")
             app.finish(app.agree(app.plan()))
         assert wait_until(lambda: "discovered-" not in command(lab, "balancer show web"), 90, pause=1), (
             "the server's removal"

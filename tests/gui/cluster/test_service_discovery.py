@@ -12,10 +12,10 @@ from PySide6.QtCore import QSize
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.services import view
+from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.model import InstanceHealth, ServiceCatalog, ServiceInstance
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
-from nasclustergui.cluster.services.read import consul_instances
-from nasclustergui.core.errors import NasError, StoreError
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
@@ -32,9 +32,8 @@ SITE = ServiceInstance(
 )
 SPARE = replace(SITE, id="spare", port=9000, health=InstanceHealth.UNCHECKED)
 CATALOG = ServiceCatalog(
-    (SITE, SPARE, *consul_instances(INSTANCE_FAILING)),
+    (SITE, SPARE),
     etcd=etcd_services(),
-    consul=INSTANCE_FAILING,
     read_at=INSTANCE_FAILING.read_at,
 )
 
@@ -69,9 +68,9 @@ def test_an_instance_names_its_load_balancers(page: ServiceDiscoveryPage, output
     save_screenshot(page.window(), output / "service-discovery.png")
 
 
-def test_an_incomplete_list_is_not_called_empty(page: ServiceDiscoveryPage) -> None:
-    show(page, ServiceCatalog(incomplete_reasons={StoreKind.CONSUL: "No Consul agent responds."}))
-    assert {"No services are visible", "The list may be incomplete"} <= set(visible_texts(page))
+def test_consul_s_services_are_left_to_its_own_page(page: ServiceDiscoveryPage) -> None:
+    assert view.read_catalog.call_args.kwargs == {"stores": [StoreKind.ETCD]}
+    assert "The services in Consul are listed on the Consul page" in visible_texts(page)
 
 
 def test_nothing_looks_healthy_after_a_failed_reading(page: ServiceDiscoveryPage) -> None:
@@ -86,7 +85,10 @@ def test_the_new_store_is_suggested_after_a_switch(page: ServiceDiscoveryPage) -
     assert (dialog.service.text(), dialog.store.currentText()) == ("site", "Consul")
 
 
-def test_deregistering_names_the_store_that_was_not_read(page: ServiceDiscoveryPage) -> None:
-    show(page, replace(CATALOG, etcd=None))
-    with pytest.raises(NasError, match="The services in etcd could not be read"):
-        page.section._plan_deregister(SITE)
+def test_following_opens_the_dialog_for_the_selected_service(page: ServiceDiscoveryPage) -> None:
+    flow = FollowServiceFlow(Mock(profile=PROFILE), page)
+    flow.set_state(having(ClusterState(PROFILE), balancer=balancer_state(FOLLOWER)))
+    page.command_requested.connect(flow.run_action)
+    page.section.trigger_action("follow")
+    assert (flow.dialog.service.text(), flow.dialog.store.currentText()) == ("site", "etcd")
+    flow.close()

@@ -267,7 +267,7 @@ class ConsulPage(ServicePage):
 
     def _cluster_menu(self) -> MenuGroups:
         login, *changes = [
-            MenuEntry(action.icon, action.text, partial(self.run_action, action.command))
+            MenuEntry(action.icon, action.text, partial(self.command_requested.emit, action.command))
             for action in self._cluster_actions.values()
             if action.id != "register"
         ]

@@ -74,7 +74,7 @@ class K3sPage(ServicePage):
         self.tabs = self.page_layout.tabs
         self.tabs.tab_changed.connect(self._update_view)
         self.cluster_button = ActionsButton(self._cluster_menu, _("Cluster"), small=False)
-        self.apply_button = command_button(self._cluster_actions["apply"], self.run_action)
+        self.apply_button = command_button(self._cluster_actions["apply"], self.command_requested.emit)
         self._update_view()
 
     @property
@@ -99,7 +99,7 @@ class K3sPage(ServicePage):
         self.banner.show_problem(next(general, None))
 
     def create_new(self) -> None:
-        self.run_action("k3s.apply")
+        self.command_requested.emit("k3s.apply")
 
     def reload_data(self) -> None:
         self._reader.invalidated.emit()
@@ -181,7 +181,7 @@ class K3sPage(ServicePage):
 
     def _cluster_menu(self) -> MenuGroups:
         entries = [
-            MenuEntry(action.icon, action.text, partial(self.run_action, action.command))
+            MenuEntry(action.icon, action.text, partial(self.command_requested.emit, action.command))
             for action in self._cluster_actions.values()
             if action.id != "apply"
         ]
