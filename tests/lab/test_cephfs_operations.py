@@ -114,4 +114,5 @@ def test_read_only_server_and_damaged_rank_are_critical(foreign: Lab) -> None:
     ceph.run_commands(foreign.spec, "fs set files joinable true")
     assert wait_until(lambda: has_check("MDS_DAMAGE"), WAIT_SECONDS, pause=2)
     assert "Damaged" in run_cli(foreign, "ceph fs list").stdout
+    assert "ceph/check/MDS_DAMAGE" not in [problem["key"] for problem in read_json(foreign, "status")["problems"]]
     assert "CephFS files is unavailable" in critical_status(foreign)

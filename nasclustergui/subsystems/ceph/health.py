@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.ceph.availability import is_blocked
+from nasclustergui.subsystems.ceph.cephfs.health import is_damage_reported
 from nasclustergui.subsystems.ceph.check_advice import advice_for
 from nasclustergui.subsystems.ceph.check_texts import check_advice, check_title, placement_remedy
 from nasclustergui.subsystems.ceph.client_keys import key_problems
@@ -50,6 +51,8 @@ def _redundant_check_codes(state: CephState) -> set[str]:
         codes.add("PG_AVAILABILITY")
     if not all(file_system.is_available for file_system in state.file_systems):
         codes |= _CHECKS_OF_UNAVAILABLE_FILE_SYSTEM
+    if is_damage_reported(state):
+        codes.add("MDS_DAMAGE")
     if state.flags == {"pauserd", "pausewr"} and state.pools:
         codes.add("OSDMAP_FLAGS")
     degraded_pool_ids = {groups.pool_id for groups in state.placement_groups if groups.states & _DEGRADED_STATES}

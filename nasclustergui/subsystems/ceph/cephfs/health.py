@@ -40,6 +40,18 @@ def is_read_only(state: CephState, file_system: CephFileSystem) -> bool:
     return any(detail.startswith(prefixes) for detail in details)
 
 
+def is_damage_reported(state: CephState) -> bool:
+    """Return whether the problems here say all that MDS_DAMAGE does, which also covers damage in a running rank."""
+    reported = {
+        f"fs {file_system.name} mds.{rank} is damaged"
+        for file_system in state.file_systems
+        if not file_system.is_available
+        for rank in file_system.damaged_ranks
+    }
+    details = {detail for check in state.checks if check.code == "MDS_DAMAGE" for detail in check.details}
+    return bool(reported) and details <= reported
+
+
 def _details_action(tab: str, key: str) -> Action:
     return Action(f"ceph.{tab}", subject=key, label=_("Show details"))
 
@@ -51,15 +63,15 @@ def _unavailable_problem(state: CephState, file_system: CephFileSystem) -> Probl
     advice = advice_for("MDS_DAMAGE" if file_system.damaged_ranks else "MDS_ALL_DOWN")
     text = advice.explanation
     remedy = advice.remedy
-    if not file_system.max_mds:
+    if file_system.damaged_ranks:
+        command = f"ceph mds repaired {name}:{file_system.damaged_ranks[0]}"
+        remedy += " " + _("Once the cause is fixed, “{command}” lets a standby take over.").format(command=command)
+    elif not file_system.max_mds:
         text = _("It was taken down on purpose. Its clients hang.")
         remedy = _("Run “{command}” to bring it back.").format(command=f"ceph fs set {name} down false")
     elif not file_system.is_joinable:
         text = _("It is marked as failed, so no metadata server takes it over. Its clients hang.")
         remedy = _("Run “{command}” to bring it back.").format(command=f"ceph fs set {name} joinable true")
-    elif file_system.damaged_ranks:
-        command = f"ceph mds repaired {name}:{file_system.damaged_ranks[0]}"
-        remedy += " " + _("Once the cause is fixed, “{command}” lets a standby take over.").format(command=command)
     elif recovering:
         names = summarize_names(f"{server.full_name} ({server.status})" for server in recovering)
         text = _("Its clients wait while a metadata server takes over: {servers}.").format(servers=names)
