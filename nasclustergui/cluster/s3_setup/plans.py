@@ -29,6 +29,7 @@ from nasclustergui.subsystems.ceph.gateways.plans import (
     restart_consequence,
     setup_refusal,
 )
+from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 
 _LOCKED_RESOURCES = (LOCKED_RESOURCE, "balancer")
 
@@ -223,7 +224,7 @@ def plan_remove_gateway(facts: S3Facts, name: str) -> Plan:
         frontend = balancer.balancer_deletion_steps(facts.balancer)
     steps = list(frontend.steps)
     steps += gateway_steps.stop_steps(gateway) if gateway.node in facts.gateway_nodes else ()
-    steps.append(gateway_steps.delete_key_step(facts.ceph, gateway))
+    steps.append(delete_key_step(facts.ceph, gateway.entity))
     steps += (
         [gateway_steps.record_step(facts.ceph, settings)]
         if remaining

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.ceph.cephfs.validation import (
     require_key,
     require_keys,
 )
+from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.steps import ceph_step
 from nasclustergui.subsystems.ceph.validation import check_new_name
@@ -92,8 +93,7 @@ def plan_delete_key(state: CephState, name: str, cluster: str, *, evict: bool = 
     entity = require_key(state, name).entity
     sessions = [session for session in state.cephfs.sessions if session.entity == entity]
     title = _("Delete the key {name}").format(name=entity)
-    is_gone = KeyAbsent(entity).as_postcondition(_("{name} no longer exists").format(name=entity))
-    steps = [ceph_step(state, title, ("auth", "rm", entity), risk=Risk.DESTRUCTIVE).with_postconditions(is_gone)]
+    steps = [delete_key_step(state, entity, risk=Risk.DESTRUCTIVE)]
     consequences = [Consequence(Severity.WARN, _("Nobody can mount with this key any more"))]
     if evict:
         _require_sessions(state)

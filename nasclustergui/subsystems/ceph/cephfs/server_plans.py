@@ -15,12 +15,12 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.ceph.cephfs.checks import FileSystemHas, KeyAbsent, MetadataServerAbsent
+from nasclustergui.subsystems.ceph.cephfs.checks import FileSystemHas, MetadataServerAbsent
 from nasclustergui.subsystems.ceph.cephfs.health import joinable_advice
 from nasclustergui.subsystems.ceph.cephfs.hosts import DAEMON_PORTS, MetadataHost
 from nasclustergui.subsystems.ceph.cephfs.server_steps import metadata_server_name, metadata_server_steps
+from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, ServiceDaemon
-from nasclustergui.subsystems.ceph.steps import ceph_step
 
 SERVERS_RESOURCE = "ceph/cephfs"
 TAKEOVER_TIMEOUT = 300.0
@@ -147,15 +147,11 @@ def _removal_steps(state: CephState, node: str, name: str, serving: Sequence[Ser
     yield unit_step(
         node, title, UnitVerb.DISABLE_NOW, f"ceph-mds@{name}", risk=Risk.CAUTION if file_system else Risk.SAFE
     )
-    delete_key = ceph_step(state, _("Delete the key {name}").format(name=entity), ("auth", "rm", entity))
     description = _("{name} no longer exists").format(name=entity)
-    conditions = [
-        KeyAbsent(entity).as_postcondition(description),
-        MetadataServerAbsent(name).as_postcondition(description, timeout=TAKEOVER_TIMEOUT),
-    ]
+    conditions = [MetadataServerAbsent(name).as_postcondition(description, timeout=TAKEOVER_TIMEOUT)]
     if file_system:
         conditions.append(is_available(file_system))
-    yield delete_key.with_postconditions(*conditions)
+    yield delete_key_step(state, entity).with_postconditions(*conditions)
     directory = f"/var/lib/ceph/mds/ceph-{name}"
     is_gone = command_succeeds(
         _("{name} no longer exists").format(name=directory), Command(("test", "!", "-e", directory))

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from enum import StrEnum
 
 from nasclustergui.core.ip_addresses import join_host_port
@@ -69,12 +70,13 @@ class GatewayCertificate:
 
 @dataclass(frozen=True)
 class GatewayService:
-    """What the S3 setup has recorded in Ceph. It is empty for gateways that were set up in another way.
+    """What the S3 setup has recorded in Ceph. Of gateways that were set up otherwise, only `dns_names` is known.
 
     Attributes:
         url: The endpoint that clients use, such as "https://s3.example.org" or "https://192.0.2.10:8443".
         ca_certificate: The PEM certificate with which clients verify it; "" if they trust it already.
         error: Why the record could not be read. The other fields are then from the last time it could.
+        dns_names: For the other gateways, by name without "rgw.", the rgw_dns_name in Ceph's configuration database.
     """
 
     url: str = ""
@@ -83,6 +85,7 @@ class GatewayService:
     certificate: GatewayCertificate | None = None
     is_loaded: bool = False
     error: str = ""
+    dns_names: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -104,6 +107,11 @@ class Gateway:
     @property
     def full_name(self) -> str:
         return f"rgw.{self.name}"
+
+    @property
+    def entity(self) -> str:
+        """The name of its key."""
+        return f"client.{self.full_name}"
 
     @property
     def unit(self) -> str:

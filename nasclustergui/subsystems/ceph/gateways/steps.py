@@ -74,12 +74,6 @@ def stop_steps(gateway: Gateway) -> tuple[Step, ...]:
     )
 
 
-def delete_key_step(state: CephState, gateway: Gateway) -> Step:
-    client = f"client.{gateway.full_name}"
-    step = ceph_step(state, _("Delete the key {name}").format(name=client), ("auth", "rm", client))
-    return step.with_postconditions(_is_absent(state, client, "auth", "get", client))
-
-
 def frontend_setting(settings: S3Settings) -> str:
     return f"beast ssl_port={settings.gateway_port} ssl_certificate=config://{PRIVATE_KEY}"
 

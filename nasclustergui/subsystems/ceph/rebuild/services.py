@@ -13,14 +13,13 @@ from nasclustergui.machines.service_catalog import ServiceNodes
 from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystem.rebuild_refusals import require_address
 from nasclustergui.subsystems.ceph.cephfs import server_steps
-from nasclustergui.subsystems.ceph.cephfs.checks import KeyAbsent
 from nasclustergui.subsystems.ceph.gateways import steps as gateway_steps
 from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways, new_gateway
 from nasclustergui.subsystems.ceph.gateways.model import Gateway, S3Settings
+from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState
 from nasclustergui.subsystems.ceph.rebuild.configuration import short_hostname
 from nasclustergui.subsystems.ceph.rebuild.model import CephRebuildFacts
-from nasclustergui.subsystems.ceph.steps import ceph_step
 
 
 def service_steps(facts: CephRebuildFacts, target: RebuildTarget) -> RebuildSteps:
@@ -39,20 +38,13 @@ def _metadata_server_steps(facts: CephRebuildFacts, target: RebuildTarget) -> Re
     for name in names:
         if f"ceph-mds@{name}" not in facts.active_units:
             steps += server_steps.metadata_server_steps(target.machine.name, name, is_installed=True)
-    steps += (_delete_key_step(facts.state, f"mds.{name}") for name in replaced)
+    steps += (delete_key_step(facts.state, f"mds.{name}", risk=Risk.CAUTION) for name in replaced)
     consequences = []
     if len(replaced) > len(names):
         title = _("One metadata server takes the place of {names}").format(names=summarize_names(replaced))
         consequences.append(Consequence(Severity.WARN, title, _("Check that enough standbys remain.")))
     packages = (server_steps.PACKAGE,) if names else ()
     return RebuildSteps(packages=packages, steps=tuple(steps), consequences=tuple(consequences))
-
-
-def _delete_key_step(state: CephState, entity: str) -> Step:
-    step = ceph_step(state, _("Delete the key {name}").format(name=entity), ("auth", "rm", entity), risk=Risk.CAUTION)
-    return step.with_postconditions(
-        KeyAbsent(entity).as_postcondition(_("{name} no longer exists").format(name=entity))
-    )
 
 
 def _gateway_steps(facts: CephRebuildFacts, target: RebuildTarget) -> RebuildSteps:
@@ -66,7 +58,7 @@ def _gateway_steps(facts: CephRebuildFacts, target: RebuildTarget) -> RebuildSte
     settings = _settings_with_machine(recorded, former, gateway, target)
     steps = [] if gateway.unit in facts.active_units else list(gateway_steps.gateway_steps(gateway))
     if former and former != gateway:
-        steps += (gateway_steps.delete_key_step(state, former), gateway_steps.record_step(state, settings))
+        steps += (delete_key_step(state, former.entity), gateway_steps.record_step(state, settings))
     service = gateway_steps.gateway_service_definition(settings)
     others = (other.node for other in managed_gateways(state) if other.node in target.survivor_names)
     return RebuildSteps(
