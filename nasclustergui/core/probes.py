@@ -93,6 +93,8 @@ class Probe:
         stalls_clients: With `has_fallback`, whether clients nevertheless wait for this target if it hangs.
         is_advisory: Whether a failure may be intended. It is then a warning, and does not forbid a reboot.
         is_standby: Whether it checks a node that would take over. It then runs only in the reboot check.
+        is_stand_in: Whether it does with an administrator's rights what an ordinary user is not set up to do. Its
+            failures count, but the endpoint does not reach its level through it.
         may_be_unused: Whether the target may be closed on purpose, like Consul's DNS. UNREACHABLE, DENIED and MISSING
             then count only once the vantage point has reached `service`, whatever the site.
         is_lasting: Whether it stays right, also after failovers and restarts, until the configuration is changed.
@@ -121,6 +123,7 @@ class Probe:
     interval: float = 0.0
     explained_by: tuple[str, ...] = ()
     advice: str = ""
+    is_stand_in: bool = False
 
     @cached_property
     def key(self) -> str:
@@ -275,8 +278,10 @@ class EndpointStatus:
     @cached_property
     def level(self) -> ProbeLevel | None:
         """The deepest level at which it was checked."""
-        checked = (result.probe.level for result in self.results if result.outcome is not ProbeOutcome.NOT_CHECKED)
-        return max(checked, key=lambda level: level.depth, default=None)
+        checked = (result.probe for result in self.results if result.outcome is not ProbeOutcome.NOT_CHECKED)
+        return max(
+            (probe.level for probe in checked if not probe.is_stand_in), key=lambda level: level.depth, default=None
+        )
 
     @cached_property
     def seconds(self) -> float | None:

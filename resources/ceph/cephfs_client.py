@@ -26,10 +26,12 @@ from contextlib import suppress
 
 import cephfs
 import rados
+from rados_client import ceph_arguments, connect, create_client
 
 LOCK_FILE = "/run/nascluster-probes.lock"
 GIVE_UP_SECONDS = 900  # A mount can hang for ever, as when its file system has been deleted.
 PROBE_FILE = b"/.nascluster-probe"
+PROBE_DIRECTORY = b"/.nascluster-round-trips"
 CONTENT = bytes(range(256)) * 64
 WATCH_PREFIX = "user.nascluster.watch."  # The root's attributes that name directories below the listed levels
 LISTED_LEVELS = 2
@@ -39,37 +41,47 @@ MAX_ENTRIES = 5000  # A larger directory is not searched for subdirectories.
 MAX_ATTRIBUTE_BYTES = 65536
 
 
+class KeyUnavailableError(OSError):
+    """The ordinary client's key cannot be fetched, which says nothing about the file system."""
+
+
 def parse_arguments():
     parser = argparse.ArgumentParser(allow_abbrev=False)
-    parser.add_argument("--version", action="store_true")
-    parser.add_argument("--cluster")
-    parser.add_argument("--conf", "-c", default="")
-    parser.add_argument("--id", "--user", default="admin")
-    parser.add_argument("--name", "-n")
     parser.add_argument("--file-system")
     parser.add_argument("--file-system-id")
     parser.add_argument("--operation", choices=OPERATIONS)
     parser.add_argument("--time-limit", type=float)
     parser.add_argument("--path", type=os.fsencode)
+    parser.add_argument("--ordinary-client", help="mount only PROBE_DIRECTORY, with the key of this name")
     parser.add_argument("--max-bytes")
     parser.add_argument("--max-files")
-    return parser.parse_known_args(sys.argv[2:] + os.environ.get("CEPH_ARGS", "").split())
+    return parser.parse_known_args(ceph_arguments())
 
 
-def mount(options, ceph_arguments):
-    """Mount with the options that the profile passes to `ceph`."""
-    cluster = rados.Rados(
-        name=options.name or f"client.{options.id}", clustername=options.cluster, conffile=options.conf
-    )
-    cluster.conf_parse_argv(ceph_arguments)
-    cluster.conf_set("log_file", "")
-    cluster.conf_set("admin_socket", "")
+def ordinary_client(name, client_arguments):
+    """Return a client with only this key, whose secret the profile's user fetches."""
+    admin = connect(client_arguments)
+    try:
+        status, secret, message = admin.mon_command(json.dumps({"prefix": "auth get-key", "entity": name}), b"")
+    finally:
+        admin.shutdown()
+    if status:
+        raise KeyUnavailableError(-status, message)
+    client = create_client(client_arguments, name)
+    client.conf_set("keyring", os.devnull)
+    client.conf_set("key", secret.decode().strip())
+    return client
+
+
+def mount(options, client_arguments):
+    name = options.ordinary_client
+    cluster = ordinary_client(name, client_arguments) if name else create_client(client_arguments)
     cluster.conf_set("client_metadata", "application=nascluster")
     cluster.conf_set("client_snapdir", ".snap")
-    cluster.conf_set("client_permissions", "false")
+    cluster.conf_set("client_permissions", "true" if name else "false")
     cluster.conf_set("client_oc", "false")  # Otherwise a read would come from the cache.
     fs = cephfs.LibCephFS(rados_inst=cluster)
-    fs.mount(b"/", options.file_system.encode())
+    fs.mount(PROBE_DIRECTORY if name else b"/", options.file_system.encode())
     return fs
 
 
@@ -143,7 +155,7 @@ def watch(fs, path):
 def list_directories(fs, options):
     """Describe the watched directories and the top levels, breadth first, in at most half of the time limit."""
     stop_at = time.monotonic() + options.time_limit / 2
-    pending = deque([b"/", *watched_paths(fs)])
+    pending = deque([b"/", PROBE_DIRECTORY, *watched_paths(fs)])
     found = {}
     is_complete = True
     while pending and len(found) < MAX_DIRECTORIES and time.monotonic() < stop_at:
@@ -167,6 +179,9 @@ def create_directory(fs, options):
 
 
 def delete_directory(fs, options):
+    if options.path == PROBE_DIRECTORY:
+        with suppress(cephfs.ObjectNotFound):
+            fs.unlink(PROBE_DIRECTORY + PROBE_FILE)  # Left by a crash
     fs.rmdir(options.path)
     with suppress(cephfs.NoData):
         fs.removexattr(b"/", watch_attribute(options.path))
@@ -179,7 +194,10 @@ def set_quota(fs, options):
 
 
 def round_trip(fs, _options):
-    """Write and read a file that is already unlinked, so that it disappears with the session."""
+    """Write and read a file that is already unlinked, so that it disappears with the session.
+
+    Its name is fixed, so the next run removes it after a crash.
+    """
     descriptor = fs.open(PROBE_FILE, os.O_CREAT | os.O_RDWR | os.O_NOFOLLOW, 0o600)
     try:
         with suppress(cephfs.ObjectNotFound):
@@ -205,7 +223,7 @@ OPERATIONS = {
 }
 
 
-def work(options, ceph_arguments):
+def work(options, client_arguments):
     """Run the operation once no earlier one of its kind is left, and return the answer."""
     try:
         signal.alarm(int(options.time_limit) + 2)
@@ -213,16 +231,18 @@ def work(options, ceph_arguments):
         identity = f"cephfs {options.file_system} {options.file_system_id} {options.operation}"
         fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(identity.encode()))
         signal.alarm(GIVE_UP_SECONDS)
-        fs = mount(options, ceph_arguments)
+        fs = mount(options, client_arguments)
         try:
             return {"result": OPERATIONS[options.operation](fs, options)}
         finally:
             fs.unmount()
+    except KeyUnavailableError as error:
+        return {"errno": "ENOENT" if error.errno == errno.ENOENT else "ENOKEY", "detail": str(error)}
     except (OSError, cephfs.Error, rados.Error) as error:
         return {"errno": errno.errorcode.get(getattr(error, "errno", None), ""), "detail": str(error)}
 
 
-def start_worker(options, ceph_arguments):
+def start_worker(options, client_arguments):
     """Start the detached process, and return the pipe on which it answers."""
     reader, writer = os.pipe()
     if os.fork():
@@ -234,14 +254,14 @@ def start_worker(options, ceph_arguments):
         for standard_stream in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), standard_stream)
         with os.fdopen(writer, "w") as pipe:
-            json.dump(work(options, ceph_arguments), pipe)
+            json.dump(work(options, client_arguments), pipe)
     finally:
         os._exit(0)
 
 
 def main():
-    options, ceph_arguments = parse_arguments()
-    pipe = start_worker(options, ceph_arguments)
+    options, client_arguments = parse_arguments()
+    pipe = start_worker(options, client_arguments)
     if select.select([pipe], [], [], options.time_limit)[0]:
         answer = json.loads(pipe.read() or '{"errno": "EIO", "detail": "The client ended without an answer."}')
     else:

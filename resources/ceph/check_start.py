@@ -3,7 +3,8 @@
 Usage: check_start.py FSID BOOT_UNITS DAEMON…, with names such as osd.1, mon.a or rgw.a.
 BOOT_UNITS are the units that a boot starts, separated by spaces.
 Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
-A gateway's entry also has "zone", the zone that it would join, if that could be found out.
+The entry of a gateway that could be logged in as also has "zone", the zone that it would join. If the query for it has
+failed, that is empty, and "zone_error" is "timeout" or the error message.
 """
 
 import errno
@@ -12,9 +13,11 @@ import os
 import re
 import subprocess
 import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 LOGIN_TIMEOUT = 6  # Seconds
-ZONE_TIMEOUT = 8
+ZONE_TIMEOUT = 15  # For all queries about one gateway
 DEFAULT_MIN_FREE_PERCENT = 5
 KEY_ERRORS = (errno.EACCES, errno.EPERM)
 UNIT_PREFIXES = {"rgw": ("ceph-radosgw@rgw.", "ceph-radosgw@")}
@@ -229,28 +232,61 @@ def zone_options(process_id):
     return [f"{words[index]}={words[index + 1]}" for index in indexes]
 
 
-def start_zone_query(login_command, process_id):
-    """Ask for the zone with the gateway's name and settings. Without rgw_zone, that is the current default."""
-    argv = ["radosgw-admin", *login_command[1:], *zone_options(process_id), "zone", "get"]
-    try:
-        return subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    except OSError:
-        return None
+def query_json(argv, ends_at):
+    """Raises OSError, SubprocessError or ValueError."""
+    timeout = max(0.1, ends_at - time.monotonic())
+    result = subprocess.run(
+        argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=timeout, check=True
+    )
+    return json.loads(result.stdout)
 
 
-def zone_name(process):
-    """Return only the name, since the answer contains the zone's system key."""
+def zone_settings(login_options, process_id, ends_at):
+    """Return the gateway's settings by name. Its command line overrides ceph.conf, and that the monitors' database."""
+    entity = login_options[login_options.index("--name") + 1]
+    stored = query_json(["ceph", *login_options, "config", "get", entity, "--format=json"], ends_at)
+    settings = {name: entry["value"] for name, entry in stored.items()}
+    in_file = (line.partition(" = ") for line in run("ceph-conf", *login_options, "--dump-all").stdout.splitlines())
+    settings.update({name: value for name, _equals, value in in_file if value})
+    in_arguments = (option.partition("=") for option in zone_options(process_id))
+    settings.update({name[2:].replace("-", "_"): value for name, _equals, value in in_arguments})
+    return settings
+
+
+def next_zone(login_options, process_id):
+    """Ask for the zone with the gateway's name and settings. Without rgw_zone, that is its realm's current default.
+
+    Return only the name, since the answer contains the zone's system key.
+    """
+    ends_at = time.monotonic() + ZONE_TIMEOUT
+    admin = ["radosgw-admin", *login_options, *zone_options(process_id)]
+    settings = zone_settings(login_options, process_id, ends_at)
+    has_realm = settings.get("rgw_realm") or settings.get("rgw_realm_id")
+    if has_realm and not (settings.get("rgw_zone") or settings.get("rgw_zone_id")):
+        # In Ceph 18, "zone get" would answer for the default realm.
+        realm_id = query_json([*admin, "realm", "get"], ends_at)["id"]
+        zone_id = query_json([*admin, "zone", "list", f"--realm-id={realm_id}"], ends_at)["default_info"]
+        if not zone_id:
+            raise ValueError("The realm has no default zone")
+        admin.append(f"--zone-id={zone_id}")
+    return query_json([*admin, "zone", "get"], ends_at)["name"]
+
+
+def zone_report(login_options, process_id):
     try:
-        return json.loads(process.communicate(timeout=ZONE_TIMEOUT)[0])["name"]
-    except (subprocess.TimeoutExpired, ValueError, KeyError):
-        process.kill()
-        return ""
+        return {"zone": next_zone(login_options, process_id)}
+    except subprocess.TimeoutExpired:
+        return {"zone": "", "zone_error": "timeout"}
+    except subprocess.CalledProcessError as error:
+        return {"zone": "", "zone_error": last_error(error)}
+    except (OSError, ValueError, KeyError) as error:
+        return {"zone": "", "zone_error": str(error)}
 
 
 def main(fsid, at_boot, daemons):
     reports = []
     logins = []
-    zone_queries = []
+    gateways = []
     for daemon in daemons:
         kind, _dot, name = daemon.partition(".")
         report = {"daemon": daemon, "logged_in": False, "faults": []}
@@ -261,8 +297,10 @@ def main(fsid, at_boot, daemons):
             report["faults"], command = check_packaged(kind, *found)
             if command:
                 logins.append((report, start_login(command)))
-            if command and kind == "rgw" and (query := start_zone_query(command, found[0])):
-                zone_queries.append((report, query))
+            if command and kind == "rgw":
+                gateways.append((report, command[1:], found[0]))
+    threads = ThreadPoolExecutor()  # Only now, since `can_access` forks.
+    zone_queries = [(report, threads.submit(zone_report, *login)) for report, *login in gateways]
     for daemon, unit in autostart_faults(fsid, at_boot):
         if daemon not in daemons:
             reports.append({"daemon": daemon, "logged_in": False, "faults": []})
@@ -271,8 +309,8 @@ def main(fsid, at_boot, daemons):
     for report, process in logins:
         report["logged_in"] = True
         report["faults"] += login_faults(process)
-    for report, process in zone_queries:
-        report["zone"] = zone_name(process)
+    for report, query in zone_queries:
+        report.update(query.result())
     sys.stdout.write(json.dumps(reports) + "\n")
 
 

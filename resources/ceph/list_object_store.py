@@ -11,7 +11,6 @@ import sys
 
 sys.path = [folder for folder in sys.path if folder]  # Root must import nothing from the login user's directory.
 
-import argparse
 import json
 import os
 import struct
@@ -19,34 +18,13 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import rados
+from rados_client import ceph_arguments, connect
 
 ROOT_POOL = ".rgw.root"
 INSTANCE_PREFIX = ".bucket.meta."
-OPERATION_TIMEOUT = 11  # Seconds
 PARALLEL_READS = 8
 MAX_OBJECT_BYTES = 4 << 20
 OBJECT_LOCK_FLAG = 0x20
-
-
-def connect():
-    """Connect with the options that the profile passes to `ceph`."""
-    parser = argparse.ArgumentParser(allow_abbrev=False)
-    parser.add_argument("--version", action="store_true")
-    parser.add_argument("--cluster")
-    parser.add_argument("--conf", "-c", default="")
-    parser.add_argument("--id", "--user", default="admin")
-    parser.add_argument("--name", "-n")
-    options, others = parser.parse_known_args(sys.argv[2:] + os.environ.get("CEPH_ARGS", "").split())
-    client = rados.Rados(
-        name=options.name or f"client.{options.id}", clustername=options.cluster, conffile=options.conf
-    )
-    client.conf_parse_argv(others)
-    client.conf_set("log_file", "")
-    client.conf_set("admin_socket", "")
-    client.conf_set("client_mount_timeout", str(OPERATION_TIMEOUT))
-    client.conf_set("rados_osd_op_timeout", str(OPERATION_TIMEOUT))
-    client.connect()
-    return client
 
 
 class Decoder:
@@ -363,7 +341,8 @@ def list_zone(client, request):
 
 if __name__ == "__main__":
     try:
-        print(json.dumps(list_zone(connect(), json.load(sys.stdin)), separators=(",", ":")), flush=True)
+        zone_listing = list_zone(connect(ceph_arguments()), json.load(sys.stdin))
+        print(json.dumps(zone_listing, separators=(",", ":")), flush=True)
     except (rados.Error, struct.error) as error:
         print(error, file=sys.stderr, flush=True)
         os._exit(1)

@@ -8,7 +8,6 @@ import sys
 
 sys.path = [folder for folder in sys.path if folder]  # Root must import nothing from the login user's directory.
 
-import argparse
 import errno
 import json
 import os
@@ -17,32 +16,11 @@ import threading
 import time
 
 import rados
+from rados_client import OPERATION_TIMEOUT, ceph_arguments, connect
 
 NAMESPACE = "nascluster-probe"
 CONTENT = bytes(range(256)) * 64  # More than one packet, also with jumbo frames.
-OPERATION_TIMEOUT = 11  # Seconds until librados gives up a request, so that requests never pile up.
 output_lock = threading.Lock()
-
-
-def connect():
-    """Connect with the options that the profile passes to `ceph`."""
-    parser = argparse.ArgumentParser(allow_abbrev=False)
-    parser.add_argument("--version", action="store_true")
-    parser.add_argument("--cluster")
-    parser.add_argument("--conf", "-c", default="")
-    parser.add_argument("--id", "--user", default="admin")
-    parser.add_argument("--name", "-n")
-    options, others = parser.parse_known_args(sys.argv[2:] + os.environ.get("CEPH_ARGS", "").split())
-    client = rados.Rados(
-        name=options.name or f"client.{options.id}", clustername=options.cluster, conffile=options.conf
-    )
-    client.conf_parse_argv(others)
-    client.conf_set("log_file", "")
-    client.conf_set("admin_socket", "")
-    client.conf_set("client_mount_timeout", str(OPERATION_TIMEOUT))
-    client.conf_set("rados_osd_op_timeout", str(OPERATION_TIMEOUT))
-    client.connect()
-    return client
 
 
 def run_for_each(names, start):
@@ -103,7 +81,7 @@ def serve(client, request):
 
 
 def main():
-    client = connect()
+    client = connect(ceph_arguments())
     # When the application ends, so does the input. Round trips that have begun must still delete their objects.
     signal.signal(signal.SIGTERM, signal.SIG_IGN)
     signal.signal(signal.SIGHUP, signal.SIG_IGN)

@@ -5,14 +5,23 @@ from __future__ import annotations
 import os
 import socket
 import struct
+from contextlib import ExitStack
+from typing import TYPE_CHECKING, Any
 
-from probe_network import PADDING_BYTES, connect, http, receive, start_tls, tls_failure
+from probe_network import PADDING_BYTES, connect, receive, start_tls, tls_failure
 from probe_programs import run_program
-from probe_runner import BAD_RESPONSE, CANNOT_RUN, UNREACHABLE, Deadline, ProbeFailure
+from probe_runner import BAD_RESPONSE, CANNOT_RUN, NO_RESPONSE, UNREACHABLE, Deadline, ProbeFailure
+
+if TYPE_CHECKING:
+    from http.client import HTTPResponse
+    from ssl import SSLSocket
 
 BANNER_START = b"ceph v"  # Followed by "2" or, in version 1 of the protocol, by "027".
 BANNER_V2 = b"ceph v2\n"
 MAX_ERROR_BYTES = 4096
+LOOKUP_COUNT = 5
+LOOKUP_TIME_SHARE = 0.9  # Leaves the time to say what hangs.
+VERIFY_PARTIAL_CHAIN = 0x80000  # Trusts a certificate without its CA. `ssl` has a name for it only since Python 3.10.
 LOOPBACK_OF_WILDCARD = {"0.0.0.0": "127.0.0.1", "*": "127.0.0.1", "::": "::1"}
 
 
@@ -47,51 +56,134 @@ def missing_bucket_path() -> str:
     return f"/nascluster-probe-{os.urandom(8).hex()}"
 
 
-def gateway(deadline: Deadline, host: str, port: int, tls: bool = False) -> None:
-    """Ask an object gateway for a bucket that does not exist."""
-    http(deadline, host, port, path=missing_bucket_path(), tls=tls)
+def get(connection: socket.socket, deadline: Deadline, server_name: str, path: str) -> tuple[HTTPResponse, bytes]:
+    """Send an anonymous request. The connection stays open, unless the response says otherwise."""
+    from http.client import HTTPException, HTTPResponse
+
+    authority = f"[{server_name}]" if ":" in server_name else server_name
+    lines = (f"GET {path} HTTP/1.1", f"Host: {authority}", "User-Agent: nascluster-probe", "", "")
+    connection.settimeout(deadline.remaining())
+    connection.sendall("\r\n".join(lines).encode())
+    try:
+        with HTTPResponse(connection) as response:
+            response.begin()
+            body = response.read(MAX_ERROR_BYTES)
+    except HTTPException:
+        raise ProbeFailure(BAD_RESPONSE, "The response is not HTTP") from None
+    if response.status >= 500 and response.status != 501:
+        raise ProbeFailure(BAD_RESPONSE, f"HTTP {response.status}")
+    return response, body
+
+
+def look_up_buckets(connection: socket.socket, deadline: Deadline, server_name: str) -> bytes:
+    """Ask for several missing buckets, since each lookup goes to only one OSD. Return the last response's body."""
+    for _lookup in range(LOOKUP_COUNT):
+        response, body = get(connection, deadline, server_name, missing_bucket_path())
+        if not response.getheader("x-amz-request-id") or response.will_close:
+            break
+    return body
+
+
+def check_name_is_no_bucket(server_name: str, body: bytes) -> None:
+    if is_taken_for_bucket(server_name, body):
+        raise ProbeFailure(BAD_RESPONSE, f"The gateway takes {server_name} for a bucket, since rgw_dns_name differs")
+
+
+def is_taken_for_bucket(server_name: str, body: bytes) -> bool:
+    return f"<BucketName>{server_name}</BucketName>".lower().encode() in body.lower()
+
+
+def gateway(deadline: Deadline, host: str, port: int, tls: bool = False, server_name: str = "") -> None:
+    """Ask an object gateway for buckets that do not exist, under the name that its clients use if that is known."""
+    with connect(deadline, host, port) as plain, start_tls(plain, deadline) if tls else plain as connection:
+        try:
+            body = look_up_buckets(connection, deadline, server_name or host)
+        except OSError as error:
+            if hasattr(error, "reason"):  # In TLS 1.3, the server's alert arrives after the handshake.
+                raise tls_failure(error) from None
+            raise
+    if server_name:
+        check_name_is_no_bucket(server_name, body)
 
 
 def s3(deadline: Deadline, host: str, port: int, server_name: str, ca_certificate: str) -> None:
-    """Like `gateway`, but verify the certificate for `server_name`, and accept only the answer of an S3 server."""
+    """Ask for a missing bucket, verify the certificate for `server_name`, and accept only an S3 server's answer."""
     import ssl
-    from http.client import HTTPException, HTTPResponse
 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cadata=ca_certificate)
-    authority = f"[{server_name}]" if ":" in server_name else server_name
-    lines = (f"GET {missing_bucket_path()} HTTP/1.1", f"Host: {authority}", "User-Agent: nascluster-probe")
     try:
         with connect(deadline, host, port) as plain, context.wrap_socket(plain, server_hostname=server_name) as secure:
-            secure.settimeout(deadline.remaining())
-            secure.sendall("\r\n".join((*lines, "Connection: close", "", "")).encode())
-            with HTTPResponse(secure) as response:
-                response.begin()
-                body = response.read(MAX_ERROR_BYTES)
+            response, body = get(secure, deadline, server_name, missing_bucket_path())
     except ssl.SSLCertVerificationError as error:
         raise ProbeFailure(BAD_RESPONSE, f"Certificate: {error.verify_message}") from None
     except ssl.SSLError as error:
         raise tls_failure(error) from None
-    except HTTPException:
-        raise ProbeFailure(BAD_RESPONSE, "The response is not HTTP") from None
-    if response.status >= 500:
-        raise ProbeFailure(BAD_RESPONSE, f"HTTP {response.status}")
     if not response.getheader("x-amz-request-id"):
         raise ProbeFailure(BAD_RESPONSE, "The response is not from an S3 server")
-    if f"<BucketName>{server_name}</BucketName>".lower().encode() in body.lower():
-        raise ProbeFailure(BAD_RESPONSE, f"The gateway takes {server_name} for a bucket, since rgw_dns_name differs")
+    check_name_is_no_bucket(server_name, body)
+
+
+def s3_pools(deadline: Deadline, host: str, port: int, server_name: str) -> None:
+    """Find a gateway that answers HAProxy's check, but cannot read its pools. Other faults are left to `s3`."""
+    with ExitStack() as stack:
+        try:
+            check_deadline = Deadline(deadline.remaining() / 2)
+            plain = stack.enter_context(connect(check_deadline, host, port))
+            secure = stack.enter_context(start_tls(plain, check_deadline))
+            get(secure, check_deadline, server_name, "/")
+        except (ProbeFailure, OSError):
+            raise ProbeFailure(CANNOT_RUN, "The gateway does not respond.") from None
+        try:
+            look_up_buckets(secure, Deadline(deadline.remaining() * LOOKUP_TIME_SHARE), server_name)
+        except socket.timeout:  # noqa: UP041 - TimeoutError only since Python 3.10
+            raise ProbeFailure(NO_RESPONSE, "It accepts requests, but those that need the OSDs hang") from None
+
+
+def read_certificate(deadline: Deadline, host: str, port: int) -> bytes:
+    """Return the served certificate in DER. A server that does not answer is left to other probes."""
+    try:
+        with connect(deadline, host, port) as plain, start_tls(plain, deadline) as secure:
+            return bytes(secure.getpeercert(binary_form=True))  # type: ignore[attr-defined]
+    except (ProbeFailure, OSError):
+        raise ProbeFailure(CANNOT_RUN, "No TLS connection") from None
+
+
+def gateway_certificate(deadline: Deadline, host: str, port: int, server_name: str) -> None:
+    """Check the dates of a certificate whose CA is unknown, and that it has a name under which the gateway serves."""
+    import ssl
+
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(cadata=read_certificate(deadline, host, port))
+    context.verify_flags |= VERIFY_PARTIAL_CHAIN
+    context.check_hostname = bool(server_name)
+    name = server_name or None
+    try:
+        with connect(deadline, host, port) as plain, context.wrap_socket(plain, server_hostname=name) as secure:
+            if not server_name:
+                check_certified_names(secure, deadline)
+    except ssl.SSLCertVerificationError as error:
+        raise ProbeFailure(BAD_RESPONSE, f"Certificate: {error.verify_message}") from None
+
+
+def check_certified_names(connection: SSLSocket, deadline: Deadline) -> None:
+    """Fail if the gateway takes each name for a bucket. Which names a wildcard stands for is unknown."""
+    certificate: Any = connection.getpeercert()
+    names = [name for kind, name in certificate.get("subjectAltName", ()) if kind in ("DNS", "IP Address")]
+    if not names or any("*" in name for name in names):
+        return
+    for name in names:
+        response, body = get(connection, deadline, name, "/")
+        if response.will_close or not is_taken_for_bucket(name, body):
+            return
+    check_name_is_no_bucket(name, body)
 
 
 def served_certificate(deadline: Deadline, host: str, port: int, fingerprint: str) -> None:
-    """Compare the SHA-256 checksum of the served certificate. A server that does not answer is left to `s3`."""
+    """Compare the SHA-256 checksum of the served certificate."""
     import hashlib
 
-    try:
-        with connect(deadline, host, port) as plain, start_tls(plain, deadline) as secure:
-            served = secure.getpeercert(binary_form=True)  # type: ignore[attr-defined]
-    except (ProbeFailure, OSError):
-        raise ProbeFailure(CANNOT_RUN, "No TLS connection") from None
-    if hashlib.sha256(served).hexdigest() != fingerprint:
+    if hashlib.sha256(read_certificate(deadline, host, port)).hexdigest() != fingerprint:
         raise ProbeFailure(BAD_RESPONSE, "It still serves an earlier certificate")
 
 

@@ -113,7 +113,11 @@ def test_window_names_each_fault(cluster: Lab) -> None:
             cluster.exec(n, "systemctl", "kill", "--signal=STOP", f"ceph-osd@{n - 1}")
         app.session.invalidate_cache()
         effects = CEPH.check_reboot(
-            app.controller.state.state_of(CEPH), None, app.session, frozenset({"node1"}), Job("check")
+            app.controller.state.state_of(CEPH),
+            app.session.require_manager(CEPH),
+            app.session,
+            frozenset({"node1"}),
+            Job("check"),
         )
         assert [effect.title for effect in effects] == ["Not all Ceph daemons respond: osd.1, osd.2"]
         assert app.wait_for_problem("osd.1 on node2 is not responding") is Severity.CRITICAL

@@ -114,7 +114,7 @@ def test_osd_whose_key_is_gone_would_not_start(cluster: Lab, session: Session) -
     state = wait_for_state(session, is_settled)
 
     def titles() -> list[str]:
-        effects = CEPH.check_reboot(state, None, session, frozenset({"node2"}), Job("check"))
+        effects = CEPH.check_reboot(state, session.require_manager(CEPH), session, frozenset({"node2"}), Job("check"))
         return [f"{effect.title}: {effect.text}" for effect in effects if effect.harm is Harm.OUTAGE]
 
     assert not titles()

@@ -17,14 +17,12 @@ from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.s3.dialogs.connection import ConnectionDialog
-from tests.lab.ceph_reading import CEPH_LAB, read_json, run_cli
+from tests.lab.ceph_reading import CEPH_LAB, read_json
 from tests.lab.ceph_window import TIMEOUT, CephWindow
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
-from tests.lab.procs import wait_until
 from tests.lab.s3_admin import ENDPOINT, S3Admin, refusal_of, s3_client, start_gateway
 from tests.lab.s3_scenarios import SCENARIOS
-from tests.lab.services import ceph
 
 pytestmark = pytest.mark.lab
 LAB = CEPH_LAB
@@ -111,33 +109,3 @@ def test_command_line_prints_a_key_that_works(cluster: Lab) -> None:
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_gateway_enforces_the_plans(cluster: Lab, session: Session, scenario: Callable[[S3Admin], None]) -> None:
     scenario(S3Admin(cluster, session))
-
-
-@pytest.mark.long
-def test_round_trip_finds_a_gateway_that_answers_but_cannot_store(cluster: Lab) -> None:
-    def round_trip() -> dict:
-        """Return its result, or nothing while Ceph does not list the restarted gateway."""
-        probes = (probe for endpoint in read_json(cluster, "probe")["endpoints"] for probe in endpoint["probes"])
-        return next((probe for probe in probes if probe["kind"] == "ceph.s3_round_trip"), {})
-
-    def restart_with_capabilities(osd: str) -> None:
-        cluster.exec(1, "ceph", "auth", "caps", "client.rgw.node2", "mon", "allow rw", "mgr", "allow r", "osd", osd)
-        cluster.sh(2, "systemctl reset-failed; systemctl restart ceph-radosgw@rgw.node2", timeout=TIMEOUT)
-
-    run_cli(cluster, "probe setup --yes")
-    assert wait_until(lambda: round_trip().get("result") in ("ok", "slow"), TIMEOUT, pause=2), round_trip()
-    assert "nascluster-probe" not in run_cli(cluster, "ceph s3 bucket list").stdout
-    others = [pool for pool in ceph.query(cluster.spec, "osd", "pool", "ls") if not pool.endswith(".buckets.data")]
-    restart_with_capabilities(", ".join(f"allow rwx pool={pool}" for pool in others))
-    statuses = []
-
-    def is_refusal_seen() -> bool:
-        statuses.append(read_json(cluster, "status"))
-        return "HTTP 403" in str(statuses[-1])
-
-    assert wait_until(is_refusal_seen, TIMEOUT, pause=2), statuses[-1]
-    assert statuses[-1]["severity"] == "critical", statuses[-1]
-    restart_with_capabilities("allow rwx")
-    assert wait_until(lambda: round_trip().get("result") in ("ok", "slow"), TIMEOUT, pause=2), round_trip()
-    run_cli(cluster, "probe remove --yes")
-    assert "nascluster-probe" not in cluster.exec(1, "radosgw-admin", "user", "list").stdout

@@ -10,7 +10,7 @@ import pytest
 from nasclustergui.core.command import Secret
 from nasclustergui.local import certificates
 from tests.lab import s3_endpoint
-from tests.lab.ceph_reading import CEPH_LAB, run_cli
+from tests.lab.ceph_reading import CEPH_LAB, read_json, run_cli
 from tests.lab.ceph_window import TIMEOUT
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
@@ -54,6 +54,35 @@ def test_hung_gateway_is_reported_and_gets_no_clients(cluster: Lab, tmp_path: Pa
         finally:
             cluster.exec(3, "systemctl", "kill", "--signal=CONT", "ceph-radosgw@rgw.nascluster.node3")
     assert "rgw.nascluster.node3" in status.stdout or "gateway on node3" in status.stdout, status.stdout
+
+
+@pytest.mark.long
+def test_gateway_that_is_cut_off_from_the_osds_is_named(cluster: Lab) -> None:
+    """HAProxy's check passes, so the gateway keeps getting clients, also once the manager has dropped it."""
+    rule = "OUTPUT -p tcp --dport 6800:7300 -j DROP"
+    titles = []
+
+    def is_named() -> bool:
+        problems = read_json(cluster, "status")["problems"]
+        titles[:] = [problem["title"] for problem in problems]
+        named = [problem for problem in problems if "those that need the OSDs hang" in str(problem)]
+        print(named, titles)
+        return [(each["severity"], "rgw.nascluster.node3" in each["title"]) for each in named] == [("critical", True)]
+
+    run_cli(cluster, "probe setup --yes")
+    ceph.run_commands(cluster.spec, "osd set noout")
+    cluster.sh(3, f"systemctl stop ceph-osd@2 && iptables -A {rule}", timeout=TIMEOUT)
+    try:
+        assert wait_until(is_named, TIMEOUT, pause=2), titles
+        assert wait_until(lambda: is_named() and "The S3 gateway on node3 is not running" in titles, TIMEOUT, pause=5)
+    finally:
+        cluster.sh(3, f"iptables -D {rule}; systemctl start ceph-osd@2", timeout=TIMEOUT)
+        ceph.run_commands(cluster.spec, "osd unset noout")
+    wait_until_whole(cluster)
+    assert wait_until(lambda: not run_cli(cluster, "probe", check=False).returncode, TIMEOUT, pause=2)
+    [endpoint] = [each for each in read_json(cluster, "probe")["endpoints"] if each["key"] == "ceph/s3"]
+    assert endpoint["level"] == "round-trip"
+    run_cli(cluster, "probe remove --yes")
 
 
 @pytest.mark.long

@@ -11,11 +11,14 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
+from nasclustergui.core.text import printable
 from nasclustergui.machines.boot_units import read_boot_units
 from nasclustergui.remote.node import Nodes, run_checked
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.client import CephClient
 from nasclustergui.subsystems.ceph.client_keys import parse_capabilities
 from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways
+from nasclustergui.subsystems.ceph.gateways.options import read_gateway_option
 from nasclustergui.subsystems.ceph.gateways.record import PRIVATE_KEY
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind
 from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
@@ -24,7 +27,7 @@ from nasclustergui.subsystems.ceph.s3.texts import zone_setting_advice
 CHECK_TIMEOUT = 30.0  # Seconds
 
 
-def start_effects(state: CephState, nodes: Nodes, node: str, job: Job) -> list[FailureEffect]:
+def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str, job: Job) -> list[FailureEffect]:
     """Return a reason for each fault that would keep a daemon of the node down. Raises NasError."""
     daemons = [f"mon.{monitor.name}" for monitor in state.monitors if monitor.node == node and monitor.in_quorum]
     daemons += dict.fromkeys(daemon.full_name for daemon in state.daemons if daemon.node == node)
@@ -43,24 +46,46 @@ def start_effects(state: CephState, nodes: Nodes, node: str, job: Job) -> list[F
             for report in untried:
                 if known.isdisjoint(_entity_names(report["daemon"])):
                     report["faults"].append(("key", ""))
+        _add_configured_zones(state, client, reports, job)
         faults = fault_effects(node, [*reports, *_certificate_reports(state, nodes, node, job)])
         return [*faults, *zone_change_effects(state, node, reports)]
 
 
+def _add_configured_zones(state: CephState, client: CephClient, reports: Sequence[Any], job: Job) -> None:
+    """A gateway in a container cannot be asked. If there are several zones, only its rgw_zone tells the next one."""
+    unasked = [report for report in reports if report["daemon"].startswith("rgw.") and "zone" not in report]
+    if unasked and state.object_store.other_zones:
+        names = [report["daemon"].removeprefix("rgw.") for report in unasked]
+        zones = read_gateway_option(client, names, "rgw_zone", job)
+        for name, report in zip(names, unasked, strict=True):
+            report["zone"] = zones[name]
+
+
 def zone_change_effects(state: CephState, node: str, reports: Sequence[Any]) -> Iterator[FailureEffect]:
-    """Report the gateways that would come back in another zone, as after the default zone has been changed."""
-    next_zones = {report["daemon"]: report.get("zone") for report in reports}
+    """Report the gateways that would or might come back in another zone, as after the default zone has changed."""
+    with_zone = {report["daemon"]: report for report in reports if "zone" in report}
     for gateway in state.daemons_of(DaemonKind.GATEWAY):
+        report = with_zone.get(gateway.full_name)
         old = gateway.file_system_or_zone
-        new = next_zones.get(gateway.full_name)
-        if gateway.node == node and old and new and new != old:
+        if gateway.node != node or report is None:
+            continue
+        if not report["zone"]:
+            yield _unknown_zone_effect(gateway.full_name, report.get("zone_error", ""))
+        elif old and report["zone"] != old:
             title = _("{name} would serve zone {new} instead of {old} after the reboot")
             yield FailureEffect(
                 Harm.OUTAGE,
-                title.format(name=gateway.full_name, new=new, old=old),
+                title.format(name=gateway.full_name, new=report["zone"], old=old),
                 _("Its clients would lose access to their buckets. If the change is intended, restart it first."),
                 zone_setting_advice(),
             )
+
+
+def _unknown_zone_effect(name: str, error: str) -> FailureEffect:
+    title = _("It is unknown which zone {name} would serve after the reboot").format(name=name)
+    if error == "timeout":
+        return FailureEffect(Harm.UNKNOWN, title, _("The query for its zone timed out."), temporary=True)
+    return FailureEffect(Harm.UNKNOWN, title, join_sentences(printable(error)), zone_setting_advice())
 
 
 def _certificate_reports(state: CephState, nodes: Nodes, node: str, job: Job) -> Iterator[dict[str, Any]]:

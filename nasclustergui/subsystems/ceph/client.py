@@ -6,6 +6,7 @@ import re
 import shlex
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, ServiceDown
@@ -70,7 +71,8 @@ class CephClient:
     def _query_separately(self, query: str, job: Job, timeout: float) -> Any:
         """Run a query as a command of its own, whose exit status and message tell why it fails."""
         command = commands.ceph(self.profile, *commands.JSON_FORMAT, *shlex.split(query), timeout=timeout)
-        return parse_document(run_checked(self._nodes[self.node], command, job).stdout)
+        unrecorded = replace(command, include_in_recording=False)  # A daemon's options can include passwords.
+        return parse_document(run_checked(self._nodes[self.node], unrecorded, job).stdout)
 
     def _exchange(self, request: bytes, job: Job, timeout: float) -> bytes:
         """Return the first complete answer. A further node is asked whenever those before it fail or are slow."""

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 import shlex
+from functools import cache
 
 from nasclustergui.core.command import DEFAULT_TIMEOUT, Command
 from nasclustergui.core.errors import InvalidInput
@@ -15,6 +17,13 @@ JSON_FORMAT = ("--format", "json")
 _OPTIONS_WITH_VALUE = frozenset({"--cluster", "--id", "--name", "--namespace", "--user", "-c", "-n", "-u"})
 _WITHOUT_SECRETS = ("sh", "-c", '"$@" | grep -E "^[a-z]+[.]|^[[:space:]]+caps: "', "sh")
 _KEY_LISTING_TIMEOUT = 20.0  # Seconds
+_SHARED_IMPORT = re.compile(r"^from (rados_client|s3_client) import (?:\([^)]*\)|.*)$", re.MULTILINE)
+
+
+@cache
+def script_text(script: str) -> str:
+    """Return a Python script with the shared modules in place of their imports, since nodes have no copy of them."""
+    return _SHARED_IMPORT.sub(lambda match: resource_text("ceph", f"{match[1]}.py"), resource_text("ceph", script))
 
 
 def ceph(profile: CephProfile, *arguments: str, timeout: float | None = DEFAULT_TIMEOUT) -> Command:
@@ -91,7 +100,7 @@ def _launch(profile: CephProfile, script: str, *arguments: str) -> Command:
         "-c",
         load_compact_script("ceph", "launch.sh"),
         "sh",
-        resource_text("ceph", script),
+        script_text(script),
     )
     return Command(("env", unbuffered, *program, *arguments), timeout=None, include_in_recording=False)
 

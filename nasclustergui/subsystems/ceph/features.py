@@ -5,6 +5,7 @@
 | `inventory` | `create_listing(context)` | A `BackgroundListing` that adds its part to the state |
 | `health` | `problems(state)` | Problems |
 | `endpoints` | `endpoints(state)` | What clients use, with its probes |
+| `round_trips` | `setup_steps(state, enable=…)` | The steps that create or remove what its round trips use |
 | `actions` | `tabs()` | `FeatureTab`s of the Ceph page, with their actions |
 | `view` | `create_table(tab, reader, profile)` | The `CephTable` of each of these tabs |
 | `search` | `search_items(state)` | Its objects, for Ctrl+K |

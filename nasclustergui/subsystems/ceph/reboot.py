@@ -29,12 +29,12 @@ _ANSWERING_OSD = re.compile(r"^(osd\.\d+): \{", re.MULTILINE)
 
 
 def check_reboot(
-    state: CephState, _manager: object, cluster: Cluster, nodes: frozenset[str], job: Job
+    state: CephState, manager: CephManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
     """Check that the nodes' daemons could start again, and that those which have to take over respond."""
     yield from _flag_effects(state, nodes)
     tasks: dict[str, Callable[[Job], list[FailureEffect]]] = {
-        f"start on {node}": partial(start_effects, state, cluster.nodes, node)
+        f"start on {node}": partial(start_effects, state, manager.client, cluster.nodes, node)
         for node in sorted(nodes.intersection(cluster.nodes.online_names()))
     }
     tasks["liveness"] = partial(_liveness_effects, state, cluster, nodes)

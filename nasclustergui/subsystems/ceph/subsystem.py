@@ -25,7 +25,7 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     settings = lazy_hook("events")  # The configured values, for comparing two points in time.
     endpoints = lazy_hook("endpoints")
     diagnose = lazy_hook("diagnosis")
-    probe_setup_steps = lazy_hook("s3.round_trips")
+    probe_setup_steps = lazy_hook("round_trips")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")

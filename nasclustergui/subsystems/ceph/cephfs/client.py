@@ -25,14 +25,24 @@ _FAILURES_BY_ERRNO = {
     "EPERM": FailureKind.CANNOT_RUN,
     "EACCES": FailureKind.CANNOT_RUN,
 }
+_ORDINARY_FAILURES_BY_ERRNO = _FAILURES_BY_ERRNO | {
+    "EPERM": FailureKind.PERMISSION,
+    "EACCES": FailureKind.PERMISSION,
+    "ENOENT": FailureKind.NOT_SET_UP,  # The key or its directory has been deleted.
+    "ENOKEY": FailureKind.CANNOT_RUN,
+}
 
 
 class CephFsClient(NamedTuple):
-    """A client of one file system. The ID tells it from a deleted one of the same name, whose mount may still hang."""
+    """A client of one file system. The ID tells it from a deleted one of the same name, whose mount may still hang.
+
+    With `ordinary_key`, it mounts the directory of the round trips with that key, not the root as the profile's user.
+    """
 
     profile: CephProfile
     file_system: str
     file_system_id: int
+    ordinary_key: str = ""
 
     def command(self, operation: str, *arguments: str, time_limit: float) -> Command:
         options = (
@@ -40,6 +50,7 @@ class CephFsClient(NamedTuple):
             f"--file-system-id={self.file_system_id}",
             f"--time-limit={time_limit:g}",
             f"--operation={operation}",
+            *((f"--ordinary-client={self.ordinary_key}",) if self.ordinary_key else ()),
         )
         command = commands.python_script(self.profile, "cephfs_client.py", *options, *arguments)
         return replace(command, timeout=time_limit + _START_SECONDS)
@@ -56,7 +67,8 @@ class CephFsClient(NamedTuple):
             case [*_others, {"errno": "ETIMEDOUT"}]:
                 raise _no_response(node, time_limit)
             case [*_others, {"errno": str(errno), "detail": str(detail)}]:
-                raise ProbeFailed(_FAILURES_BY_ERRNO.get(errno, FailureKind.IO_ERROR), detail)
+                failures = _ORDINARY_FAILURES_BY_ERRNO if self.ordinary_key else _FAILURES_BY_ERRNO
+                raise ProbeFailed(failures.get(errno, FailureKind.IO_ERROR), detail)
         text = _("No libcephfs client could be run on {node} with the profile's ceph command.")
         raise ProbeFailed(FailureKind.CANNOT_RUN, text.format(node=node.name))
 

@@ -1,7 +1,7 @@
 """Find the keys that can mount a file system, but not reach the contents of its files.
 
 `ceph fs authorize` grants access to the pools that are tagged with the file system's name. Pools that older releases
-or other tools have added can lack that tag. The admin key is not affected, so no probe notices it.
+or other tools have added can lack that tag. The admin key is not affected, so only a round trip would notice it.
 """
 
 from __future__ import annotations

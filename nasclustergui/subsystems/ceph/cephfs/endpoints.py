@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.cephfs.health import problem_key
+from nasclustergui.subsystems.ceph.cephfs.model import probe_entity
 from nasclustergui.subsystems.ceph.cephfs.prober import FILE_SYSTEM_PROBE
 from nasclustergui.subsystems.ceph.messenger import messenger_probes
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
@@ -53,5 +54,22 @@ def _mount_probes(state: CephState, file_system: CephFileSystem) -> Iterator[Pro
     )
     yield access
     if file_system.is_available and not any(is_blocked(state, pool) for pool in state.pools_of(file_system)):
-        arguments = {**access.arguments, "operation": "round-trip"}
-        yield replace(access, arguments=arguments, level=ProbeLevel.ROUND_TRIP, interval=ROUND_TRIP_INTERVAL)
+        yield from _round_trip_probes(state, file_system.name, access)
+
+
+def _round_trip_probes(state: CephState, name: str, access: Probe) -> Iterator[Probe]:
+    """Until `probe setup` has created the ordinary key, the profile's own Ceph user stands in."""
+    arguments = {**access.arguments, "operation": "round-trip"}
+    as_admin = replace(access, arguments=arguments, level=ProbeLevel.ROUND_TRIP, interval=ROUND_TRIP_INTERVAL)
+    is_set_up = state.cephfs.key(probe_entity(name)) is not None
+    ordinary = replace(as_admin, arguments={**arguments, "as_ordinary_client": True, "is_set_up": is_set_up})
+    if is_set_up:
+        advice = _("If only ordinary keys are refused, check the capabilities of {key} and the pools' tags.")
+        yield replace(
+            ordinary,
+            explained_by=(problem_key(name, "data-access"),),
+            advice=join_sentences(access.advice, advice.format(key=probe_entity(name))),
+        )
+    else:
+        yield replace(as_admin, is_stand_in=True)
+        yield replace(ordinary, target=_("CephFS {name} with an ordinary key").format(name=name))

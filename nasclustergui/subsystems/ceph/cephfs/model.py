@@ -8,11 +8,17 @@ from pathlib import PurePosixPath
 
 ROOT = "/"
 SUBVOLUME_ROOT = "/volumes"  # Belongs to `ceph fs subvolume`
+PROBE_DIRECTORY = "/.nascluster-round-trips"  # As in cephfs_client.py
 # A write that would exceed a quota is refused, so the usage stops short of it.
 FULL_FRACTION = 0.99
 NEARLY_FULL_FRACTION = 0.9
 _LISTED_LEVELS = 2  # As in cephfs_client.py
 _SUBVOLUME_LEVELS = 4
+
+
+def probe_entity(file_system: str) -> str:
+    """Return the name of the key with which round trips mount `PROBE_DIRECTORY`."""
+    return f"client.nascluster-probe-{file_system}"
 
 
 def is_within(path: str, directory: str) -> bool:

@@ -9,6 +9,7 @@ from nasclustergui.core.probes import FailureKind, ProbeFailed
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.ceph.cephfs.client import CephFsClient
+from nasclustergui.subsystems.ceph.cephfs.model import probe_entity
 from nasclustergui.subsystems.ceph.pool_prober import FINDING_LIFETIME, PATIENCE
 
 FILE_SYSTEM_PROBE = "ceph.file_system"
@@ -21,9 +22,22 @@ class FileSystemProber:
         self._profile = profile
         self._unanswered: dict[tuple[str, str], float] = {}  # When, by file system and operation
 
-    def run(self, node: Node, timeout: float, job: Job, *, name: str, file_system_id: int, operation: str) -> None:
+    def run(
+        self,
+        node: Node,
+        timeout: float,
+        job: Job,
+        *,
+        name: str,
+        file_system_id: int,
+        operation: str,
+        as_ordinary_client: bool = False,
+        is_set_up: bool = True,
+    ) -> None:
         """Run the operation "access" or "round-trip". Raises ProbeFailed."""
-        client = CephFsClient(self._profile, name, file_system_id)
+        if not is_set_up:
+            raise ProbeFailed(FailureKind.NOT_SET_UP)
+        client = CephFsClient(self._profile, name, file_system_id, probe_entity(name) if as_ordinary_client else "")
         if timeout > PATIENCE:  # The caller may cancel a second attempt just before the script gives up.
             timeout -= 1
         try:

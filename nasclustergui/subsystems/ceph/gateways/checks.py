@@ -9,9 +9,9 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.subsystems.ceph.gateways.endpoints import certificate_probe, request_probe
+from nasclustergui.subsystems.ceph.gateways.endpoints import LOOPBACK, certificate_probe, request_probe
 from nasclustergui.subsystems.ceph.gateways.model import GatewayCertificate, S3Settings
-from nasclustergui.subsystems.ceph.gateways.read import LOOPBACK, first_failure
+from nasclustergui.subsystems.ceph.gateways.read import first_failure
 from nasclustergui.subsystems.ceph.gateways.record import read_gateway_service
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import DaemonKind

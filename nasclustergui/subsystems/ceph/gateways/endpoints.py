@@ -12,27 +12,18 @@ from nasclustergui.subsystems.ceph.gateways.daemons import has_setup_name, manag
 from nasclustergui.subsystems.ceph.gateways.model import Gateway, GatewayCertificate, S3Settings
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Listener, ServiceDaemon
 from nasclustergui.subsystems.ceph.s3.prober import round_trip_probes
-from nasclustergui.subsystems.ceph.s3.routing import gateways_of_zone
+from nasclustergui.subsystems.ceph.s3.routing import gateways_of_zone, is_local
 
+LOOPBACK = "127.0.0.1"
 CERTIFICATE_PROBE_INTERVAL = 300.0  # Seconds
 _SHARED_CAUSES = ("ceph/s3/certificate/expired", "ceph/s3/no-gateway")
 
 
 def endpoints(state: CephState) -> Iterator[Endpoint]:
     service = state.gateway_service
-    found = list(_single_gateway_endpoints(state))
     if service.settings and service.certificate:
-        found.insert(0, _s3_endpoint(state, service.settings, service.certificate))
-    round_trips = tuple(round_trip_probes(state))
-    other_zones = set(state.daemons_of(DaemonKind.GATEWAY)).difference(gateways_of_zone(state))
-    untested = {_gateway_endpoint_key(each.node, each.name.removeprefix("rgw.")) for each in other_zones}
-    for endpoint in found:
-        has_round_trip = endpoint.probes and endpoint.key not in untested
-        yield replace(endpoint, probes=(*endpoint.probes, *round_trips)) if has_round_trip else endpoint
-
-
-def _gateway_endpoint_key(node: str, name: str) -> str:
-    return f"ceph/gateway/{node}/{name}"
+        yield _s3_endpoint(state, service.settings, service.certificate)
+    yield from _single_gateway_endpoints(state)
 
 
 def request_probe(host: str, port: int, settings: S3Settings, certificate: GatewayCertificate) -> Probe:
@@ -66,6 +57,7 @@ def _s3_endpoint(state: CephState, settings: S3Settings, certificate: GatewayCer
     if settings.dns_name:  # The name may not exist yet, or only in the clients' DNS.
         probes.append(replace(request_probe(settings.host, settings.port, settings, certificate), may_be_unused=True))
     gateway_probes = [probe for gateway in gateways for probe in _managed_probes(gateway, settings, certificate)]
+    gateway_probes += _endpoint_round_trips(state, settings)
     return Endpoint(
         "ceph/s3",
         _("S3 endpoint"),
@@ -78,9 +70,22 @@ def _s3_endpoint(state: CephState, settings: S3Settings, certificate: GatewayCer
     )
 
 
+def _endpoint_round_trips(state: CephState, settings: S3Settings) -> Iterator[Probe]:
+    """Each gateway gets its own, since the load balancer would choose any."""
+    gateways = [each for each in gateways_of_zone(state) if each.name.removeprefix("rgw.") in settings.gateways]
+    for gateway in gateways:
+        for listener in gateway.listeners[:1]:
+            yield from round_trip_probes(state, listener, settings.host, gateway.node)
+    if gateways and settings.has_balancer:
+        yield from round_trip_probes(state, Listener(settings.address, settings.port, uses_tls=True), settings.host)
+
+
 def _managed_probes(gateway: Gateway, settings: S3Settings, certificate: GatewayCertificate) -> Iterator[Probe]:
-    """A gateway that Ceph does not list has no addresses. A rule reports it."""
+    """A gateway that Ceph does not list has no addresses, and a rule reports it. It may still accept requests."""
+    if not gateway.is_listed:
+        yield replace(_pool_access_probe(gateway, LOOPBACK, settings.gateway_port, settings), site=ProbeSite.NODE)
     for host, port in gateway.addresses:
+        yield _pool_access_probe(gateway, host, port, settings)
         yield replace(
             request_probe(host, port, settings, certificate),
             target=_gateway_target(gateway.name),
@@ -92,11 +97,25 @@ def _managed_probes(gateway: Gateway, settings: S3Settings, certificate: Gateway
         yield replace(certificate_probe(host, port, certificate), node=gateway.node)
 
 
+def _pool_access_probe(gateway: Gateway, host: str, port: int, settings: S3Settings) -> Probe:
+    """Return the probe for a gateway that passes HAProxy's check, and so keeps its clients, but cannot serve them."""
+    advice = _("It still gets clients. Check whether {node} reaches all OSDs. Until it does, stop {unit} there.")
+    return Probe(
+        "ceph.s3_pools",
+        _gateway_target(gateway.name),
+        {"host": host, "port": port, "server_name": settings.host},
+        node=gateway.node,
+        service=f"ceph-rgw:{port}",
+        explained_by=("ceph/blocked",),
+        advice=advice.format(node=gateway.node, unit=gateway.unit),
+    )
+
+
 def _single_gateway_endpoints(state: CephState) -> Iterator[Endpoint]:
     """Yield the other listed gateways and those with an enabled unit. Ceph soon drops a stopped or hung one."""
     probes: dict[tuple[str, str], list[Probe]] = {}
     for gateway in state.daemons_of(DaemonKind.GATEWAY):
-        found = [_gateway_probe(gateway, listener) for listener in gateway.listeners]
+        found = _listed_gateway_probes(state, gateway)
         probes.setdefault((gateway.node, gateway.name.removeprefix("rgw.")), []).extend(found)
     for host in state.hosts:
         for unit in host.gateway_units:
@@ -107,7 +126,7 @@ def _single_gateway_endpoints(state: CephState) -> Iterator[Endpoint]:
     for (node, name), gateway_probes in probes.items():
         if not has_setup_name(name):
             yield Endpoint(
-                _gateway_endpoint_key(node, name),
+                f"ceph/gateway/{node}/{name}",
                 _("Object gateway"),
                 f"rgw.{name}",
                 tuple(gateway_probes),
@@ -124,17 +143,43 @@ def _restart_advice(name: str) -> str:
     return _("Check the log of {name}, then restart it.").format(name=name)
 
 
-def _gateway_probe(gateway: ServiceDaemon, listener: Listener) -> Probe:
-    is_local = listener.host == "::1" or listener.host.startswith("127.")  # Behind a reverse proxy
+def _listed_gateway_probes(state: CephState, gateway: ServiceDaemon) -> Iterator[Probe]:
+    server_name = state.gateway_service.dns_names.get(gateway.name.removeprefix("rgw."), "")
+    for listener in gateway.listeners:
+        request = _gateway_probe(gateway, listener, server_name)
+        yield request
+        if listener.uses_tls and not is_local(listener):
+            yield _own_certificate_probe(request, listener, server_name)
+    if gateway in gateways_of_zone(state):  # Other zones do not know the user of the round trips.
+        for listener in sorted(gateway.listeners, key=lambda each: (is_local(each), not each.uses_tls))[:1]:
+            yield from round_trip_probes(state, listener, server_name, gateway.node)
+
+
+def _gateway_probe(gateway: ServiceDaemon, listener: Listener, server_name: str) -> Probe:
+    arguments = {"host": listener.host, "port": listener.port, "tls": listener.uses_tls}
     return Probe(
         "ceph.gateway",
         _gateway_target(gateway.name.removeprefix("rgw.")),
-        {"host": listener.host, "port": listener.port, "tls": listener.uses_tls},
-        site=ProbeSite.NODE if is_local else ProbeSite.NETWORK,
+        {**arguments, "server_name": server_name} if server_name else arguments,
+        site=ProbeSite.NODE if is_local(listener) else ProbeSite.NETWORK,  # Behind a reverse proxy
         node=gateway.node,
         service=f"ceph-rgw:{listener.port}",
         is_lasting=True,
         advice=_restart_advice(gateway.full_name),
+    )
+
+
+def _own_certificate_probe(request: Probe, listener: Listener, server_name: str) -> Probe:
+    """It is advisory, because clients may go through a proxy that does not verify the gateway's certificate."""
+    return replace(
+        request,
+        kind="ceph.gateway_certificate",
+        target=_("The certificate at {address}").format(address=join_host_port(listener.host, listener.port)),
+        arguments={"host": listener.host, "port": listener.port, "server_name": server_name},
+        is_advisory=True,
+        is_lasting=False,
+        interval=CERTIFICATE_PROBE_INTERVAL,
+        advice=_("Give the gateway a valid certificate for the name in rgw_dns_name, then restart it."),
     )
 
 

@@ -88,7 +88,8 @@ def creation_part(state: CephState, bucket: Bucket) -> PlanPart:
         text = _("{user} may not create further buckets.").format(user=owner.id)
         raise InvalidInput(text, hint=_("Raise the user's bucket limit."), field="owner")
     headers = ("--header=x-amz-bucket-object-lock-enabled:true",) if bucket.has_object_lock else ()
-    step = requests.request_step(state, _("Create bucket {bucket}").format(bucket=bucket.name), bucket, "put", *headers)
+    title = _("Create bucket {bucket}").format(bucket=bucket.name)
+    step = requests.request_step(state, title, bucket, ("put", *headers))
     expected = {"owner": bucket.owner, "object_lock": str(int(bucket.has_object_lock))}
     consequences = [Consequence(each.severity, each.title, each.text) for each in missing_pool_problems(state)]
     if bucket.has_object_lock:
@@ -133,16 +134,13 @@ def plan_change_bucket(state: CephState, name: str, changes: BucketChanges, clus
 
 
 def _apply(state: CephState, bucket: Bucket, changes: BucketChanges) -> PlanPart:
-    zone = require_zone(state)
     quota = change_quota(
         state,
         bucket.quota,
         changes.quota,
         default=state.object_store.default_quota_of_bucket(bucket),
         usage=bucket.usage,
-        quota_command=lambda *arguments: commands.admin(
-            state.profile, zone, "quota", *arguments, "--quota-scope=bucket", f"--bucket={bucket.name}"
-        ),
+        selection=("--quota-scope=bucket", f"--bucket={bucket.name}"),
         has_settings=partial(_has_settings, state, bucket.name),
     )
     return join_parts(
@@ -169,7 +167,7 @@ def _change_versioning(state: CephState, bucket: Bucket, enable: bool | None) ->
         state,
         _("Enable versioning") if enable else _("Suspend versioning"),
         bucket,
-        *("put", "--subresource=versioning"),
+        ("put", "--subresource=versioning"),
         body=requests.versioning_xml(enable=enable),
         risk=Risk.SAFE if enable else Risk.CAUTION,
     )
@@ -191,7 +189,7 @@ def _change_retention(state: CephState, bucket: Bucket, change: Retention | None
         state,
         title if retention else _("Remove the default retention"),
         bucket,
-        *("put", "--subresource=object-lock"),
+        ("put", "--subresource=object-lock"),
         body=requests.object_lock_xml(retention),
         risk=Risk.DESTRUCTIVE if is_compliance else Risk.CAUTION,
     )

@@ -8,9 +8,8 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.profile import CephProfile
-from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.ceph import commands
-from nasclustergui.subsystems.ceph.s3.model import Zone
+from nasclustergui.subsystems.ceph.s3.model import PROBE_NAME, Zone
 from nasclustergui.subsystems.ceph.steps import STEP_TIMEOUT
 
 # Every change to a user prints all of its secret keys.
@@ -60,14 +59,21 @@ def list_zone(
 
 
 def s3_request(
-    profile: CephProfile, zone: Zone, *arguments: str, owner: str, gateways: Sequence[str], body: str
+    profile: CephProfile, zone: Zone, arguments: Sequence[str], *, owner: str, gateways: Sequence[str], body: str
 ) -> Command:
     """Build the command for `s3_request.py`."""
-    argv = (
-        *("python3", "-c", resource_text("ceph", "s3_request.py")),
-        *arguments,
-        *(f"--gateway={url}" for url in gateways),
-        "--",
-        *user_with_secrets(profile, zone, owner).argv,
-    )
-    return Command(argv, timeout=STEP_TIMEOUT, stdin=f"{body}\n".encode() if body else b"")
+    arguments = (*arguments, *(f"--gateway={url}" for url in gateways))
+    command = _script_as_user(profile, zone, "s3_request.py", arguments, owner)
+    return replace(command, stdin=f"{body}\n".encode() if body else b"")
+
+
+def round_trip(profile: CephProfile, zone: Zone, *, url: str, server_name: str, time_limit: float) -> Command:
+    """Build the command for `s3_round_trip.py`."""
+    arguments = (PROBE_NAME, f"--gateway={url}", f"--server-name={server_name}", f"--time-limit={time_limit:.1f}")
+    command = _script_as_user(profile, zone, "s3_round_trip.py", arguments, PROBE_NAME)
+    return replace(command, include_in_recording=False)
+
+
+def _script_as_user(profile: CephProfile, zone: Zone, script: str, arguments: Sequence[str], user_id: str) -> Command:
+    read_key = user_with_secrets(profile, zone, user_id).argv
+    return Command(("python3", "-c", commands.script_text(script), *arguments, "--", *read_key), timeout=STEP_TIMEOUT)

@@ -1,35 +1,34 @@
-"""The round trip of the object store: an ordinary user uploads an object, reads it back and deletes it."""
+"""The round trip of an object gateway: an ordinary user uploads, lists, downloads and deletes objects."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
-from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.probes import FailureKind, Probe, ProbeFailed, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.model import CephState, Listener
 from nasclustergui.subsystems.ceph.pool_prober import PATIENCE
 from nasclustergui.subsystems.ceph.s3 import commands
-from nasclustergui.subsystems.ceph.s3.model import PROBE_NAME, Zone
-from nasclustergui.subsystems.ceph.s3.routing import route_to_gateways
+from nasclustergui.subsystems.ceph.s3.model import Zone
+from nasclustergui.subsystems.ceph.s3.routing import is_local, listener_url
 
 S3_ROUND_TRIP = "ceph.s3_round_trip"
 _INTERVAL = 60.0  # Seconds. The gateways remember each deleted object for two hours.
 _TIME_MARGIN = 0.8  # The script gives up before its caller does, so that it can say where it was.
-_KEY_UNAVAILABLE = 3  # See s3_request.py
+_INCONCLUSIVE = 3  # See s3_client.py
 _CAUSES = (
     "ceph/blocked",
     "ceph/check/POOL_FULL",
     "ceph/s3/different-zones",
     "ceph/s3/missing-pools",
     "ceph/s3/no-gateway",
+    "ceph/s3/omap/",
 )
 _FAILURES = {
-    "No gateway handled": FailureKind.NO_RESPONSE,
+    "No response in time": FailureKind.NO_RESPONSE,
     "QuotaExceeded": FailureKind.QUOTA,
     "RequestTimeTooSkewed": FailureKind.LOGIN,
     "SignatureDoesNotMatch": FailureKind.LOGIN,
@@ -39,17 +38,19 @@ _FAILURES = {
 }
 
 
-def round_trip_probes(state: CephState) -> Iterator[Probe]:
+def round_trip_probes(state: CephState, listener: Listener, server_name: str, node: str = "") -> Iterator[Probe]:
+    """Yield the round trip through a listener of `node` or of the load balancer, if an admin node can reach it.
+
+    `server_name` is the name that clients use for it, or "" if none is known.
+    """
     store = state.object_store
-    if store.zone is None:
-        return
-    try:
-        node, urls = route_to_gateways(state)
-    except InvalidInput:  # No gateway runs, which other probes report.
+    client_node = node if is_local(listener) else state.admin_node
+    if store.zone is None or client_node not in state.profile.nodes:
         return
     arguments = {
-        "node": node,
-        "urls": urls,
+        "node": client_node,
+        "url": listener_url(listener),
+        "server_name": server_name,
         "zone": [store.zone.name, store.zone.zonegroup, store.zone.realm],
         "is_set_up": store.probe_bucket is not None,
     }
@@ -59,6 +60,7 @@ def round_trip_probes(state: CephState) -> Iterator[Probe]:
         arguments,
         level=ProbeLevel.ROUND_TRIP,
         site=ProbeSite.MANAGER,
+        node=node,
         interval=_INTERVAL,
         explained_by=_CAUSES,
         advice=_("Check the gateways' logs, their clocks, and the capabilities of their keys."),
@@ -72,19 +74,21 @@ def run_round_trip(
     job: Job,
     *,
     node: str,
-    urls: Sequence[str],
+    url: str,
+    server_name: str,
     zone: Sequence[str],
     is_set_up: bool,
 ) -> None:
     """Raises ProbeFailed."""
     if not is_set_up:
         raise ProbeFailed(FailureKind.NOT_SET_UP)
-    arguments = ("round-trip", PROBE_NAME, f"--time-limit={_TIME_MARGIN * timeout:.1f}")
-    command = commands.s3_request(profile, Zone(*zone), *arguments, owner=PROBE_NAME, gateways=urls, body="")
-    result = nodes[node].run(replace(command, include_in_recording=False), job)
+    command = commands.round_trip(
+        profile, Zone(*zone), url=url, server_name=server_name, time_limit=_TIME_MARGIN * timeout
+    )
+    result = nodes[node].run(command, job)
     detail = result.stderr.strip().rpartition("\n")[2]
-    if result.status == _KEY_UNAVAILABLE:
-        # Only a miss gets the longer second attempt, which a busy node needs to read the key.
+    if result.status == _INCONCLUSIVE:
+        # Only a miss gets the longer second attempt, which a busy node needs.
         raise ProbeFailed(FailureKind.CANNOT_RUN if timeout > PATIENCE else FailureKind.NO_RESPONSE, detail)
     if result.status:
         kind = next((kind for text, kind in _FAILURES.items() if text in detail), FailureKind.BAD_RESPONSE)

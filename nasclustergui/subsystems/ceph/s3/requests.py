@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from html import escape
 
@@ -19,7 +20,7 @@ _NAMESPACE = 'xmlns="http://s3.amazonaws.com/doc/2006-03-01/"'
 
 
 def request_step(
-    state: CephState, title: str, bucket: Bucket, *arguments: str, body: str = "", risk: Risk = Risk.SAFE
+    state: CephState, title: str, bucket: Bucket, arguments: Sequence[str], *, body: str = "", risk: Risk = Risk.SAFE
 ) -> Step:
     """Return a step that runs `s3_request.py` as the bucket's owner. The first argument is the operation."""
     owner = require_user(state, bucket.owner, field="owner")
@@ -35,7 +36,7 @@ def request_step(
     command = commands.s3_request(
         state.profile,
         require_zone(state),
-        *(operation, bucket.name_for_owner, *options),
+        (operation, bucket.name_for_owner, *options),
         owner=owner.id,
         gateways=urls,
         body=body,

@@ -50,7 +50,7 @@ def plan_set_rule(state: CephState, name: str, rule: ExpiryRule, cluster: str, *
         state,
         title,
         bucket,
-        *("set-rule", f"--rule={rule.id}"),
+        ("set-rule", f"--rule={rule.id}"),
         body=requests.rule_xml(rule),
         risk=Risk.DESTRUCTIVE if deletes_data else Risk.SAFE,
     )
@@ -107,7 +107,7 @@ def plan_delete_rule(state: CephState, name: str, rule_id: str, cluster: str) ->
     bucket = require_bucket(state, name)
     require_rule(bucket, rule_id)
     title = _("Delete the expiry rule {rule} of {bucket}").format(rule=rule_id, bucket=name)
-    step = requests.request_step(state, title, bucket, "delete-rule", f"--rule={rule_id}")
+    step = requests.request_step(state, title, bucket, ("delete-rule", f"--rule={rule_id}"))
     is_gone = RuleIs(require_zone(state).name, name, rule_id, settings={})
     return Plan(
         title=title,

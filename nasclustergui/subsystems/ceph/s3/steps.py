@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -13,9 +13,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.s3 import commands
 from nasclustergui.subsystems.ceph.s3.model import Quota, Usage
 from nasclustergui.subsystems.ceph.s3.settings import quota_settings
 from nasclustergui.subsystems.ceph.s3.texts import quota_text
+from nasclustergui.subsystems.ceph.s3.validation import require_zone
 from nasclustergui.subsystems.ceph.steps import admin_step
 from nasclustergui.subsystems.ceph.validation import check_range
 
@@ -62,12 +64,12 @@ def change_quota(
     *,
     default: Quota | None,
     usage: Usage | None,
-    quota_command: Callable[..., Command],
+    selection: Sequence[str],
     has_settings: Callable[[Mapping[str, str]], Postcondition],
 ) -> PlanPart:
     """Plan the quota of a user or a bucket.
 
-    `default` applies while it has no quota of its own. `quota_command` builds `radosgw-admin quota ARGUMENT…` for it.
+    `default` applies while it has no quota of its own. `selection` has the options that name it for `radosgw-admin`.
     """
     check_range(change.max_bytes or 0, low=0, high=_MAX_LIMIT, label=_("Quota"), field="quota")
     check_range(change.max_objects or 0, low=0, high=_MAX_LIMIT, label=_("Maximum number of objects"), field="objects")
@@ -82,6 +84,9 @@ def change_quota(
         raise InvalidInput(text.format(limits=quota_text(default)), hint=hint, field="quota")
     if quota_settings(new) == quota_settings(old):
         return PlanPart()
+
+    def quota_command(*arguments: str) -> Command:
+        return commands.admin(state.profile, require_zone(state), "quota", *arguments, *selection)
 
     def set_limits(quota: Quota) -> Command:
         max_bytes = _NO_LIMIT if quota.max_bytes is None else quota.max_bytes

@@ -144,9 +144,7 @@ def plan_change_user(state: CephState, user_id: str, changes: UserChanges, clust
             changes.quota,
             default=state.object_store.user_quota,
             usage=state.object_store.usage_of(user),
-            quota_command=lambda *arguments: commands.admin(
-                state.profile, zone, "quota", *arguments, "--quota-scope=user", f"--uid={user_id}"
-            ),
+            selection=("--quota-scope=user", f"--uid={user_id}"),
             has_settings=partial(_has_settings, zone, user_id),
         ),
     )

@@ -258,12 +258,13 @@ def test_round_trips_create_only_what_is_missing_and_remove_it_safely() -> None:
     [
         (4, 3, "The key of the bucket's owner cannot be read.", FailureKind.NO_RESPONSE),
         (10, 3, "The key of the bucket's owner cannot be read.", FailureKind.CANNOT_RUN),
-        (10, 1, "The gateway refused the request: HTTP 403 AccessDenied", FailureKind.PERMISSION),
-        (10, 1, "The gateway refused the request: HTTP 416 InvalidRange", FailureKind.BAD_RESPONSE),
+        (10, 1, "Upload: HTTP 403 AccessDenied", FailureKind.PERMISSION),
+        (10, 1, "Multipart upload: HTTP 416 InvalidRange", FailureKind.BAD_RESPONSE),
+        (10, 1, "Upload, then listing: No response in time", FailureKind.NO_RESPONSE),
     ],
 )
 def test_round_trip_failure_is_classified(timeout: int, status: int, message: str, expected: FailureKind) -> None:
-    [probe] = round_trip_probes(with_store(probe_bucket=Bucket(PROBE_NAME)))
+    [probe] = round_trip_probes(with_store(probe_bucket=Bucket(PROBE_NAME)), Listener("10.0.0.1", 7480), "")
     nodes = {"node1": Mock(**{"run.return_value": Result(status, "", f"{message}\n")})}
     with pytest.raises(ProbeFailed) as caught:
         run_round_trip(nodes, healthy().profile, timeout, Job("probe"), **probe.arguments)

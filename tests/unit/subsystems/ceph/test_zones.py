@@ -2,6 +2,7 @@
 
 import json
 import struct
+import subprocess
 import sys
 from dataclasses import replace
 from typing import Any
@@ -9,11 +10,13 @@ from unittest.mock import Mock, patch
 
 import pytest
 
+from nasclustergui.core.command import Result
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import Harm
+from nasclustergui.core.job import Job
 from nasclustergui.core.probes import ProbeLevel
-from nasclustergui.core.resources import resource_text
-from nasclustergui.subsystems.ceph.boot_readiness import zone_change_effects
+from nasclustergui.subsystems.ceph.boot_readiness import start_effects, zone_change_effects
+from nasclustergui.subsystems.ceph.commands import script_text
 from nasclustergui.subsystems.ceph.gateways.endpoints import endpoints
 from nasclustergui.subsystems.ceph.s3.health import problems
 from nasclustergui.subsystems.ceph.s3.model import PlacementTarget
@@ -24,7 +27,7 @@ from tests.recorded.ceph_troubles.s3 import with_placement, with_second_zone, wi
 def load_script(name: str) -> dict[str, Any]:
     script: dict[str, Any] = {"__name__": name}
     with patch.dict(sys.modules, rados=Mock()), patch.object(sys, "path", list(sys.path)):
-        exec(resource_text("ceph", name), script)
+        exec(script_text(name), script)
     return script
 
 
@@ -60,22 +63,63 @@ def test_only_object_data_may_be_erasure_coded(placement: dict[str, str], expect
     assert [(each.severity, each.key) for each in problems(with_placement(**placement))] == expected
 
 
-@pytest.mark.parametrize(("report", "harms"), [({"zone": "new"}, [Harm.OUTAGE]), ({"zone": "default"}, []), ({}, [])])
-def test_reboot_is_refused_if_a_gateway_would_change_its_zone(report: dict[str, str], harms: list[Harm]) -> None:
+@pytest.mark.parametrize(
+    ("report", "expected"),
+    [
+        ({"zone": "new"}, [(Harm.OUTAGE, False)]),
+        ({"zone": "default"}, []),
+        ({"zone": "", "zone_error": "timeout"}, [(Harm.UNKNOWN, True)]),
+        ({"zone": "", "zone_error": "failed to load zone"}, [(Harm.UNKNOWN, False)]),
+    ],
+)
+def test_reboot_is_refused_unless_a_gateway_keeps_its_zone(report: dict[str, str], expected: list[object]) -> None:
     effects = zone_change_effects(with_store(), "node1", [{"daemon": "rgw.node1", **report}])
+    assert [(effect.harm, effect.temporary) for effect in effects] == expected
+
+
+@pytest.mark.parametrize(
+    ("other_zones", "options", "harms"),
+    [
+        ((), {}, []),
+        (("attic",), {}, [Harm.UNKNOWN]),
+        (("attic",), {"rgw_zone": {"value": "default"}}, []),
+        (("attic",), {"rgw_zone": {"value": "attic"}}, [Harm.OUTAGE]),
+    ],
+)
+def test_gateway_in_a_container_is_judged_by_its_rgw_zone(
+    other_zones: tuple[str, ...], options: dict[str, object], harms: list[Harm]
+) -> None:
+    report = json.dumps([{"daemon": "rgw.node1", "logged_in": False, "faults": []}])
+    node = Mock(**{"run.side_effect": [Result(0, report, ""), Result(0, "client.rgw.node1\n", "")]})
+    client = Mock(**{"query.return_value": {"config get client.rgw.node1": options}})
+    state = replace(with_store(other_zones=other_zones), admin_node="node1")
+    with patch("nasclustergui.subsystems.ceph.boot_readiness.read_boot_units", return_value=()):
+        effects = start_effects(state, client, {"node1": node}, "node1", Job("check"))
     assert [effect.harm for effect in effects] == harms
 
 
 def test_zone_is_asked_for_with_the_gateway_s_own_options() -> None:
     script = load_script("check_start.py")
     script["read_text"] = Mock(return_value="radosgw\0-f\0--rgw-zone=attic\0--rgw_realm\0home\0--setuser\0ceph\0")
-    with patch("subprocess.Popen") as start:
-        start.return_value.communicate.return_value = (b'{"name": "attic", "system_key": {}}', None)
-        query = script["start_zone_query"](["rados", "--name", "client.rgw.a"], "1")
+    outputs = ("{}", "", '{"name": "attic", "system_key": {}}')
+    with patch("subprocess.run", side_effect=[Mock(stdout=output) for output in outputs]) as run:
+        assert script["zone_report"](["--name", "client.rgw.a"], "1") == {"zone": "attic"}
     expected = "radosgw-admin --name client.rgw.a --rgw-zone=attic --rgw_realm=home zone get"
-    assert start.call_args.args[0] == expected.split()
-    assert script["zone_name"](query) == "attic"
-    assert script["zone_name"](Mock(communicate=Mock(return_value=(b"", None)))) == ""
+    assert run.call_args.args[0] == expected.split()
+
+
+@pytest.mark.parametrize(
+    ("error", "expected"),
+    [
+        (subprocess.TimeoutExpired("ceph", 1), "timeout"),
+        (subprocess.CalledProcessError(2, "ceph", stderr="first\nlast\n"), "last"),
+        (FileNotFoundError("no program"), "no program"),
+    ],
+)
+def test_failed_zone_query_is_reported(error: Exception, expected: str) -> None:
+    script = load_script("check_start.py")
+    with patch("subprocess.run", side_effect=error):
+        assert script["zone_report"](["--name", "client.rgw.a"], "1") == {"zone": "", "zone_error": expected}
 
 
 def test_gateways_of_one_endpoint_must_serve_one_zone() -> None:
