@@ -4,14 +4,31 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.cluster.disks.objects import NodeStorage
 from nasclustergui.cluster.node_status import node_status_label
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import ClusterObject, ObjectGraph, node_path
+from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 
 
 def build_object_graph(state: ClusterState) -> ObjectGraph:
-    return ObjectGraph([*_node_objects(state), *_subsystem_objects(state)])
+    objects = {item.path: item for item in (*_node_objects(state), *_subsystem_objects(state))}
+    for node in state.nodes.nodes:
+        _add_disks(objects, state, node)
+    unread = [*state.read_errors, *(subsystem.id for subsystem in state.never_read_subsystems)]
+    return ObjectGraph(objects.values(), unread_subsystems=unread)
+
+
+def _add_disks(objects: dict[str, ClusterObject], state: ClusterState, node: NodeState) -> None:
+    """Add the node's disks, and put them between the node and the objects whose data they hold."""
+    storage = NodeStorage(state, node)
+    objects.update((disk.path, disk) for disk in storage.objects())
+    for component in state.components_on(node.name):
+        item = objects.get(component.object_path)
+        if item is not None and (disks := storage.paths_holding(component)):
+            others = (path for path in item.depends_on if path != node_path(node.name))
+            objects[item.path] = item._replace(depends_on=[*others, *disks])
 
 
 def _node_objects(state: ClusterState) -> Iterator[ClusterObject]:

@@ -47,9 +47,14 @@ class ClusterObject(NamedTuple):
 
 
 class ObjectGraph:
-    """Finds an object's neighbours in both directions."""
+    """Finds an object's neighbours in both directions.
 
-    def __init__(self, objects: Iterable[ClusterObject] = ()) -> None:
+    Attributes:
+        unread_subsystems: The IDs of the subsystems whose objects may be missing, because they have no current reading.
+    """
+
+    def __init__(self, objects: Iterable[ClusterObject] = (), unread_subsystems: Iterable[str] = ()) -> None:
+        self.unread_subsystems = frozenset(unread_subsystems)
         self.objects = {item.path: item for item in objects}
         self._dependents: dict[str, list[ClusterObject]] = {}
         for item in self.objects.values():

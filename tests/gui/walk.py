@@ -198,7 +198,9 @@ def visible_widgets(window: QWidget, kind: type[W]) -> Iterator[W]:
 
 
 def _is_offered(bar: QTabBar, index: int) -> bool:
-    """Return whether a tab is in the row or in its "More" menu."""
+    """Return whether a tab is in the row or in its "More" menu, or in another group."""
+    if bar.property("secondary"):
+        return True
     parent = bar.parentWidget()
     return bar.isTabVisible(index) or (isinstance(parent, TabRow) and index in parent.overflowed)
 

@@ -13,6 +13,7 @@ from nasclustergui.cluster.alerts.grouping import AlertGroup
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.incident.flow import export_incident_command
 from nasclustergui.cluster.verdict import HealthVerdict, problem_display_state, problem_label
+from nasclustergui.core.actions import RowAction
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import N_, _, ngettext, pgettext
@@ -21,6 +22,7 @@ from nasclustergui.core.units import exact_time
 from nasclustergui.machines.health import ALL_UNREACHABLE_KEY
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION, notification_problem
 from nasclustergui.subsystems.monitoring.page.alerting import AlertingTabs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
@@ -32,6 +34,7 @@ from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page, badge_for
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.columns import STRETCH
@@ -51,7 +54,19 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 ALERTS_TAB = "alerts"
+_REMEDY_ACTION = "remedy"
 MAX_LISTED_CONSEQUENCES = 8  # in the details; the table has all of them
+
+
+class AlertActionSet(ActionSet):
+    """Puts the alert's own remedy first on its detail page."""
+
+    def main_row_actions(self) -> list[RowAction]:
+        problem = self.tree.current_item(Problem) if self.tree is not None else None
+        if problem is None or problem.action is None:
+            return super().main_row_actions()
+        remedy = RowAction(_REMEDY_ACTION, problem.action.label, icon="", button_kind="primary")
+        return [remedy, *super().main_row_actions()]
 
 
 class AlertsPage(Page):
@@ -70,6 +85,7 @@ class AlertsPage(Page):
         for section in self.alerting.tables:
             self.forward_requests(section)
             section.stack.retry_requested.connect(partial(self.command_requested.emit, "monitoring.read"))
+        self._state: ClusterState | None = None
         self._alerts: dict[str, AlertGroup] = {}  # by the key of the cause
         columns = [(_("Alert"), STRETCH), (_("Status"), 150), (pgettext("alert", "Subject"), 130), (_("Since"), 140)]
         self.tree = Tree(columns, hide_below_width={2: 760}, accessible_name=_("Alerts"), sort_by_severity=False)
@@ -93,7 +109,7 @@ class AlertsPage(Page):
         self.tabs = self.page_layout.tabs
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self._menu_groups()))
         self.tree.current_row_changed.connect(lambda _key: self._show_selection())
-        self.tree.row_activated.connect(lambda _key: self._on_action())
+        self.row_details = RowDetails(self.tree, _describe_row, self.action_set, menu=self._menu_groups)
         self._show_selection()
 
     def _create_action_bar(self) -> ActionBar:
@@ -102,9 +118,10 @@ class AlertsPage(Page):
             "silence": self._on_silence,
             "unsilence": partial(self._on_monitoring_action, "unsilence"),
             "logs": self._on_logs,
+            _REMEDY_ACTION: lambda _problem: self._on_action(),
             "export": lambda problem: self.command_requested.emit(export_incident_command(problem.since or 0.0)),
         }
-        self.action_set = ActionSet(self._section, alert_actions(), self.tree, handlers=handlers)
+        self.action_set = AlertActionSet(self._section, alert_actions(), self.tree, handlers=handlers)
         self.acknowledge_button = self.action_set.button("acknowledge")
         self.silence_button = self.action_set.button("silence")
         self.unsilence_button = self.action_set.button("unsilence")
@@ -145,6 +162,7 @@ class AlertsPage(Page):
 
     def set_state(self, state: ClusterState) -> None:
         """Update the monitoring tabs, and the banner that says if nobody would be notified of an alert."""
+        self._state = state
         monitoring = state.state_of(MONITORING)
         error = state.read_errors.get(MONITORING.id)
         self.alerting.show_state(monitoring, error)
@@ -191,7 +209,7 @@ class AlertsPage(Page):
         self._details.set_title(
             alert.title, problem_display_state(alert.worst_problem), _status_label(alert.worst_problem)
         )
-        advice = "\n".join(f"{number}  {line}" for number, line in enumerate(cause.advice, 1))
+        advice = _advice_list(cause)
         consequences = _consequence_list(alert.consequences)
         action_label = cause.action.label if cause.action is not None else ""
         for widget, text in (
@@ -209,9 +227,27 @@ class AlertsPage(Page):
         problem = self.tree.current_item(Problem)
         remedy = [MenuEntry("", problem.action.label, self._on_action)] if problem and problem.action else []
         return [
-            remedy,
+            [*remedy, *self._subject_entries(problem)],
             [self.acknowledge_button, self.silence_button, self.unsilence_button],
             [self.logs_button, self.action_set.button("export")],
+        ]
+
+    def _subject_entries(self, problem: Problem | None) -> list[MenuEntry]:
+        """Return the entry that opens the node or volume that the alert is about, if it is about one."""
+        if problem is None or self._state is None:
+            return []
+        name = problem.subject
+        gluster = self._state.state_of(GLUSTER)
+        if problem.key.startswith(f"gluster/{name}/") and gluster is not None and gluster.volume(name):
+            action_id = f"gluster.open:{name}"
+        elif self._state.nodes.node(name) is not None:
+            action_id = f"node.open:{name}"
+        else:
+            return []
+        return [
+            MenuEntry(
+                "arrow-right", _("Open {name}").format(name=name), partial(self.command_requested.emit, action_id)
+            )
         ]
 
     def _on_silence(self, problem: Problem) -> None:
@@ -262,6 +298,19 @@ def _summary(verdict: HealthVerdict) -> str:
 def _status_label(problem: Problem) -> str:
     is_information = problem.severity <= Severity.INFO and not problem.silence_reason
     return _("Information") if is_information else problem_label(problem)
+
+
+def _describe_row(row: Row) -> RowDescription:
+    problem = row.data
+    assert isinstance(problem, Problem)
+    facts = [(_("Description"), problem.text), (_("What to do"), _advice_list(problem))]
+    return RowDescription(
+        _("Alert"), facts=[(name, text) for name, text in facts if text], children_title=_("Consequences")
+    )
+
+
+def _advice_list(problem: Problem) -> str:
+    return "\n".join(f"{number}  {line}" for number, line in enumerate(problem.advice, 1))
 
 
 def _consequence_list(consequences: Sequence[Problem]) -> str:

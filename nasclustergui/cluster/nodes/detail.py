@@ -76,10 +76,16 @@ class NodePage(DetailPage):
     def show_node(self, state: ClusterState, node: NodeState) -> None:
         self.node = node.name
         _show_title(self.title, state, node)
+        self.show_freshness(exists=True)
+        self.tabs.setEnabled(True)
         if self.tabs.current_id == SUMMARY_TAB:
             self.summary.show_node(state, node)
         for tab in self.machine_tabs.values():
             tab.show_node(state, node)
+
+    def show_node_gone(self) -> None:
+        self.show_freshness(exists=False)
+        self.tabs.setEnabled(False)
 
 
 def _show_title(title: ObjectTitle, state: ClusterState, node: NodeState) -> None:

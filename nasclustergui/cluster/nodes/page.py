@@ -25,7 +25,7 @@ from nasclustergui.machines.model import NodeState
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystem import NodeAction
+from nasclustergui.subsystem import NodeAction, NodeComponent
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.action_bar import ActionBar
@@ -94,6 +94,7 @@ class NodesPage(Page):
     def _connect(self) -> None:
         self.tree.current_row_changed.connect(self._show_node)
         self.filter.textChanged.connect(self._ensure_selection)
+        self.tree.opens_details = True
         self.tree.row_activated.connect(self._open_selected)
         self.tree.properties_requested.connect(self._open_selected)
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self.menu_groups()))
@@ -225,7 +226,12 @@ class NodesPage(Page):
         return find(self.tree.current_key()) or find(parent_key)
 
     def _open_selected(self) -> None:
-        self.open_node(self.selected_node())
+        """Open the page of the selected brick or member if it has one, and otherwise that of its node."""
+        component = self.tree.current_item(NodeComponent)
+        if component is not None and component.open_action_id:
+            self.command_requested.emit(component.open_action_id)
+        else:
+            self.open_node(self.selected_node())
 
     def _on_detail_closed(self) -> None:
         self._opened_node = ""
@@ -245,8 +251,7 @@ class NodesPage(Page):
         text = ngettext("{n} node, {online} online", "{n} nodes, {online} online", len(nodes))
         self.action_bar.set_status(text.format(n=len(nodes), online=sum(node.online for node in nodes)))
         if self._opened_node and self._current_node() is None:
-            self.toast_requested.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=self._opened_node))
-            self.page_layout.close_detail()
+            self.node_page.show_node_gone()
         self._ensure_selection()
         self._show_node()
 

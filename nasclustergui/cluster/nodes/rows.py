@@ -127,4 +127,4 @@ def _component_row(component: NodeComponent, stale: bool) -> Row:
         EMPTY_CELL,
         used,
     )
-    return Row(component.key, cells)
+    return Row(component.key, cells, data=component)

@@ -10,6 +10,7 @@ from nasclustergui.cluster.nodes.rows import USAGE_WARNING_PERCENT
 from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.metrics import FileSystem
+from nasclustergui.core.objects import node_path
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.units import (
     format_decimal,
@@ -21,6 +22,7 @@ from nasclustergui.core.units import (
 )
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
+from nasclustergui.ui.pages.related_objects import RelatedObjects
 from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import STATE_SORT_RANK
@@ -43,13 +45,14 @@ class NodeSummary(SummaryCardGrid):
         self._no_filesystems = Label(_("Not read yet"), "body", "text_muted")
         filesystem_card = SummaryCard(_("File systems"), self._no_filesystems, self._filesystem_list)
         self.charts = NodeCharts(series_store)
+        self.related = RelatedObjects()
         reasons = self.reboot_check_bar.reasons_panel
         reasons.setMinimumHeight(theme.px(180))
         reasons.hide()
         super().__init__(
             cards=[self.system_card, self.component_card, filesystem_card],
             above=[self.reboot_check_bar, reasons],
-            below=[self.charts],
+            below=[self.charts, self.related],
         )
         self.reboot_check_bar.expanded.connect(reasons.setVisible)
 
@@ -59,6 +62,7 @@ class NodeSummary(SummaryCardGrid):
         self.component_card.show_facts(component_facts(state, node), stale=not node.online)
         self._show_filesystems(node)
         self.charts.show_node(node)
+        self.related.show_object(node_path(node.name))
 
     def _show_filesystems(self, node: NodeState) -> None:
         self._no_filesystems.setVisible(not node.filesystems)

@@ -96,6 +96,14 @@ def volume_actions() -> Mapping[VolumeAction, RowAction]:
     }
 
 
+def share_actions() -> tuple[RowAction, ...]:
+    """Return the actions that lead from a volume to a new share on it."""
+    return (
+        tab_action("share", _("Share…"), "share-2", button_kind="primary", keywords="smb samba windows create"),
+        tab_action("export", _("Export over NFS…"), "folder", keywords="share ganesha create"),
+    )
+
+
 def _plan_stop(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     return plans.plan_stop(volume, state, cluster, clients_placeholder(volume.name))
 

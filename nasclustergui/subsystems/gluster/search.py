@@ -15,6 +15,7 @@ from nasclustergui.subsystems.gluster.actions import (
     REMOVAL_ACTIONS,
     VolumeAction,
     disabled_reasons,
+    share_actions,
     volume_actions,
 )
 from nasclustergui.subsystems.gluster.benchmark.actions import benchmark_actions
@@ -75,7 +76,14 @@ def _tab_action_items(spec: SectionSpec) -> Iterator[SearchItem]:
 
 
 def _tab_item(spec: SectionSpec, command: str, subject: str) -> SearchItem:
-    return SearchItem(spec.title, command, SearchKind.PAGE, spec.icon, subject, keywords=spec.id.replace("-", " "))
+    return SearchItem(
+        spec.title,
+        command,
+        SearchKind.PAGE,
+        spec.icon,
+        subject,
+        keywords=spec.id.removeprefix("volume-").replace("-", " "),
+    )
 
 
 def _volume_items(
@@ -94,8 +102,10 @@ def _volume_items(
     yield SearchItem(
         _("Restore files…"), f"gluster.restore-files:{name}", SearchKind.ACTION, "history", parent_name=name
     )
-    yield SearchItem(_("Shares"), f"gluster.shares:{name}", SearchKind.ACTION, "folder", parent_name=name)
-    yield SearchItem(_("Share…"), f"gluster.share:{name}", SearchKind.ACTION, "share-2", parent_name=name)
+    for action in share_actions():
+        yield SearchItem(
+            action.text, f"gluster.{action.id}:{name}", SearchKind.ACTION, action.icon, name, keywords=action.keywords
+        )
     reasons = disabled_reasons(volume, state)
     for action_id, action in actions.items():
         if action_id in REMOVAL_ACTIONS and reasons[action_id]:

@@ -6,6 +6,8 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext
 
+VOLUME_SNAPSHOTS_TAB = "volume-snapshots"  # "snapshots" is the tab about the whole pool
+
 
 class SectionSpec(NamedTuple):
     """A registered section.
@@ -21,23 +23,49 @@ class SectionSpec(NamedTuple):
     class_path: str
 
 
-def volume_sections() -> tuple[SectionSpec, ...]:
-    """Return the sections on the page of one volume."""
-    return (
+class SectionGroup(NamedTuple):
+    title: str
+    sections: tuple[SectionSpec, ...]
+
+
+def volume_section_groups() -> tuple[SectionGroup, ...]:
+    """Return the sections on the page of one volume, grouped by task."""
+    access = (
+        SectionSpec("shares", "share-2", _("Shares"), "page.shares:VolumeSharesSection"),
+        SectionSpec("clients", "users", _("Clients"), "clients.view.section:ClientsSection"),
+    )
+    health = (
         SectionSpec("healing", "heart-pulse", pgettext("section", "Self-heal"), "heal.view.section:HealSection"),
         SectionSpec("split-brain", "git-compare", _("Split-brain"), "split_brain.view.section:SplitBrainSection"),
-        SectionSpec("rebalancing", "arrow-left-right", _("Rebalance"), "rebalance.view.section:RebalanceSection"),
-        SectionSpec("options", "sliders-horizontal", _("Options"), "options.view.section:OptionsSection"),
-        SectionSpec("quota", "gauge", _("Quotas"), "quota.view:QuotaSection"),
         SectionSpec("bitrot", "shield-check", _("Bitrot"), "bitrot.view.section:BitrotSection"),
+        SectionSpec("quorum", "scale", _("Quorum"), "quorum.view:QuorumSection"),
+    )
+    protection = (
+        SectionSpec(VOLUME_SNAPSHOTS_TAB, "camera", _("Snapshots"), "snapshots.view.section:VolumeSnapshotsSection"),
         SectionSpec(
             "geo-replication", "send", _("Geo-replication"), "geo_replication.view.section:GeoReplicationSection"
         ),
-        SectionSpec("clients", "users", _("Clients"), "clients.view.section:ClientsSection"),
-        SectionSpec("quorum", "scale", _("Quorum"), "quorum.view:QuorumSection"),
+    )
+    capacity = (
+        SectionSpec("quota", "gauge", _("Quotas"), "quota.view:QuotaSection"),
+        SectionSpec("rebalancing", "arrow-left-right", _("Rebalance"), "rebalance.view.section:RebalanceSection"),
+    )
+    tuning = (
+        SectionSpec("options", "sliders-horizontal", _("Options"), "options.view.section:OptionsSection"),
         SectionSpec("performance", "activity", _("Performance"), "performance.view.section:PerformanceSection"),
         SectionSpec("benchmark", "gauge", _("Benchmark"), "benchmark.view:BenchmarkSection"),
     )
+    return (
+        SectionGroup(_("Access"), access),
+        SectionGroup(pgettext("volume", "Health"), health),
+        SectionGroup(_("Protection"), protection),
+        SectionGroup(_("Capacity"), capacity),
+        SectionGroup(_("Tuning"), tuning),
+    )
+
+
+def volume_sections() -> tuple[SectionSpec, ...]:
+    return tuple(spec for group in volume_section_groups() for spec in group.sections)
 
 
 def pool_sections() -> tuple[SectionSpec, ...]:

@@ -71,6 +71,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
     drifts = lazy_hook("drift")
+    cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
     diagnose = lazy_hook("diagnosis")

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.actions import RowAction, action_items, object_action_items
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import open_row_action_id
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.monitoring import actions
 from nasclustergui.subsystems.monitoring.model import MonitoringState
@@ -34,7 +35,8 @@ def search_items(state: MonitoringState) -> Iterator[SearchItem]:
     )
     for rule in state.rules:
         name = rule.name
-        yield SearchItem(name, f"monitoring.open-rule:{name}", icon="bell", category=_("Alert rule"), keywords="rule")
+        open_rule = open_row_action_id("monitoring.tab:rules", name)
+        yield SearchItem(name, open_rule, icon="bell", category=_("Alert rule"), keywords="rule")
         yield from object_action_items(rule_actions, "monitoring.tab:rules", rule, name, _("Alert rule"))
 
 

@@ -98,7 +98,7 @@ class DetailPage(QWidget):
         self.notice = Banner(DisplayState.STALE, title="")
         self.notice.hide()
         self._last_seen_at: float | None = None
-        self.tabs = TabView(_("Details"), [Tab(SUMMARY_TAB, _("Summary"), summary), *tabs])
+        self.tabs = self.create_tab_view([Tab(SUMMARY_TAB, _("Summary"), summary), *tabs])
         heading = row(
             self.back_button, Icon("chevron-right", "text_muted", 14), stretched(self.title), self.buttons, gap=8
         )
@@ -108,6 +108,9 @@ class DetailPage(QWidget):
         self.setFocusProxy(self.tabs.bar if tabs else self.back_button)
         for keys in (QKeySequence("Alt+Left"), QKeySequence(Qt.Key.Key_Back)):
             QShortcut(keys, self).activated.connect(self.back_requested)
+
+    def create_tab_view(self, tabs: Sequence[Tab]) -> TabView:
+        return TabView(_("Details"), tabs)
 
     def show_freshness(self, exists: bool, error: BaseException | None = None, read_at: float | None = None) -> None:
         """Say if the values are out of date or the object is gone. Call it after every `set_title`.

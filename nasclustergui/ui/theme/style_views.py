@@ -76,7 +76,11 @@ def draw_splitter(option: QStyleOption, painter: QPainter, widget: QWidget | Non
 
 
 def draw_tab_shape(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:
-    if option.state & _State.State_Selected:
+    if widget is not None and widget.property("secondary"):
+        if option.state & (_State.State_Selected | _State.State_MouseOver):
+            fill = role_color("selected" if option.state & _State.State_Selected else "hover")
+            draw_round_rect(painter, QRectF(option.rect).adjusted(2, 2, -2, -2), RADIUS["control"], fill)
+    elif option.state & _State.State_Selected:
         painter.fillRect(
             QRect(option.rect.left() + 8, option.rect.bottom() - 1, option.rect.width() - 16, 2), role_color("accent")
         )

@@ -77,6 +77,7 @@ MODULE_TOPICS = {
     "subsystems.gluster.heal": "self-heal",
     "subsystems.gluster.mounting": "create-volume#mount-the-volume-on-clients",
     "subsystems.gluster.options": "options",
+    "subsystems.gluster.page.shares": "shares",
     "subsystems.gluster.peers": "peers",
     "subsystems.gluster.performance": "clients#profiling",
     "subsystems.gluster.quorum": "quorum",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from nasclustergui.cluster.disks.objects import disk_row_key, has_io_errors, mount_row_key, storage_path
 from nasclustergui.cluster.nodes.machine.health import components_on_disk, disk_errors
 from nasclustergui.cluster.nodes.machine.status_text import health_label, smart_unavailable_text, warning_signs
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
@@ -22,6 +23,7 @@ from nasclustergui.machines.details.model import BlockDevice, MachineDetails, Ma
 from nasclustergui.machines.details.smart import SmartData, SmartUnavailableReason
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
+from nasclustergui.ui.pages.row_description import RowDescription
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
@@ -64,6 +66,15 @@ class DisksView(TableWithNote):
         self.note.show_message(
             f"{disk.text}: {status.secondary_text}", status.state if status.state in ("warn", "critical") else "info"
         )
+
+    def describe_row(self, node: str, row: Row) -> RowDescription:
+        """Describe a disk, an array or a file system. A file system on a known disk has no links of its own."""
+        categories = {"disk": _("Disk"), "array": _("Array"), "mount": _("File system")}
+        facts = [(_("Node"), node)]
+        if isinstance(device := row.data, BlockDevice):
+            facts += [(_("Device"), device.path), (_("Serial number"), device.serial)]
+        category = categories[row.key.partition("/")[0]]
+        return RowDescription(category, storage_path(node, row.key), facts, children_title=_("File systems"))
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
         rows = disk_rows(state, node.name, facts, reading.smart)
@@ -134,7 +145,7 @@ def _disk_row(
     name_cell = Cell(name, CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=tip)
     cells = (
         name_cell,
-        _health_cell(smart),
+        _io_errors_cell() if has_io_errors(device, facts) else _health_cell(smart),
         Cell(format_size(device.size), CellKind.NUMBER),
         EMPTY_CELL,
         EMPTY_CELL,
@@ -142,11 +153,11 @@ def _disk_row(
     )
     children = tuple(_filesystem_row(mounted[mount]) for mount in device.mounts if mount in mounted)
     return Row(
-        key=f"disk/{device.path}",
+        key=disk_row_key(device.path),
         cells=cells,
         children=children,
         sort_values=(name, None, device.size),
-        data=device.path,
+        data=device,
         initially_expanded=True,
     )
 
@@ -196,7 +207,7 @@ def _controller_disk_row(smart: SmartData) -> Row:
         smart.device.partition(" -d ")[2], CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=smart.device
     )
     return Row(
-        f"disk/{smart.device}",
+        disk_row_key(smart.device),
         (name, _health_cell(smart), number_cell(DASH), EMPTY_CELL, EMPTY_CELL, *_smart_cells(smart)),
     )
 
@@ -228,9 +239,13 @@ def _array_row(array: RaidArray) -> Row:
     return Row(f"array/{array.name}", cells)
 
 
+def _io_errors_cell() -> Cell:
+    return Cell(_("I/O errors"), CellKind.STATE, state=DisplayState.CRITICAL)
+
+
 def _filesystem_status_cell(item: MountedFileSystem) -> Cell:
     if item.has_io_errors:
-        return Cell(_("I/O errors"), CellKind.STATE, state=DisplayState.CRITICAL)
+        return _io_errors_cell()
     if item.read_only:
         return Cell(_("Read-only"), CellKind.STATE, state=DisplayState.WARNING)
     if item.free == 0 or item.inodes_percent == 100:
@@ -247,7 +262,7 @@ def _filesystem_row(item: MountedFileSystem) -> Row:
         _usage_cell(item.inodes_percent),
         *_EMPTY_SMART_CELLS,
     )
-    return Row(f"mount/{item.mount}", cells, (), (item.mount, None, item.size))
+    return Row(mount_row_key(item.mount), cells, (), (item.mount, None, item.size))
 
 
 def _usage_text(item: MountedFileSystem) -> str:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QTimer
 from PySide6.QtGui import QHideEvent, QShowEvent
+from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.machine.disks import DisksView
 from nasclustergui.cluster.nodes.machine.hardware import HardwareView
@@ -19,7 +21,10 @@ from nasclustergui.core.i18n import N_, _
 from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
+from nasclustergui.ui.pages.menus import MenuGroups
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.tabs import TabContent
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.widgets.labels import ElidedLabel
 from nasclustergui.ui.widgets.parts import ContentStack, button, col, stretched
 
@@ -40,8 +45,11 @@ MACHINE_TABS: dict[str, tuple[str, type[MachineView]]] = {
 class MachineTab(TabContent):
     """One view of a node's details, with the time of its reading and a button to read it again."""
 
-    def __init__(self, tab_id: str, monitor: MachineMonitor | None) -> None:
+    def __init__(
+        self, tab_id: str, monitor: MachineMonitor | None, row_menu: Callable[[], MenuGroups] | None = None
+    ) -> None:
         super().__init__()
+        self.row_details: RowDetails | None = None
         self._tab_id = tab_id
         self._monitor = monitor
         self._state: ClusterState | None = None
@@ -52,6 +60,7 @@ class MachineTab(TabContent):
         if not isinstance(self.view, HardwareView):
             self.tree = self.view.tree
             self.filter_placeholder = N_("Filter")
+            self.row_details = RowDetails(self.tree, self._describe_row, menu=row_menu)
         self.read_at = ElidedLabel("", "caption", "text_muted")
         refresh = partial(self._refresh, force=True)
         self.refresh_button = button(_("Refresh"), "quiet", "rotate-cw", small=True, on_click=refresh)
@@ -77,12 +86,24 @@ class MachineTab(TabContent):
         else:
             self._show()
 
+    def _is_in_sight(self) -> bool:
+        """Return whether the tab, or the detail page of one of its rows, is visible."""
+        return self.isVisible() or any(page.isVisible() for page in self._row_pages())
+
+    def _row_pages(self) -> Sequence[QWidget]:
+        return self.row_details.pages if self.row_details is not None else ()
+
+    def _describe_row(self, row: Row) -> RowDescription:
+        if isinstance(self.view, DisksView) and self._node is not None:
+            return self.view.describe_row(self._node.name, row)
+        return RowDescription()
+
     def _refresh(self, force: bool = False) -> None:
         """Read everything, including what the timer does not poll."""
         self._read_details(force)
 
     def _read_details(self, force: bool = False) -> None:
-        if self._monitor is not None and self._node is not None and self.isVisible():
+        if self._monitor is not None and self._node is not None and self._is_in_sight():
             self._monitor.read_tab(self._node.name, self._tab_id, force)
             self._timer.start()
         self._show()
@@ -93,12 +114,13 @@ class MachineTab(TabContent):
 
     def hideEvent(self, event: QHideEvent) -> None:
         super().hideEvent(event)
-        self._timer.stop()
+        if not self._row_pages():
+            self._timer.stop()
 
     def _show(self) -> None:
         state = self._state
         node = self._node
-        if state is None or node is None or not self.isVisible():
+        if state is None or node is None or not self._is_in_sight():
             return
         reading = state.machine_details.get(node.name)
         busy = self._monitor is not None and self._monitor.is_reading(node.name)
@@ -144,7 +166,7 @@ class DisksTab(MachineTab):
     view: DisksView
 
     def __init__(self, monitor: MachineMonitor | None, disk_actions: DiskActionBar) -> None:
-        super().__init__("disks", monitor)
+        super().__init__("disks", monitor, row_menu=lambda: [[disk_actions.prepare_button, disk_actions.wipe_button]])
         self._disk_actions = disk_actions
         self.action_bar = disk_actions
         self._layout.insertWidget(0, disk_actions)
@@ -153,7 +175,7 @@ class DisksTab(MachineTab):
         disk_actions.reader.invalidated.connect(self._refresh)
 
     def _refresh(self, force: bool = False) -> None:
-        if self._node is not None and self.isVisible():
+        if self._node is not None and self._is_in_sight():
             self._disk_actions.read(self._node.name)
         super()._refresh(force)
 

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import build_splitter, build_table
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.parts import ContentStack, Label, as_widget, col, combo, row
@@ -50,6 +51,7 @@ class BenchmarkSection(GlusterSection):
         self.earlier_choice.activated.connect(self._show_comparison)
         self.history_query = self.add_polled_query(self._load_history, self._show_history, self.stack)
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _("Benchmark"))
 
     def set_section_data(self, view: SectionData) -> None:
         previous = self.volume

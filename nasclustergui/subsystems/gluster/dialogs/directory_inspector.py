@@ -7,7 +7,7 @@ from functools import partial
 
 from PySide6.QtCore import QObject, Signal
 
-from nasclustergui.core.errors import NasError
+from nasclustergui.core.errors import NasError, NotRecorded
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath, describe_path_problem, is_unusable
@@ -75,7 +75,10 @@ class DirectoryInspector(QObject):
                 "info", _("Could not inspect the directories on {node}: {reason}").format(node=node, reason=error)
             )
             for node, error in self._node_errors.items()
+            if not isinstance(error, NotRecorded)
         ]
+        if len(notes) < len(self._node_errors):
+            notes.append(LayoutNote("info", _("On a live cluster, the directories are checked here.")))
         for brick_path in self.inspected_paths():
             issue = describe_path_problem(brick_path, self.volumes)
             if issue is not None and not (set_aside and brick_path.has_old_content):

@@ -15,6 +15,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import TableOptions, build_table, tool_button
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
@@ -83,6 +84,7 @@ class OnDemandList(QWidget, Generic[T]):
         self._loaded_at = 0.0
         table_options["flat"] = True
         self.tree = build_table(spec.name, spec.columns, **table_options)
+        self.row_details = RowDetails(self.tree)
         self._summary_label = ElidedLabel("", "caption", "text_muted")
         self.refresh_button = tool_button(spec.refresh_text, "refresh-cw", self.start_loading)
         load_icon, load_text = spec.load_button

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 import math
 
-from PySide6.QtCore import QPointF, QRectF, Qt
-from PySide6.QtGui import QHelpEvent, QPainter, QPaintEvent, QResizeEvent
+from PySide6.QtCore import QPointF, QRectF, Qt, Signal
+from PySide6.QtGui import QHelpEvent, QMouseEvent, QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QToolTip, QWidget
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.brick_badge import brick_badge
-from nasclustergui.subsystems.gluster.model import Brick, Peer, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.page.labels import (
+from nasclustergui.subsystems.gluster.labels import (
     brick_set_badge,
     brick_set_health,
     brick_set_outlook_text,
     removal_badge,
 )
+from nasclustergui.subsystems.gluster.model import Brick, Peer, Volume, VolumeStatus
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.parts import badge_width, draw_badge
@@ -34,7 +34,13 @@ HEADER_HEIGHT = 34
 
 
 class SetsDiagram(QWidget):
-    """Paints the sets of a volume, wrapping them into more rows if they do not fit the width."""
+    """Paints the sets of a volume, wrapping them into more rows if they do not fit the width.
+
+    Signals:
+        brick_activated: Carries the `Brick` that was double-clicked.
+    """
+
+    brick_activated = Signal(object)
 
     def __init__(self, parent: QWidget | None = None) -> None:
         super().__init__(parent)
@@ -212,10 +218,16 @@ class SetsDiagram(QWidget):
             painter.setPen(theme.role_color("text_secondary"))
             painter.drawText(line, _ALIGN_RIGHT, text)
 
+    def _brick_at(self, point: QPointF) -> Brick | None:
+        return next((brick for rect, brick in self._slots if rect.contains(point)), None)
+
+    def mouseDoubleClickEvent(self, event: QMouseEvent) -> None:
+        if event.button() == Qt.MouseButton.LeftButton and (brick := self._brick_at(event.position())) is not None:
+            self.brick_activated.emit(brick)
+
     def event(self, event: object) -> bool:
         if isinstance(event, QHelpEvent):
-            point = QPointF(event.pos())
-            brick = next((b for rect, b in self._slots if rect.contains(point)), None)
+            brick = self._brick_at(QPointF(event.pos()))
             if brick is None:
                 QToolTip.hideText()
             else:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 
-from PySide6.QtCore import QTimer
 from PySide6.QtWidgets import QMenu, QWidget
 
 from nasclustergui.core.clock import wall_time
@@ -15,15 +14,17 @@ from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
-from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION, VolumeAction, disabled_reasons
+from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION, VolumeAction, disabled_reasons, share_actions
+from nasclustergui.subsystems.gluster.labels import volume_badge
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.objects import brick_object_path
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import volume_badge
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress
 from nasclustergui.subsystems.gluster.page.proposals import VolumeProposals
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData, section_tabs
 from nasclustergui.subsystems.gluster.page.stale_banner import StaleVolumesBanner
 from nasclustergui.subsystems.gluster.page.volume_details import VolumeDetailsPane
+from nasclustergui.subsystems.gluster.page.volume_facts import brick_fact_columns
 from nasclustergui.subsystems.gluster.page.volume_menu import volume_action_groups
 from nasclustergui.subsystems.gluster.page.volume_page import VolumePage
 from nasclustergui.subsystems.gluster.page.volume_rows import (
@@ -40,13 +41,15 @@ from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
 from nasclustergui.ui.pages.layout import PageLayout
-from nasclustergui.ui.pages.menus import MenuEntry, MenuItem, build_row_menu
+from nasclustergui.ui.pages.menus import MenuEntry, MenuItem, Submenu, build_row_menu
 from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.parts import Button, ContentStack, button
 
 VOLUMES_TAB = "volumes"
@@ -92,15 +95,14 @@ class StoragePage(ServicePage):
         self.volume_stack = ContentStack(self.tree, _("Reading volumes…"))
         self.details = VolumeDetailsPane()
         self.details.hide()
-        self.open_button = self._volume_button(_("Open"), "arrow-right", "open")
+        self.open_button = tool_button(_("Open"), "arrow-right", lambda: self.row_details.open(self.tree.current_key()))
         self.options_button = self._volume_button(_("Options"), "sliders-horizontal", "options")
         self.mount_button = self._volume_button(_("Show mount instructions"), "link", MOUNT_ACTION)
         self._row_buttons = (self.open_button, self.options_button, self.mount_button)
         self.action_bar = ActionBar(self._row_buttons, menu=self._menu_groups)
         mount_button = self._volume_button(_("Show mount instructions"), "link", MOUNT_ACTION)
-        shares_button = self._volume_button(_("Shares"), "folder", "shares")
         share_button = self._volume_button(_("Share…"), "share-2", "share")
-        self.volume_page = VolumePage(self.context, [mount_button, shares_button, share_button], self._menu_groups)
+        self.volume_page = VolumePage(self.context, [mount_button, share_button], self._menu_groups)
         self.banner = StaleVolumesBanner(lambda: self.command_requested.emit("gluster.read"))
         volumes = TableTab(
             self.tree, N_("Filter volumes and bricks"), self.action_bar, details=self.details, body=self.volume_stack
@@ -117,8 +119,10 @@ class StoragePage(ServicePage):
     def _connect(self) -> None:
         self.volume_stack.retry_requested.connect(lambda: self.command_requested.emit("gluster.read"))
         self.tree.current_row_changed.connect(lambda _key: self._show_details())
-        self.tree.row_activated.connect(lambda _key: self.open_button.click())
-        self.tree.properties_requested.connect(lambda _key: self.open_button.click())
+        self.row_details = RowDetails(
+            self.tree, _describe_row, menu=self._menu_groups, open_own_page=self._open_own_page
+        )
+        self.tree.properties_requested.connect(self.row_details.open)
         self.tree.delete_requested.connect(self._on_delete)
         self.tree.set_context_menu_factory(self._context_menu)
         self.details.banner.action_requested.connect(self.command_requested)
@@ -240,8 +244,8 @@ class StoragePage(ServicePage):
                 self.volume_page.current_section().select(item)
         elif verb == "restore-files":
             self.command_requested.emit(f"restore.files:{volume.name}")
-        elif verb == "shares":  # Deferred, because the window shows this page after an action that it has handled.
-            QTimer.singleShot(0, self, partial(self.command_requested.emit, f"share.list-on:{volume.name}"))
+        elif verb == "export":
+            self.command_requested.emit(f"share.export-on:{volume.name}")
         elif verb == "share":
             self.command_requested.emit(f"share.create-on:{volume.name}")
         elif verb == "show":
@@ -260,13 +264,20 @@ class StoragePage(ServicePage):
         volume = self._state.volume(name) if self._state is not None else None
         if volume is None:
             return
-        if self.page_layout.detail is not None and name != self.volume_page.volume_name:
+        if name != self.volume_page.volume_name:
             self.show_table()  # so that the previous tab is not loaded for the new volume
         self.tabs.show_tab(VOLUMES_TAB)
         if volume_of_key(self.tree.current_key()) != name:
             self.tree.select_key(name)
         self.volume_page.open(self._section_data(volume), tab_id)
         self.page_layout.open_detail(self.volume_page)
+
+    def _open_own_page(self, row: Row) -> bool:
+        """Open the page of a volume's row. Sets and bricks get the page that any row has."""
+        is_volume = row.key == volume_of_key(row.key)
+        if is_volume:
+            self.open_volume(row.key)
+        return is_volume
 
     def show_table(self) -> None:
         self.page_layout.close_detail()
@@ -310,15 +321,14 @@ class StoragePage(ServicePage):
         self._update_sections()
 
     def _update_sections(self) -> None:
-        """Pass the latest reading to the volume's page and the pool sections. Close the page of a deleted volume."""
+        """Pass the latest reading to the volume's page and the pool sections."""
         if self._state is None:
             return
         name = self.volume_page.volume_name
         if (volume := self._state.volume(name)) is not None:
             self.volume_page.set_section_data(self._section_data(volume))
         elif self.page_layout.detail is not None:
-            self.toast_requested.emit(DisplayState.INFO, _("Volume {volume} no longer exists.").format(volume=name))
-            self.show_table()
+            self.volume_page.show_volume_gone()
         for section in self.tabs.created_widgets.values():
             if isinstance(section, GlusterSection):
                 section.set_section_data(self._section_data(volume=None))
@@ -420,13 +430,30 @@ class StoragePage(ServicePage):
             return []
         brick = brick_of_key(self.tree.current_key()) if self.page_layout.detail is None else ""
         run = partial(self._run_volume_action, volume=volume, brick=brick)
-        snapshots = MenuEntry("camera", _("Snapshots"), partial(self._run_on_volume, "snapshots"))
         browser = MenuEntry("history", _("Restore files…"), partial(self._run_on_volume, "restore-files"))
-        return [[snapshots, browser], *volume_action_groups(self._disabled_reasons(volume), run)]
+        sharing = [MenuEntry(each.icon, each.text, partial(self._run_on_volume, each.id)) for each in share_actions()]
+        return [
+            [Submenu("share-2", _("Shares"), sharing), browser],
+            *volume_action_groups(self._disabled_reasons(volume), run),
+        ]
 
     def _context_menu(self, _row: Row) -> QMenu | None:
         groups = self._menu_groups()
         return build_row_menu(self.tree, [[*self._row_buttons, *groups[0]], *groups[1:]]) if groups else None
+
+
+def _describe_row(row: Row) -> RowDescription:
+    """Describe the row of a set or a brick."""
+    volume = row.data
+    assert isinstance(volume, Volume)
+    facts = [Fact(_("Volume"), volume.name)]
+    brick = next((brick for brick in volume.bricks if brick.name == brick_of_key(row.key)), None)
+    if brick is None:
+        return RowDescription(facts=facts, children_title=_("Bricks"))
+    if brick.disk_fault is not None:
+        facts.append(Fact(_("Problem"), brick.disk_fault.description, DisplayState.CRITICAL))
+    facts += [fact for column in brick_fact_columns(brick) for fact in column]
+    return RowDescription(_("Brick"), brick_object_path(brick.name), facts, name=f"{brick.node_or_host}:{brick.path}")
 
 
 def _only_usage_differs(before: GlusterState | None, state: GlusterState | None) -> bool:

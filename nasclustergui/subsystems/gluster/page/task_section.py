@@ -88,7 +88,7 @@ class TaskSection(GlusterSection):
 
     def set_section_data(self, view: SectionData) -> None:
         super().set_section_data(view)
-        if self.isVisible():
+        if self.is_active:
             self.update_display()
 
     def on_shown(self) -> None:

@@ -9,9 +9,10 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, language, ngettext
 from nasclustergui.core.units import DASH, format_count, format_percent, format_size, format_size_pair, short_time
+from nasclustergui.subsystems.gluster import labels
 from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.page import labels
+from nasclustergui.subsystems.gluster.objects import brick_row_key
 from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled
 from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, combined_space
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
@@ -211,7 +212,7 @@ def _brick_row(volume: Volume, brick: Brick, health: labels.BrickSetHealth | Non
         _size_cell(total, is_stale),
     )
     sort = _sort_keys(brick.name, cells, total, free)
-    return Row(key=f"{volume.name}/{brick.name}", cells=cells, children=(), sort_values=sort, data=volume)
+    return Row(key=brick_row_key(volume, brick), cells=cells, children=(), sort_values=sort, data=volume)
 
 
 def _brick_activity_cell(

@@ -6,19 +6,22 @@ from PySide6.QtGui import QGuiApplication
 
 from nasclustergui.core.i18n import _, pgettext, summarize_names
 from nasclustergui.core.job import Job
+from nasclustergui.core.objects import volume_path
 from nasclustergui.core.units import format_count, short_time
 from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION
 from nasclustergui.subsystems.gluster.clients.model import ClientList
 from nasclustergui.subsystems.gluster.clients.read import read_clients
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.labels import used_fraction
+from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.objects import open_brick_action_id
 from nasclustergui.subsystems.gluster.page import volume_facts
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import used_fraction
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
 from nasclustergui.subsystems.gluster.page.volume_details import VolumeProblemBanner
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION
+from nasclustergui.ui.pages.related_objects import RelatedObjects
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.widgets.facts import Fact
@@ -33,6 +36,8 @@ class VolumeSummary(GlusterSection):
         self.banner = VolumeProblemBanner()
         self.banner.action_requested.connect(self.command_requested)
         self.diagram = SetsDiagram()
+        self.diagram.brick_activated.connect(self._open_brick)
+        self.related = RelatedObjects()
         self._meter = Meter()
         self.mount_command = Label("", "mono", wrap=True, selectable=True)
         copy_button = tool_button(
@@ -55,7 +60,7 @@ class VolumeSummary(GlusterSection):
             ),
             self.configuration_card,
         ]
-        self.setLayout(col(SummaryCardGrid(cards, above=[self.banner], below=[self.diagram])))
+        self.setLayout(col(SummaryCardGrid(cards, above=[self.banner], after=[self.diagram, self.related])))
         # Not refreshed automatically, because listing the clients takes the volume lock
         self.clients = self.add_polled_query(self._read_clients, self._show_clients)
 
@@ -77,6 +82,7 @@ class VolumeSummary(GlusterSection):
         is_stale = bool(view.stale_label)
         self.banner.show_volume(view)
         self.diagram.show_volume(volume, view.stale_label, view.state.peers)
+        self.related.show_object(volume_path(volume.name))
         self.status_card.show_facts(volume_facts.status_facts(volume, view.state.peers), is_stale)
         self.capacity_card.show_facts(volume_facts.capacity_facts(volume), is_stale)
         self.heal_card.show_facts(volume_facts.heal_facts(volume, view.state), is_stale)
@@ -87,6 +93,10 @@ class VolumeSummary(GlusterSection):
         if fraction is not None:
             self._meter.set_value(fraction, "warn" if fraction >= NEARLY_FULL_FRACTION else "accent", is_stale)
         self._show_clients()
+
+    def _open_brick(self, brick: Brick) -> None:
+        if self.volume is not None:
+            self.command_requested.emit(open_brick_action_id(self.volume, brick))
 
     def _show_mounting(self) -> None:
         if self.volume is not None:

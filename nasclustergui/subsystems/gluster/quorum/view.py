@@ -29,6 +29,7 @@ from nasclustergui.subsystems.gluster.quorum.model import (
 from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, plan_ratio, plan_server_quorum
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme import manager as theme
@@ -112,6 +113,7 @@ class QuorumSection(GlusterSection):
         picture = row(stretched(self._scroll), margins=(12, 0, 12, 8))
         self.setLayout(col(cards, note, picture, stretched(self.tree), gap=0))
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _("Quorum"))
         self.client_card.menu.aboutToShow.connect(self._fill_client_menu)
         self.server_card.menu.aboutToShow.connect(self._fill_server_menu)
 

@@ -21,6 +21,7 @@ from nasclustergui.subsystems.gluster.quota.read import read_directories, read_q
 from nasclustergui.subsystems.gluster.volumes.plans import plan_start
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -66,10 +67,10 @@ class QuotaSection(GlusterSection):
         content = as_widget(col(self.action_bar, self._banner_row, stretched(self.list_stack), gap=0))
         self.stack = ContentStack(content, _("Loading quotas…"))
         self.setLayout(col(self.stack, gap=0))
-        self.tree.row_activated.connect(lambda _key: self.action_set.trigger("edit"))
         # Not refreshed automatically: listing holds the volume lock, which makes other clients' commands fail.
         self.reading = self.add_polled_query(self._read_quota, self._show, self.stack, timeout_ms=READ_TIMEOUT_MS)
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _("Quota"), self.action_set)
 
     # ---- Called by the page
 

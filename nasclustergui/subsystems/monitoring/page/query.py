@@ -24,6 +24,7 @@ from nasclustergui.ui.charts.time_chart import ChartRenderer, TimeChart
 from nasclustergui.ui.charts.time_view import TimeViewport
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import JobRunner
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import Section, build_table
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.widgets.parts import (
@@ -108,6 +109,7 @@ class QuerySection(Section):
         self.query_field.returnPressed.connect(self.run)
         self.range_combo.activated.connect(lambda _index: self.run())
         self.tree = build_table(_("Latest values"), _columns(), flat=True, sort_by_severity=False)
+        self.row_details = RowDetails(self.tree)
         self.time_view = TimeViewport(self)
         self._job = Job("read")
         self.chart = TimeChart(_("Result"), Quantity(format_number), self.time_view, ChartRenderer(jobs))

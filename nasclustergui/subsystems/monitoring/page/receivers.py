@@ -17,6 +17,7 @@ from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversD
 from nasclustergui.subsystems.monitoring.dialogs.receiver import NamedReceiverDialog
 from nasclustergui.subsystems.monitoring.model import MonitoringState, NamedReceiver
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
@@ -50,6 +51,9 @@ class ReceiversTable(ActionTable):
         return build_rows(
             _columns(state), with_secret_references(state.receivers).entries, lambda item: item.name, stale
         )
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(_("Receiver"))
 
     def require_dialogs_available(self) -> None:
         require_alertmanagers(self.state)

@@ -13,7 +13,7 @@ from PySide6.QtWidgets import QFileDialog
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext, pgettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.monitoring import columns
 from nasclustergui.subsystems.monitoring.actions import (
@@ -32,14 +32,14 @@ from nasclustergui.subsystems.monitoring.dashboards import export_dashboards
 from nasclustergui.subsystems.monitoring.labels import describe_series
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState, ScrapeTarget
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.facts import Fact, FactGrid
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Button, button, col
+from nasclustergui.ui.widgets.facts import Fact
+from nasclustergui.ui.widgets.parts import Button, button
 
 
 class ComponentsTable(ActionTable):
@@ -63,6 +63,9 @@ class ComponentsTable(ActionTable):
     @staticmethod
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
         return build_rows(columns.node_columns(), state.nodes, lambda item: item.node, stale)
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(_("Monitoring components"))
 
     def _export(self) -> None:
         if folder := QFileDialog.getExistingDirectory(self.window(), _("Folder for the dashboards")):
@@ -97,6 +100,9 @@ class TargetsTable(ActionTable):
     @staticmethod
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
         return build_rows(columns.target_columns(), state.targets, _target_key(), stale)
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(_("Target"))
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         if self.state.external_error:
@@ -134,29 +140,13 @@ class AlertRulesTable(ActionTable):
             reader, profile, _("Loading the rules…"), tree=tree, rows_factory=self._build_rows, actions=actions
         )
         self._new_button = self.action_set.create_button("new")
-        self.facts = FactGrid()
-        self._details = DetailsPane(col(self.facts, FLEXIBLE_SPACE))
-        self._details.setParent(self)  # Until the page places it
-        self._details.hide()
-        self.details_pane = self._details
+        self.details_pane = self.row_details.create_pane()
         self.details_stay_below = True
-        tree.current_row_changed.connect(lambda _key: self._show_details())
 
-    def show_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
-        super().show_state(state, error)
-        self._show_details()
-
-    def _show_details(self) -> None:
-        """Show the selected rule in full, since its query and its advice rarely fit in the table."""
-        selected = self.tree.current_row()
-        self._details.setVisible(selected is not None)
-        if selected is None:
-            return
-        rule = selected.data
-        assert isinstance(rule, AlertRule)
-        status = selected.cells[1]
-        self._details.set_title(rule.name, DisplayState.STALE if status.stale else status.state, status.text)
-        self.facts.show_facts(_rule_facts(rule), status.stale)
+    def describe_row(self, row: Row) -> RowDescription:
+        """Describe the rule in full, since its query and its advice rarely fit in the table."""
+        assert isinstance(row.data, AlertRule)
+        return RowDescription(_("Alert rule"), facts=_rule_facts(row.data))
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("A rule raises an alert when a metric crosses a threshold.")
@@ -211,7 +201,6 @@ class SilencesTable(ActionTable):
     """The current silences. New ones are created in the name of `user`."""
 
     filter_placeholder = N_("Filter silences")
-    default_action = "remove"
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile, user: str) -> None:
         actions = silence_actions(user)
@@ -228,6 +217,9 @@ class SilencesTable(ActionTable):
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("A silence holds back notifications for a while, for example during planned work.")
         return "bell-off", _("Nothing is silenced"), text, [self._new_button]
+
+    def describe_row(self, row: Row) -> RowDescription:
+        return RowDescription(pgettext("noun", "Silence"))
 
     def create_new(self) -> None:
         self.trigger_action("silence")

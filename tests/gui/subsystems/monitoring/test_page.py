@@ -17,6 +17,7 @@ from nasclustergui.cluster.alerts.page import AlertsPage
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
+from nasclustergui.core.objects import parse_open_row_action_id
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import NBSP
 from nasclustergui.subsystems.monitoring import health
@@ -175,7 +176,7 @@ def test_rules_show_condition_apart_from_advice(alerts: AlertsPage) -> None:
         assert row is not None
         shown.append((row.cells[2].text, row.cells[-1].text[:10]))
     assert shown == [("node_load1 above 8", "Call Anna."), (f"I/O wait (%) above 60 for 10{NBSP}min", "Processes ")]
-    assert alerts.alerting.rules.facts.values_by_name()["Advice"] == default_rules()["disk-waits"].note
+    assert alerts.alerting.rules.details_pane.values_by_name()["Advice"] == default_rules()["disk-waits"].note
     assert not alerts.run_action("monitoring.open-rule:gone")
 
 
@@ -189,7 +190,11 @@ def test_every_search_item_is_handled(
     for item in search_items(state):
         if GrafanaFlow(Mock(profile=Mock(playback_mode_message="Recording")), Mock(), page).run_action(item.action_id):
             continue
-        if item.action_id != "notifications.setup":  # That one is a flow
+        if place_and_key := parse_open_row_action_id(item.action_id):
+            place, key = place_and_key
+            assert alerts.run_action(place)
+            assert alerts.alerting.rules.row_details.open(key)
+        elif item.action_id != "notifications.setup":  # That one is a flow
             choose(page if item.parent_name == "Metrics" else alerts, item)
         for table in (page.components, *alerts.alerting.tables):
             if table.dialog is not None:

@@ -11,6 +11,11 @@ from hypothesis import strategies as st
 
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.gluster.health import find_problems
+from nasclustergui.subsystems.gluster.labels import (
+    brick_set_health,
+    brick_set_outlook_text,
+    brick_set_tolerance_text,
+)
 from nasclustergui.subsystems.gluster.model import (
     Brick,
     GlusterState,
@@ -19,11 +24,6 @@ from nasclustergui.subsystems.gluster.model import (
     Volume,
     VolumeStatus,
     VolumeType,
-)
-from nasclustergui.subsystems.gluster.page.labels import (
-    brick_set_health,
-    brick_set_outlook_text,
-    brick_set_tolerance_text,
 )
 from nasclustergui.subsystems.gluster.quorum.model import quorum_status
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access

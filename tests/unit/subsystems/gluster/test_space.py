@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from nasclustergui.subsystems.gluster.health import find_problems
+from nasclustergui.subsystems.gluster.labels import volume_badge
 from nasclustergui.subsystems.gluster.model import Volume, VolumeType
-from nasclustergui.subsystems.gluster.page.labels import volume_badge
 from nasclustergui.subsystems.gluster.page.volume_rows import pool_summary
 from nasclustergui.subsystems.gluster.quorum_rules import peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.space import combined_space, fullest_set_usage

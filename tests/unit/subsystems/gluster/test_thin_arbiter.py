@@ -15,9 +15,9 @@ from nasclustergui.subsystems.gluster.cli.brick_arguments import parse_brick_arg
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.impact import failure_effects
+from nasclustergui.subsystems.gluster.labels import volume_badge, volume_type_label
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import VolumeType
-from nasclustergui.subsystems.gluster.page.labels import volume_badge, volume_type_label
 from nasclustergui.subsystems.gluster.quorum.model import allows_split_brain, describe_rule, quorum_status
 from nasclustergui.subsystems.gluster.safety import Availability
 from nasclustergui.subsystems.gluster.status_text import volume_json

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.gluster.page.selection_card import SelectionCard
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -71,6 +72,7 @@ class BitrotSection(GlusterSection):
         context.invalidated.connect(self.copies.clear)
         context.invalidated.connect(self._copy_errors.clear)
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _("Bitrot"), self.action_set)
 
     # ---- Called by the page
 

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Banner, ContentStack, as_widget, col, row, stretched
@@ -45,6 +46,7 @@ class ClientsSection(GlusterSection):
         self._banner_row.hide()
         self.setLayout(col(self.action_bar, self._banner_row, stretched(self.stack), gap=0))
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _("Client"))
         context.invalidated.connect(self._on_changed)
 
     def set_section_data(self, view: SectionData) -> None:
@@ -99,7 +101,7 @@ class ClientsSection(GlusterSection):
         """Read again. The result of a read in progress is discarded, since it may be about another volume."""
         self._changed_during_read = self._is_reading
         self.read_at = 0.0
-        if self.isVisible():
+        if self.is_active:
             self.read()
 
     def _show(self) -> None:

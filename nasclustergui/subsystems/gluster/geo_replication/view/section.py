@@ -32,6 +32,7 @@ from nasclustergui.subsystems.gluster.page.selection_card import SelectionCard
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import ContentStack, as_widget, col, stretched
 
@@ -63,6 +64,7 @@ class GeoReplicationSection(GlusterSection):
         # fail.
         self.reading = self.add_polled_query(self._read_sessions, self._show, self.content_stack)
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _("Geo-replication"), self.action_set)
 
     def set_section_data(self, view: SectionData) -> None:
         before = self.volume

@@ -16,12 +16,15 @@ from nasclustergui.subsystems.gluster.heal.read import read_probe
 from nasclustergui.subsystems.gluster.heal.view.summary import BacklogChart, HealSummaryBar
 from nasclustergui.subsystems.gluster.heal.view.tables import brick_columns, brick_rows, crawls_view, entries_view
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.objects import brick_object_path
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.page.task_section import FindingsView, TaskSection
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.widgets.parts import EmptyPlaceholder
 
 PROBE_MS = 10_000  # interval for probing the bricks' nodes while the section is visible; takes no lock
@@ -52,6 +55,7 @@ class HealSection(TaskSection):
             _("Bricks of the volume and their pending heals"), brick_columns(), sort_by_severity=False
         )
         self.entries = entries_view(context)
+        self.row_details = RowDetails(self.bricks, _describe_row)
         self.crawls = crawls_view(context)
         self.entries.loaded.connect(lambda _listed: self.update_display())
         self.bricks.current_row_changed.connect(self._on_brick)
@@ -125,3 +129,9 @@ class HealSection(TaskSection):
         ]
         self._selected_set = matching[0] if matching else 0
         self.update_display()
+
+
+def _describe_row(row: Row) -> RowDescription:
+    if row.children:
+        return RowDescription(children_title=_("Bricks"))
+    return RowDescription(_("Brick"), brick_object_path(row.key))

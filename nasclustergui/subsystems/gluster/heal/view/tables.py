@@ -28,9 +28,9 @@ from nasclustergui.subsystems.gluster.heal.model import (
 )
 from nasclustergui.subsystems.gluster.heal.read import read_crawl_statistics, read_entries
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
+from nasclustergui.subsystems.gluster.labels import brick_set_type_label
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import brick_set_type_label
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
 from nasclustergui.subsystems.gluster.self_heal import is_heal_daemon_disabled
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row

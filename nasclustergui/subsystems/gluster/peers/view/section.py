@@ -7,6 +7,7 @@ from collections.abc import Callable
 from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.objects import node_path
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
@@ -29,6 +30,7 @@ from nasclustergui.subsystems.gluster.peers.view.table import (
 from nasclustergui.subsystems.gluster.versions import format_versions
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
@@ -69,6 +71,7 @@ class PeersSection(GlusterSection):
         self.setLayout(col(self.action_bar, self._banner_row, stretched(self.tree), gap=0))
         self.tree.current_row_changed.connect(lambda _key: self._show_card())
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _describe_row, self.action_set)
         self.reading = self.add_polled_query(
             survey_pool, self._on_survey, interval_ms=REFRESH_MS, timeout_ms=SURVEY_TIMEOUT_MS
         )
@@ -210,3 +213,10 @@ class PeersSection(GlusterSection):
 def _peer_states(state: GlusterState) -> object:
     """Return a summary of the peers and their states. The nodes are queried again when it changes."""
     return tuple((peer.uuid, peer.state, peer.connected) for peer in state.peers)
+
+
+def _describe_row(row: Row) -> RowDescription:
+    """Describe a peer, with the links of its node, or a node outside the pool."""
+    if not isinstance(row.data, Peer):
+        return RowDescription(_("Node"))
+    return RowDescription(_("Peer"), node_path(row.data.node), facts=[("UUID", row.data.uuid)])

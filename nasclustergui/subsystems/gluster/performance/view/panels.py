@@ -27,6 +27,7 @@ from nasclustergui.subsystems.gluster.performance.model import (
 )
 from nasclustergui.subsystems.gluster.performance.text import fop_columns, metric_labels
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import STRETCH, build_rows
@@ -70,6 +71,7 @@ class ProfilePanel(QWidget):
         self.summary = ElidedLabel("", "caption", "text_secondary")
         self.tree = build_table(_("Brick operations"), fop_columns(()), flat=True, sort_by_severity=False)
         self.chart = BlockSizeChart()
+        self.row_details = RowDetails(self.tree, _("Operation"))
         self.brick.currentIndexChanged.connect(lambda _index: self._show())
         self.period_combo.currentIndexChanged.connect(lambda _index: self._show())
         tools = row(
@@ -251,6 +253,7 @@ class TopPanel(QWidget):
             hide_below_width={2: 700},
             accessible_name=_("Most used files"),
         )
+        self.row_details = RowDetails(self.tree)
         self.stack = ContentStack(self.tree, _("Querying the bricks…"))
         tools = row(
             self.metric_combo,

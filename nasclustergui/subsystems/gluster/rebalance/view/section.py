@@ -32,6 +32,7 @@ from nasclustergui.ui.charts.axis import BYTE_RATE_QUANTITY, Quantity
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.widgets.parts import EmptyPlaceholder, Meter, as_widget, col, row, stretched
 
@@ -153,6 +154,7 @@ class RebalanceSection(TaskSection):
             chart.activated.connect(partial(self._open_chart, chart))
         self.nodes = build_table(_("Migration progress by node"), node_columns(), flat=True, sort_by_severity=False)
         self.file_list = files_view(context)
+        self.row_details = RowDetails(self.nodes, _("Rebalance"))
         text = _("The volume has only one set of bricks. Add another set to spread its files.")
         self.not_applicable_placeholder = EmptyPlaceholder("arrow-left-right", _("Nothing to rebalance"), text)
         charts = as_widget(row(stretched(self.files_chart), stretched(self.bytes_chart), gap=12))

@@ -62,6 +62,10 @@ def snapshot_tree() -> Tree:
     )
 
 
+def volume_row_key(volume: str) -> str:
+    return f"v/{volume}"
+
+
 def snapshot_rows(
     state: GlusterState, inventory: SnapshotInventory, node_info: SnapshotStorageAndSchedules, stale: bool = False
 ) -> list[Row]:
@@ -175,7 +179,7 @@ def _volume_row(
     sort = (None, None, newest, float(len(snapshots)))
     has_children = bool(children)
     return Row(
-        f"v/{name}",
+        volume_row_key(name),
         cells,
         children,
         sort_values=sort,

@@ -1,4 +1,4 @@
-"""The Snapshots section of the pool: snapshots and schedules by volume, and the actions on them."""
+"""The Snapshots sections of the pool and of a volume: snapshots and schedules by volume, and the actions on them."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.sections import VOLUME_SNAPSHOTS_TAB
 from nasclustergui.subsystems.gluster.snapshots import dialogs, plans, schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.actions import SnapshotBlockers, snapshot_actions
 from nasclustergui.subsystems.gluster.snapshots.boot_mounts import SharedUuidMounts, with_mount_corrections
@@ -36,6 +37,7 @@ from nasclustergui.subsystems.gluster.snapshots.view.rows import (
     SnapshotStorageAndSchedules,
     snapshot_rows,
     snapshot_tree,
+    volume_row_key,
 )
 from nasclustergui.subsystems.gluster.thin_pools.conversion import brick_to_convert, plan_convert_brick
 from nasclustergui.subsystems.gluster.thin_pools.dialogs import GrowThinPoolDialog
@@ -43,6 +45,7 @@ from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinPool
 from nasclustergui.subsystems.gluster.thin_pools.read import read_disk_contents, read_pool_space
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import PolledQuery
 from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import ContentStack, Row, as_widget, col, stretched
@@ -89,7 +92,6 @@ class SnapshotsSection(GlusterSection):
         self.stack = ContentStack(as_widget(col(self.action_bar, stretched(self.tree), gap=0)), _("Loading snapshots…"))
         self.setLayout(col(self.stack, gap=0))
         self.tree.current_row_changed.connect(lambda _key: self._show_card())
-        self.tree.row_activated.connect(self._on_activated)
         self.install_button = InstallButton("primary")
         self.reading: PolledQuery[SnapshotInventory | None] = self.add_polled_query(
             self._read_inventory, self._show, self.stack, INVENTORY_INTERVAL_MS
@@ -98,6 +100,7 @@ class SnapshotsSection(GlusterSection):
             read_node_info, self._on_node_info, interval_ms=NODE_INFO_INTERVAL_MS
         )
         self.setFocusProxy(self.tree)
+        self.row_details = RowDetails(self.tree, _describe_row, self.action_set, open_own_page=self._open_own_page)
 
     # ---- Called by the page
 
@@ -216,9 +219,11 @@ class SnapshotsSection(GlusterSection):
             take_blocker = self.blocked_reason() or self._take_blocker(self.volume)
             self.card.show_row(selected.data, self.state, inventory, self.node_info, take_blocker)
 
-    def _on_activated(self, _key: str) -> None:
-        index = self.tree.currentIndex().siblingAtColumn(0)
-        self.tree.setExpanded(index, not self.tree.isExpanded(index))
+    def _open_own_page(self, row: Row) -> bool:
+        """Open a volume's page, at its snapshots."""
+        if isinstance(row.data, Volume):
+            self.command_requested.emit(f"gluster.{VOLUME_SNAPSHOTS_TAB}:{row.data.name}")
+        return isinstance(row.data, Volume)
 
     # ---- Actions
 
@@ -320,3 +325,25 @@ class SnapshotsSection(GlusterSection):
 
         first = item.period if isinstance(item, ScheduleStatus) else next(iter(unused_periods), SchedulePeriod.DAILY)
         self.open_form(dialogs.ScheduleDialog, volume.name, existing, first, plan)
+
+
+class VolumeSnapshotsSection(SnapshotsSection):
+    """The part of the table that is about the volume whose page is open."""
+
+    def _rows(self) -> list[Row]:
+        volume = self.section_data.volume if self.section_data is not None else None
+        return [row for row in super()._rows() if volume is not None and row.key == volume_row_key(volume.name)]
+
+    def _open_own_page(self, row: Row) -> bool:
+        return False
+
+
+def _describe_row(row: Row) -> RowDescription:
+    item = row.data
+    if isinstance(item, Snapshot):
+        return RowDescription(_("Snapshot"), facts=[(_("Volume"), item.volume)])
+    if isinstance(item, ScheduleStatus):
+        return RowDescription(_("Schedule"), facts=[(_("Volume"), item.volume)])
+    if isinstance(item, ThinPool):
+        return RowDescription(_("Thin pool"), facts=[(_("Bricks"), ", ".join(item.bricks))])
+    return RowDescription(_("Volume"), children_title=_("Snapshots"))

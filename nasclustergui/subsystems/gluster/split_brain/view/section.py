@@ -27,6 +27,7 @@ from nasclustergui.subsystems.gluster.split_brain.view.policy_bar import PolicyB
 from nasclustergui.subsystems.gluster.split_brain.view.rows import entry_columns, entry_rows
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.pages.row_details import RowDetails
 from nasclustergui.ui.pages.section import build_splitter, build_table
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import (
@@ -87,6 +88,7 @@ class SplitBrainSection(GlusterSection):
         )
         self.copies_panel.hide()
         self.split = build_splitter({self.tree: 2, self.copies_panel: 3})
+        self.row_details = RowDetails(self.tree, _("Split-brain"))
         head = row(self.summary, stretched(self.status_label), self.refresh_button, gap=10, margins=(12, 8, 12, 4))
         content = as_widget(col(head, self.policy_bar, Separator(), stretched(self.split), gap=0))
         self.stack = ContentStack(content, _("Checking for split-brain…"), self._stop_reading_list)
@@ -150,7 +152,7 @@ class SplitBrainSection(GlusterSection):
 
     def _on_changed(self) -> None:
         """Invalidate the result: read now if the section is visible, otherwise when it is next shown."""
-        if self.isVisible():
+        if self.is_active:
             self.read()
         else:
             self.split_brains = None
@@ -169,7 +171,7 @@ class SplitBrainSection(GlusterSection):
         volume = self.volume
         if volume is None:
             return
-        if self.isVisible():
+        if self.is_active:
             self._timer.start(max(REFRESH_MS, int(REFRESH_FACTOR * elapsed * 1000)))
         if not split_brains.entries:
             self._show_placeholder(volume)

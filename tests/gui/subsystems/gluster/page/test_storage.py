@@ -24,7 +24,8 @@ from nasclustergui.subsystems.gluster.page.volume_rows import USAGE_COLUMN
 from nasclustergui.subsystems.gluster.page.volume_summary import VolumeSummary
 from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
 from nasclustergui.subsystems.gluster.search import search_items
-from nasclustergui.subsystems.gluster.sections import volume_sections
+from nasclustergui.subsystems.gluster.sections import volume_section_groups, volume_sections
+from nasclustergui.subsystems.gluster.snapshots.model import SnapshotConfig, SnapshotInventory
 from tests.recorded import pools
 from tests.support import storage_scenes as scenes
 from tests.support.storage_page import describe_sets, volume_menu_item
@@ -177,9 +178,8 @@ def test_delete_key_applies_to_volumes_but_not_bricks(page: StoragePage) -> None
     assert plans[0].confirmation_name == "scratch"
 
 
-@pytest.mark.parametrize("key", ["archive", "archive/node4:/bricks/sdf/archive"])
-def test_enter_opens_the_summary_and_escape_returns(page: StoragePage, key: str) -> None:
-    page.tree.select_key(key)
+def test_enter_opens_the_summary_and_escape_returns(page: StoragePage) -> None:
+    page.tree.select_key("archive")
     QTest.keyClick(page.tree, Key.Key_Return)
     summary = page.volume_page.current_section()
     assert isinstance(summary, VolumeSummary)
@@ -189,7 +189,40 @@ def test_enter_opens_the_summary_and_escape_returns(page: StoragePage, key: str)
     assert summary.mount_command.text() == "mount -t glusterfs node1:/archive /mnt/archive"
     QTest.keyClick(page.volume_page, Key.Key_Escape)
     assert page.tree.isVisible()
-    assert page.tree.current_key() == key
+    assert page.tree.current_key() == "archive"
+
+
+def test_every_tab_keeps_its_action_and_shows_its_group(page: StoragePage) -> None:
+    tabs = page.volume_page.tabs
+    for group in volume_section_groups():
+        for spec in group.sections:
+            assert page.run_action(f"gluster.{spec.id}:data")
+            assert tabs.current_id == spec.id
+            assert tabs.group_bar.tabText(tabs.group_bar.currentIndex()) == group.title
+            shown = [tab_id for index, tab_id in enumerate(tabs.ids) if tabs.bar.isTabVisible(index)]
+            assert shown == [section.id for section in group.sections]
+
+
+def test_group_opens_with_its_first_tab_and_later_with_the_last_one_shown(page: StoragePage) -> None:
+    tabs = page.volume_page.tabs
+    page.open_volume("data")
+    assert not tabs.bar.isVisible()
+    health_tab = tabs.group_bar.tabRect(2).center()
+    QTest.mouseClick(tabs.group_bar, Qt.MouseButton.LeftButton, pos=health_tab)
+    assert list(tabs.created_widgets) == ["summary", "healing"]
+    QTest.keyClick(tabs.bar, Key.Key_Right)
+    QTest.keyClick(tabs.group_bar, Key.Key_Right)
+    assert tabs.current_id == "volume-snapshots"
+    QTest.mouseClick(tabs.group_bar, Qt.MouseButton.LeftButton, pos=health_tab)
+    assert tabs.current_id == "split-brain"
+
+
+def test_snapshots_tab_lists_only_its_volume(page: StoragePage) -> None:
+    page.open_volume("media", "volume-snapshots")
+    section = page.volume_page.current_section()
+    config = SnapshotConfig(256, 90, auto_delete=False, activate_on_create=False)
+    section.reading._on_value(SnapshotInventory((), config))
+    assert [row.cells[0].text for row in section.tree.tree_model.visible_rows()] == ["media"]
 
 
 def test_opening_another_volume_starts_with_its_summary(page: StoragePage) -> None:

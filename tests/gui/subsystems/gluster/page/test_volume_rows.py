@@ -9,6 +9,13 @@ import pytest
 from nasclustergui.core.units import NBSP
 from nasclustergui.subsystems.gluster.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
+from nasclustergui.subsystems.gluster.labels import (
+    brick_set_badge,
+    brick_set_health,
+    brick_set_tolerance_text,
+    volume_badge,
+    volume_type_label,
+)
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
     NodeProgress,
@@ -20,13 +27,6 @@ from nasclustergui.subsystems.gluster.model import (
     Volume,
     VolumeStatus,
     VolumeType,
-)
-from nasclustergui.subsystems.gluster.page.labels import (
-    brick_set_badge,
-    brick_set_health,
-    brick_set_tolerance_text,
-    volume_badge,
-    volume_type_label,
 )
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress, pending_removal_bar
 from nasclustergui.subsystems.gluster.page.volume_rows import LastKnownSpace, RowContext, VolumeRowCache, volume_of_key
