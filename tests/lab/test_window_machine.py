@@ -268,7 +268,7 @@ def test_time_zone_drift_is_ignored_and_then_enforced(
 
     assert app.workspace.run_action("alerts.drift")
     app.wait(choose, "the difference")
-    assert "it is in Tokyo" in shown.facts.values_by_name()["Explanation"]
+    assert "it is in Tokyo" in shown.details.values_by_name()["Explanation"]
     app.shot(output, "lab-differences")
     shown.trigger_action("unignore")
     app.finish(app.agree(app.plan()))

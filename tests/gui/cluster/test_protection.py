@@ -40,7 +40,7 @@ def test_a_failure_shows_its_cause_on_the_volume_and_the_job(page):
     page.data.tree.select_key("volume/data")
     assert "The target is full" in page.data.status_text()
     assert page.run_action("backup.show:nightly")
-    assert "Free space on the target" in page.jobs.facts.values_by_name()["Failed"]
+    assert "Free space on the target" in page.jobs.details.values_by_name()["Failed"]
 
 
 def test_an_old_proof_is_shown_as_stale(page):

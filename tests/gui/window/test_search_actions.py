@@ -97,7 +97,7 @@ def offered_actions(demo: DrivenWindow, page_id: str, items: list[SearchItem]) -
     labels: set[str] = set()
     for place in (f"page:{page_id}", *(item.action_id for item in objects)):
         demo.workspace.run_action(place)
-        if labels and page.page_layout.detail is None:
+        if labels and page.page_layout.visible_detail() is None:
             continue
         tabs = page.page_layout.visible_tabs()
         for tab_id in tabs.ids:

@@ -55,7 +55,8 @@ def test_a_failed_store_and_a_narrow_token_make_the_list_incomplete():
     session = MagicMock(profile=replace(PROFILE, consul=replace(PROFILE.consul, nodes=("node1",))))
     session.key_value_store.side_effect = StoreError("etcd is not responding.")
     consul = ConsulState(has_leader=True, token_access=TokenAccess(restricted_resources=(AclResource.SERVICE,)))
-    assert set(read_catalog(session, Job("read"), consul).incomplete_reasons) == {"etcd", "consul"}
+    session.require_manager().read.return_value = consul
+    assert set(read_catalog(session, Job("read")).incomplete_reasons) == {"etcd", "consul"}
 
 
 def test_nothing_is_passing_while_consul_has_no_leader():

@@ -80,7 +80,7 @@ def test_each_row_offers_its_actions(looks: list[DriftReport], qtbot: QtBot, out
     assert offered(VERSIONS.key) == ["show", "ignore"]
     assert offered("nodes/versions/node6") == ["show", "unignore"]
     assert offered("balancer/file/node3") == ["edit", "adopt", "ignore"]
-    assert drift_section.facts.values_by_name()["Desired"] == drift_section.tree.current_row().data.desired_value
+    assert drift_section.details.values_by_name()["Desired"] == drift_section.tree.current_row().data.desired_value
     plans: list[Plan] = []
     commands: list[str] = []
     page.plan_proposed.connect(plans.append)

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.balancer.page.rows import STATUS_COLUMN
 from nasclustergui.subsystems.balancer.profile_form import BalancerProfileForm
 from nasclustergui.subsystems.balancer.search import search_items
 from nasclustergui.ui.tables.tree import Tree
+from tests.gui.page_actions import run_on_page
 from tests.support import balancer_scenes as scenes
 
 DOWN = ServiceDown("node1, node2 and node3 do not answer.")
@@ -350,7 +351,7 @@ def test_problem_actions_select_their_subject(page: BalancerPage) -> None:
 
 def test_every_search_item_is_handled(page: BalancerPage) -> None:
     for item in search_items(scenes.busy()):
-        assert page.run_action(item.action_id), item
+        assert run_on_page(page, item.action_id), item
         if page.body.dialog is not None:
             page.body.dialog.reject()
 
@@ -369,7 +370,7 @@ def test_search_action_opens_plan_for_its_own_subject(page: BalancerPage, propos
 
 
 def test_enter_opens_detail_page_and_back_returns(page: BalancerPage, proposed: list[Plan], qtbot: QtBot) -> None:
-    page.body.tree.select_key("smb/node1")
+    page.body.tree.select_key("smb")
     qtbot.keyClick(page.body.tree, Qt.Key.Key_Return)
     detail = page.detail
     assert detail is not None
@@ -385,18 +386,18 @@ def test_enter_opens_detail_page_and_back_returns(page: BalancerPage, proposed: 
     detail.servers_section.action_set.button("ready").click()
     assert [plan.title for plan in proposed] == ["Enable node6 in smb"]
     detail.back_button.click()
-    assert (page.body.isVisible(), page.body.tree.current_key()) == (True, "smb/node1")
+    assert (page.body.isVisible(), page.body.tree.current_key()) == (True, "smb")
     assert page.vip_cards["VI_51"].isVisible()
 
 
-def test_detail_page_turns_stale_and_closes_with_its_balancer(page: BalancerPage) -> None:
+def test_detail_page_turns_stale_and_says_when_its_balancer_is_gone(page: BalancerPage) -> None:
     assert not page.run_action("balancer.open:gone")
     assert page.run_action("balancer.open:smb")
     page.set_state(scenes.busy(), DOWN)
     assert page.detail is not None
     assert not page.detail.action_set.button("edit").isEnabled()
     page.set_state(replace(scenes.busy(), balancers=(scenes.web(),)))
-    assert page.page_layout.detail is None
+    assert page.detail.notice.title() == "smb is no longer listed"
 
 
 def test_profile_form_edits_haproxy_nodes(qtbot: QtBot) -> None:

@@ -12,6 +12,7 @@ from nasclustergui.core.search import SearchKind
 from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey, PathAccess
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.ui.theme import manager as theme
+from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.gui.subsystems.ceph.test_page import SIZE, page_with
 from tests.recorded.ceph_states import healthy
@@ -45,11 +46,11 @@ def test_key_without_a_file_system_has_no_mount_instructions(monkeypatch: pytest
     assert [str(error) for error in errors] == ["There is no file system that this key can mount."]
 
 
-def test_search_results_select_their_rows() -> None:
+def test_search_results_open_their_pages() -> None:
     page = page_with(with_file_system())
     items = [item for item in CEPH.search_items(with_file_system()) if item.kind is SearchKind.OBJECT]
     assert "files:/team" in [item.title for item in items]
-    assert all(page.run_action(item.action_id) for item in items)
+    assert all(run_on_page(page, item.action_id) for item in items)
 
 
 @pytest.mark.parametrize(

@@ -85,13 +85,13 @@ def test_pools_are_grouped_and_explained() -> None:
     pools = page.pools
     assert page.run_action("ceph.pools:vms")
     assert pools.tree.tree_model.visible_row_count() == 3
-    assert "rack2" in pools.explanation.values_by_name()["Placement"]
+    assert "rack2" in pools.details.values_by_name()["Placement"]
     assert "Delete…" not in [button.text() for button in pools.action_set.bar_buttons()]
     plans = []
     page.plan_proposed.connect(plans.append)
     assert page.run_action("ceph.pools.remove:default.rgw.buckets.index")
     assert [plan.title for plan in plans] == ["Delete pool default.rgw.buckets.index"]
-    assert pools.explanation.values_by_name()["Contents"] == "Bucket indexes (zone default)"
+    assert pools.details.values_by_name()["Contents"] == "Bucket indexes (zone default)"
     commands = []
     page.command_requested.connect(commands.append)
     assert not page.run_action("ceph.pools.remove:rgw:pools")

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.ceph.page.rows import OsdRowBuilder
 from nasclustergui.subsystems.ceph.profile_form import CephProfileForm
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.ui.theme import manager as theme
+from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.recorded.ceph_states import TROUBLES, degraded, healthy, without_manager
 from tests.support.cluster_scenes import PROFILE
@@ -53,12 +54,12 @@ def test_check_is_explained_and_recovery_is_estimated() -> None:
     assert page.health.explanation.isHidden()
 
 
-def test_search_results_select_their_rows() -> None:
+def test_search_results_open_their_pages() -> None:
     page = page_with(healthy())
     for item in CEPH.search_items(healthy()):
         if item.kind is SearchKind.OBJECT:
-            assert page.run_action(item.action_id)
-            assert page.tabs.current_content().tree.current_row().cells[0].text == item.title
+            assert run_on_page(page, item.action_id)
+            assert page.page_layout.visible_detail().title.name.text() == item.title
     assert not page.run_action("ceph.pools:gone")
 
 

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.consul.page.page import ConsulPage
 from nasclustergui.subsystems.consul.profile_form import ConsulProfileForm
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.widgets.parts import Label
+from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support.consul_states import INSTANCE_FAILING, NO_TOKEN, PROFILE, SERVER_REMOVED
 
@@ -77,7 +78,7 @@ def test_rows_of_one_datacenter_are_not_shown_for_another(page: ConsulPage) -> N
 
 def test_every_search_result_is_handled(page: ConsulPage) -> None:
     for item in CONSUL.search_items(INSTANCE_FAILING):
-        assert page.run_action(item.action_id), item.action_id
+        assert run_on_page(page, item.action_id), item.action_id
 
 
 def test_profile_form_keeps_every_setting(qtbot: QtBot) -> None:

@@ -282,7 +282,8 @@ def test_detail_page_acts_on_its_own_service(page: DockerPage, proposed: list[Pl
     page.set_state(page.body.state, DOWN)
     assert not any(button.isEnabled() for button in detail.buttons.present_buttons())
     page.set_state(replace(states.busy(), services=()))
-    assert page.page_layout.detail is None
+    assert detail.notice.title() == "media is no longer listed"
+    assert not detail.actions_button.isEnabled()
 
 
 def test_configuration_masks_secret_values(page: DockerPage) -> None:

@@ -77,5 +77,6 @@ def test_survivor_is_never_preselected(page, qtbot, output):
 def test_search_offers_only_actions_of_the_page(page):
     actions = {f"drbd.{action.id}" for action in page.table.actions_by_button.values()}
     assert {item.action_id.partition(":")[0] for item in search_items(recorded("split-brain"))} - actions == {
-        "drbd.open"
+        "drbd.open",
+        "details",
     }

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.etcd.page import ConfigurationPage, EtcdReader
 from nasclustergui.subsystems.etcd.search import search_items, search_sources
 from nasclustergui.subsystems.etcd.service import EtcdService
 from tests.gui.keyvalue.keys.test_view import FakeWatch, SynchronousReader
+from tests.gui.page_actions import run_on_page
 from tests.support.etcd_range_client import RangeClient
 
 STATE = EtcdState((Member(1, "node1", "node1", healthy=True, is_leader=True),))
@@ -57,7 +58,7 @@ def test_every_search_item_is_handled_without_tabs_inside_tabs(qtbot: QtBot) -> 
     page = ConfigurationPage(EtcdReader(Profile("lab", ())))
     qtbot.addWidget(page)
     page.set_state(STATE)
-    assert [item.action_id for item in search_items(STATE) if not page.run_action(item.action_id)] == []
+    assert [item.action_id for item in search_items(STATE) if not run_on_page(page, item.action_id)] == []
     assert page.findChildren(QTabBar) == [page.tabs.bar]
 
 

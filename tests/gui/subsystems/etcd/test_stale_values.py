@@ -3,23 +3,27 @@
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.core.errors import NasError
 from nasclustergui.keyvalue.changes.feed import FeedStatus
 from nasclustergui.keyvalue.changes.view.widgets import feed_status_texts
 from nasclustergui.remote.keyvalue.types import WatchStateKind
-from nasclustergui.subsystems.etcd.members.view.section import MemberCard
+from nasclustergui.subsystems.etcd.members.view.section import MembersSection
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.page.section import EtcdPollResult, EtcdReader
 from nasclustergui.ui.plans.cards import allow_line_breaks
 from nasclustergui.ui.theme import style
+from tests.support.cluster_scenes import PROFILE
 
 
 def test_member_card_is_stale_while_etcd_is_unavailable(qapp: QApplication, qtbot: QtBot) -> None:
     style.install_style(qapp)
-    card = MemberCard()
-    qtbot.addWidget(card)
-    member = Member(1, "node1", "node1", healthy=True, version="3.4.23", revision=9)
-    card.show_member(member, EtcdState((member,)), stale=False)
+    section = MembersSection(EtcdReader(PROFILE))
+    qtbot.addWidget(section)
+    card = section.card
+    state = EtcdState((Member(1, "node1", "node1", healthy=True, version="3.4.23", revision=9),))
+    section.set_poll_result(EtcdPollResult(state))
     assert card.title.badge.state != "stale"
-    card.show_member(member, EtcdState((member,)), stale=True)
+    section.set_poll_result(EtcdPollResult(state, NasError("etcd is not responding.")))
     assert card.title.badge.state == "stale"
 
 

@@ -77,7 +77,7 @@ def test_details_explain_the_fault_and_outlast_the_object(page: K3sPage, output:
     assert page.detail.summary.events.tree_model.visible_row_count()
     save_screenshot(page.window(), output / "k3s-details-dark.png")
     page.set_state(cluster(*deployment("other", 2)))
-    assert "values shown are from" in page.detail.summary.banner.title()
+    assert page.detail.notice.title() == "faulty/greedy is no longer listed"
     assert not page.detail.actions_button.filled_menu().actions(), "they would apply to another row"
 
 

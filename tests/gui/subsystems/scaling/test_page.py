@@ -127,7 +127,7 @@ def test_service_detail_page_shows_its_policy(host: DockerPage, page: ScalingPag
 
 def test_every_search_item_is_handled(page: ScalingPage) -> None:
     items = list(search_items(active_scaling()))
-    assert "scaling.policy:web" in [item.action_id for item in items]
+    assert "details:scaling.policy#web" in [item.action_id for item in items]
     for item in items:
         choose(page, item)
         if page.policies.dialog is not None:

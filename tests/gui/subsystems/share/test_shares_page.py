@@ -12,6 +12,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.subsystems.share.page.page import SharesPage
 from nasclustergui.subsystems.share.subsystem import SHARE
+from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support.search import choose
 from tests.support.shares import NODE, NODES, OFFICE, PROFILE, STANDALONE, UNHEALTHY, with_nodes
@@ -118,8 +119,8 @@ def test_search_items_lead_to_rows_and_dialogs(page: SharesPage) -> None:
     notices = []
     page.toast_requested.connect(lambda _state, text: notices.append(text))
     for item in SHARE.search_items(OFFICE):
-        if item.action_id.startswith(("share.smb", "share.users", "share.nodes")):
-            assert page.run_action(item.action_id)
+        if item.action_id.removeprefix("details:").startswith(("share.smb", "share.users", "share.nodes")):
+            assert run_on_page(page, item.action_id)
             if item.row_action_id == "create" or (item.row_action_id == "edit" and item.row_key):
                 choose(page, item)
                 page.tables[page.tabs.current_id].dialog.reject()
