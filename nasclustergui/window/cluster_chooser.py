@@ -71,7 +71,7 @@ class ClusterChooser(DialogFrame):
         self.remove_dialog: ConfirmationDialog | None = None
         self.cluster_list = ClusterList(jobs, current, monitor)
         self.new_button = button(_("New…"), icon="plus", on_click=self._on_new)
-        self.edit_button = button(_("Edit…"), icon="pencil", on_click=self._on_edit)
+        self.edit_button = button(_("Settings…"), icon="pencil", on_click=self._on_edit)
         self.remove_button = button(_("Remove…"), "danger-quiet", "trash-2", on_click=self._on_remove)
         self.close_button = button(_("Close"), on_click=self.reject)
         self.open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)

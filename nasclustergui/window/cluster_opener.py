@@ -13,7 +13,7 @@ from PySide6.QtWidgets import QApplication, QFileDialog
 
 from nasclustergui.core import clock
 from nasclustergui.core.cluster_health import ClusterHealth
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
@@ -47,6 +47,7 @@ from nasclustergui.window.workspace import Workspace
 
 if TYPE_CHECKING:
     from nasclustergui.ui.widgets.toast import Toast
+    from nasclustergui.window.connect.dialog import NewCluster
     from nasclustergui.window.profile_dialog import ProfileDialog
     from nasclustergui.window.setup_wizard.first_steps import FirstStepRequest
 
@@ -355,6 +356,7 @@ class ClusterOpener(QObject):
             self.welcome.settings_requested.connect(self.app_features.show_settings)
             self.welcome.about_requested.connect(self.app_features.show_about)
             self.welcome.open_requested.connect(self.open_file)
+            self.welcome.edit_requested.connect(self.edit_cluster)
             self.welcome.cluster_list.new_window_requested.connect(self.open_in_new_window)
             self.welcome.demo_requested.connect(partial(self.open_recording, DEMO_RECORDING_NAME))
             self.welcome.recording_requested.connect(self.open_recording)
@@ -373,8 +375,31 @@ class ClusterOpener(QObject):
         chooser.edit_requested.connect(self.edit_cluster)
         chooser.open()
 
-    def new_cluster(self, hosts: tuple[str, ...] = ()) -> None:
-        """Open the form for a new profile, prefilled with the given SSH host names."""
+    def new_cluster(self) -> None:
+        """Open the dialog that connects to a cluster from one address."""
+        from nasclustergui.window.connect.dialog import ConnectDialog
+
+        dialog = ConnectDialog(self.jobs, self._secret_store, self.main_window)
+        dialog.saved.connect(self._open_new_cluster)
+        dialog.open_requested.connect(self.open_file)
+        dialog.settings_requested.connect(self._complete_new_profile)
+        dialog.open()
+
+    def _open_new_cluster(self, cluster: NewCluster) -> None:
+        def announce(_workspace: Workspace) -> None:
+            text = join_sentences(_("Saved as {name}.").format(name=cluster.name), *cluster.unseen_notes)
+            settings = (_("Cluster settings…"), partial(self.edit_cluster, cluster.path, cluster.settings_section))
+            self.main_window.toasts.show(
+                DisplayState.WARNING if cluster.unseen_notes else DisplayState.INFO, text, settings
+            )
+
+        self._continuation = _Continuation(cluster.name, announce)
+        self.open_file(cluster.path)
+
+    def _complete_new_profile(self, profile: Profile, section: str) -> None:
+        self._open_profile_dialog(None, profile=None, section=section).form.set_profile(profile)
+
+    def _create_profile_from_hosts(self, hosts: tuple[str, ...]) -> None:
         self._open_profile_dialog(None, profile=None).form.nodes_form.add_hosts(hosts)
 
     def create_cluster(self, draft: Path | None = None) -> None:
@@ -428,7 +453,7 @@ class ClusterOpener(QObject):
         from nasclustergui.window.ssh_hosts_dialog import SshHostsDialog
 
         chooser = SshHostsDialog(self.jobs, self.main_window)
-        chooser.hosts_selected.connect(self.new_cluster)
+        chooser.hosts_selected.connect(self._create_profile_from_hosts)
         chooser.open()
 
     def add_service(self) -> None:
@@ -453,24 +478,29 @@ class ClusterOpener(QObject):
         if self._profile_path is not None:
             self.edit_cluster(self._profile_path)
 
-    def edit_cluster(self, path: Path) -> None:
+    def edit_cluster(self, path: Path, section: str = "") -> None:
+        """Open the cluster settings, at the section with this ID."""
         read = partial(profiles.read_profile, path)
         self.jobs.submit_unlisted(
             self,
             read,
-            on_done=partial(self._open_profile_dialog, path),
+            on_done=partial(self._open_profile_dialog, path, section=section),
             on_failed=partial(show_error, self.main_window),
         )
 
-    def _open_profile_dialog(self, path: Path | None, profile: Profile | None) -> ProfileDialog:
+    def _open_profile_dialog(self, path: Path | None, profile: Profile | None, section: str = "") -> ProfileDialog:
         from nasclustergui.window.connection_test import connection_tester
         from nasclustergui.window.profile_dialog import ProfileDialog
 
         tester = connection_tester(self._prompter, self._secret_store)  # reuses the passwords that were already entered
         dialog = ProfileDialog(jobs=self.jobs, tester=tester, path=path, profile=profile, parent=self.main_window)
-        dialog.saved.connect(self._on_saved)
+        dialog.form.section_list.select(section)
+        dialog.saved.connect(self._on_created if path is None else self._on_saved)
         dialog.open()
         return dialog
+
+    def _on_created(self, path: Path, _profile: Profile) -> None:
+        self.open_file(path)
 
     def _on_saved(self, path: Path, _profile: Profile) -> None:
         """Open the saved profile if it is the current one or no cluster is open."""

@@ -261,7 +261,12 @@ def _cluster_menu(window: MainWindow) -> CommandGroups:
             needs=Needs.CLUSTER,
         ),
     ]
-    settings = live(N_("Cluster settings…"), window.edit_cluster_requested.emit, icon="pencil", keywords="edit profile")
+    settings = live(
+        N_("Cluster settings…"),
+        window.edit_cluster_requested.emit,
+        icon="pencil",
+        keywords="edit profile rename environment login certificate",
+    )
     return [growth, power, incidents, [settings]]
 
 

@@ -138,7 +138,7 @@ def _discover(session: Session, report: ResultCallback, job: Job) -> None:
     try:
         machines = discover_machines(session.profile, session.nodes, session.credentials, job)
     except NasError as error:
-        report(_failure_result(DISCOVERY, error))
+        report(failure_result(DISCOVERY, error))
     else:
         report(
             ConnectionResult(DISCOVERY, "ok", label="", discovered=build_discovery_result(session.profile, machines))
@@ -177,13 +177,19 @@ def _test_node(nodes: SshNodes, name: str, report: ResultCallback, job: Job) -> 
         route = route_lines(nodes.route(name))
         hostname = run_checked(nodes[name], Command(("uname", "-n"), needs_root=True), job).stdout.strip()
     except NasError as error:
-        report(replace(_failure_result(name, error), route=route))
+        report(replace(failure_result(name, error), route=route))
     else:
         text = _("Host name {name}, root access confirmed.").format(name=hostname)
         report(ConnectionResult(name, "ok", _("Reachable"), text, route=route))
 
 
-def _failure_result(name: str, error: NasError) -> ConnectionResult:
+def error_sentence(node: str, error: NasError) -> str:
+    """Return the error's message without the node's name in front."""
+    text = str(error).removeprefix(f"{node}: ")
+    return text if text.startswith(node) else text[:1].upper() + text[1:]
+
+
+def failure_result(name: str, error: NasError) -> ConnectionResult:
     state = "critical"
     status = _("Login failed")
     if isinstance(error, HostKeyUnknown):
@@ -194,9 +200,8 @@ def _failure_result(name: str, error: NasError) -> ConnectionResult:
     elif isinstance(error, Unreachable):
         state = "stale"
         status = _("Not responding")
-    text = str(error).removeprefix(f"{name}: ")
     return ConnectionResult(
-        subject=name, state=state, label=status, text=text[:1].upper() + text[1:], hint=error.hint, error=error
+        subject=name, state=state, label=status, text=error_sentence(name, error), hint=error.hint, error=error
     )
 
 

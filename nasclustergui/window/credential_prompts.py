@@ -7,6 +7,7 @@ import threading
 from collections import deque
 from concurrent.futures import Future
 from functools import partial
+from typing import Any, Generic, NamedTuple, Protocol, TypeVar
 
 from PySide6.QtCore import QCoreApplication, QObject, Qt, Signal, Slot
 from PySide6.QtWidgets import QCheckBox, QDialog, QLayout, QLineEdit, QWidget
@@ -25,6 +26,21 @@ _PASSPHRASE_KINDS = (PromptKind.PASSPHRASE, PromptKind.CA_PASSPHRASE)
 SharedKey = tuple[PromptKind, str]  # the kind of password and the user name, for an answer that all nodes share
 
 
+class PromptView(Protocol):
+    """The widget that shows one prompt."""
+
+    form: CredentialForm
+
+    def answer(self) -> PromptAnswer | None: ...
+
+    def reject(self) -> None: ...
+
+    def deleteLater(self) -> None: ...
+
+
+View = TypeVar("View", bound=PromptView)
+
+
 class _PendingPrompt(Future[PromptAnswer | None]):
     """A prompt whose answer one or more threads are waiting for."""
 
@@ -40,7 +56,7 @@ class ClusterPrompts:
     Call it from any thread but the GUI thread.
     """
 
-    def __init__(self, prompter: CredentialPrompter, profile: Profile) -> None:
+    def __init__(self, prompter: PromptQueue[Any], profile: Profile) -> None:
         self._prompter = prompter
         self.profile = profile
         self.shared_answers: dict[SharedKey, PromptAnswer] = {}
@@ -55,14 +71,14 @@ class ClusterPrompts:
         self._prompter.cancel_prompts(self)
 
 
-class CredentialPrompter(QObject):
+class PromptQueue(QObject, Generic[View]):
     """Queues login prompts and shows them in the GUI thread.
 
     Use it as `StoreOrPromptCredentials(store, prompter.for_cluster(profile))`. A prompt blocks its worker thread until
     the user answers or cancels, or until `close`. The waiting threads are daemons, so they never delay the exit.
 
     Attributes:
-        dialog: The open dialog, or None.
+        dialog: The view of the current prompt, or None.
     """
 
     _posted = Signal()  # a prompt was queued; emitted in a worker thread
@@ -76,7 +92,7 @@ class CredentialPrompter(QObject):
         self._waiting: deque[_PendingPrompt] = deque()
         self._shown: _PendingPrompt | None = None
         self._closed = False
-        self.dialog: CredentialDialog | None = None
+        self.dialog: View | None = None
         self._posted.connect(self._show_next, Qt.ConnectionType.QueuedConnection)
         self._dropped.connect(self._on_dropped)
         app = QCoreApplication.instance()
@@ -89,6 +105,10 @@ class CredentialPrompter(QObject):
         Close it with the cluster.
         """
         return ClusterPrompts(self, profile)
+
+    def open_view(self, question: LoginPrompt, profile: Profile) -> View:
+        """Show a prompt, and arrange for `_on_finished` to be called once it is answered or cancelled."""
+        raise NotImplementedError
 
     def ask(self, question: LoginPrompt, prompts: ClusterPrompts) -> PromptAnswer | None:
         if threading.get_ident() == self._gui_thread:
@@ -127,16 +147,12 @@ class CredentialPrompter(QObject):
             if shared_answer is not None:  # answered for all nodes while this prompt was queued
                 pending.set_result(shared_answer)
                 continue
-            profile = pending.prompts.profile
-            can_share = _shared_key(pending.prompt) is not None and len(profile.nodes) > 1
-            self.dialog = CredentialDialog(pending.prompt, profile, can_share, self._window)
-            self.dialog.finished.connect(partial(self._on_finished, self.dialog))
-            self.dialog.open()
+            self.dialog = self.open_view(pending.prompt, pending.prompts.profile)
 
-    def _on_finished(self, dialog: CredentialDialog, _result: int) -> None:
+    def _on_finished(self, dialog: View, _result: int) -> None:
         answer = dialog.answer()
-        shared = dialog.share_check.isChecked()
-        dialog.field.clear()
+        shared = dialog.form.share_check.isChecked()
+        dialog.form.field.clear()
         dialog.deleteLater()
         self.dialog = None
         self._resolve(answer, shared)
@@ -185,6 +201,21 @@ class CredentialPrompter(QObject):
         self._resolve(None, shared=False)
 
 
+class CredentialPrompter(PromptQueue["CredentialDialog"]):
+    """Shows each prompt in a dialog of its own."""
+
+    def open_view(self, question: LoginPrompt, profile: Profile) -> CredentialDialog:
+        dialog = CredentialDialog(question, profile, can_be_shared(question) and len(profile.nodes) > 1, self._window)
+        dialog.finished.connect(partial(self._on_finished, dialog))
+        dialog.open()
+        return dialog
+
+
+def can_be_shared(question: LoginPrompt) -> bool:
+    """Return whether other nodes may accept the same answer."""
+    return _shared_key(question) is not None
+
+
 def _shared_answer(question: LoginPrompt, prompts: ClusterPrompts) -> PromptAnswer | None:
     """Return the answer shared between the nodes, discarding it if it was rejected. Call with the lock held."""
     key = _shared_key(question)
@@ -201,10 +232,15 @@ def _shared_key(question: LoginPrompt) -> SharedKey | None:
     return (question.kind, user) if question.kind in _NODE_PASSWORD_KINDS and at else None
 
 
-def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
-    """Return the dialog title, the button text and the hint for an empty field."""
+class PromptTexts(NamedTuple):
+    title: str
+    verb: str
+    empty_field_hint: str
+
+
+def _prompt_texts(kind: PromptKind) -> PromptTexts:
     password = _("Enter the password")
-    return {
+    texts = {
         PromptKind.PASSPHRASE: (_("Unlock SSH key"), _("Unlock key"), _("Enter the passphrase")),
         PromptKind.CA_PASSPHRASE: (_("Certificate authority"), _("Use passphrase"), _("Enter the passphrase")),
         PromptKind.PASSWORD: (_("Log in"), _("Log in"), password),
@@ -213,10 +249,11 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
         PromptKind.CONSUL_TOKEN: (_("Log in to Consul"), _("Log in"), _("Enter the token's secret ID")),
         PromptKind.SERVER_SECRET: (_("Log in"), _("Log in"), _("Enter the password or token")),
         PromptKind.ANSWER: (_("Server prompt"), _("Send answer"), _("Enter the answer")),
-    }[kind]
+    }
+    return PromptTexts(*texts[kind])
 
 
-def _privacy_note(kind: PromptKind) -> str:
+def privacy_note(kind: PromptKind) -> str:
     if kind in _PASSPHRASE_KINDS:
         return _("The passphrase stays on this workstation and is never logged")
     if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD):
@@ -224,21 +261,12 @@ def _privacy_note(kind: PromptKind) -> str:
     return _("Your input is sent encrypted and never logged")
 
 
-class CredentialDialog(SmallDialog):
-    """Prompts for a password or passphrase. Show it with `open()`, then call `answer()`.
+class CredentialForm(QWidget):
+    """The input for one secret. With `can_share`, it offers to use the answer for the cluster's other nodes."""
 
-    With `can_share`, it offers to use the answer for the cluster's other nodes.
-    """
-
-    def __init__(
-        self,
-        question: LoginPrompt,
-        profile: Profile | None = None,
-        can_share: bool = False,
-        parent: QWidget | None = None,
-    ) -> None:
-        title, verb, self._empty_field_hint = _dialog_texts(question.kind)
-        super().__init__(title, question.subject, profile, icon=Icon("key-round", "text_secondary", 20), parent=parent)
+    def __init__(self, question: LoginPrompt, can_share: bool) -> None:
+        super().__init__()
+        self.texts = _prompt_texts(question.kind)
         self.prompt = question
         self.field = QLineEdit()
         self.field.setEchoMode(QLineEdit.EchoMode.Password)
@@ -248,17 +276,8 @@ class CredentialDialog(SmallDialog):
         self.share_check.setToolTip(
             _("The password is tried once on every node with the same user name, without prompting you again.")
         )
+        self.setLayout(self._body())
         self.share_check.setVisible(can_share)
-        self.ok_button = button(verb, "primary", on_click=self.accept)
-        self.cancel_button = button(_("Cancel"), on_click=self.reject)
-        self._note = Label("", "caption", "text_secondary", wrap=True)
-        self.set_body_and_footer(
-            self._body(), row(Icon("info", "text_muted"), stretched(self._note), self.cancel_button, self.ok_button)
-        )
-        self.field.textChanged.connect(self._update)
-        self.ok_button.setDefault(True)
-        self.field.setFocus()
-        self._update()
 
     def _body(self) -> QLayout:
         question = self.prompt
@@ -284,11 +303,6 @@ class CredentialDialog(SmallDialog):
             self.remember_check.hide()
         return col(*items, gap=10)
 
-    def _update(self) -> None:
-        missing = not self.field.text()
-        self._note.set_text(self._empty_field_hint if missing else _privacy_note(self.prompt.kind))
-        self.ok_button.set_enabled(not missing, disabled_reason=self._empty_field_hint)
-
     def _on_reveal(self) -> None:
         hidden = self.field.echoMode() == QLineEdit.EchoMode.Password
         self.field.setEchoMode(QLineEdit.EchoMode.Normal if hidden else QLineEdit.EchoMode.Password)
@@ -297,9 +311,47 @@ class CredentialDialog(SmallDialog):
         self.field.setFocus()
 
     def answer(self) -> PromptAnswer | None:
-        """Return the entered answer, or None if the dialog was not accepted."""
-        if self.result() != QDialog.DialogCode.Accepted or not self.field.text():
+        """Return what has been entered, or None if the field is empty."""
+        if not self.field.text():
             return None
         return PromptAnswer(
             Secret(self.field.text()), self.remember_check.isEnabled() and self.remember_check.isChecked()
         )
+
+
+class CredentialDialog(SmallDialog):
+    """Prompts for a password or passphrase. Show it with `open()`, then call `answer()`."""
+
+    def __init__(
+        self,
+        question: LoginPrompt,
+        profile: Profile | None = None,
+        can_share: bool = False,
+        parent: QWidget | None = None,
+    ) -> None:
+        form = CredentialForm(question, can_share)
+        icon = Icon("key-round", "text_secondary", 20)
+        super().__init__(form.texts.title, question.subject, profile, icon=icon, parent=parent)
+        self.form = form
+        self.prompt = question
+        self.field = form.field
+        self.ok_button = button(form.texts.verb, "primary", on_click=self.accept)
+        self.cancel_button = button(_("Cancel"), on_click=self.reject)
+        self._note = Label("", "caption", "text_secondary", wrap=True)
+        self.set_body_and_footer(
+            col(form), row(Icon("info", "text_muted"), stretched(self._note), self.cancel_button, self.ok_button)
+        )
+        self.field.textChanged.connect(self._update)
+        self.ok_button.setDefault(True)
+        self.field.setFocus()
+        self._update()
+
+    def _update(self) -> None:
+        missing = not self.field.text()
+        hint = self.form.texts.empty_field_hint
+        self._note.set_text(hint if missing else privacy_note(self.prompt.kind))
+        self.ok_button.set_enabled(not missing, disabled_reason=hint)
+
+    def answer(self) -> PromptAnswer | None:
+        """Return the entered answer, or None if the dialog was not accepted."""
+        return self.form.answer() if self.result() == QDialog.DialogCode.Accepted else None

@@ -63,9 +63,10 @@ class HostKeyRow(Panel):
         self.check.setAccessibleName(accessible_name.format(node=error.machine_label, fingerprint=error.fingerprint))
         name = Label(error.machine_label, "strong")
         name.setBuddy(self.check)
-        host = Label(error.host, "caption", "text_muted", selectable=True)
+        host = Label("" if error.host == error.machine_label else error.host, "caption", "text_muted", selectable=True)
         head = row(self.check, name, host, FLEXIBLE_SPACE, Tag(error.key_type, mono=True))
-        self.setLayout(col(head, fingerprint_line(error.fingerprint), margins=(14, 10, 14, 12)))
+        self.fingerprint = fingerprint_line(error.fingerprint)
+        self.setLayout(col(head, self.fingerprint, margins=(14, 10, 14, 12)))
 
 
 class _KeyList(PlainScrollArea):
@@ -194,21 +195,23 @@ class HostKeyDialog(SmallDialog):
         self.subtitle_label.set_text(
             ngettext("No data has been sent to the node yet", "No data has been sent to the nodes yet", n)
         )
-        self._explanation.set_text(
-            ngettext(
-                (
-                    "This workstation has never connected to this node. "
-                    "Accept the key only if the fingerprint matches the one on the node itself. "
-                    "A different fingerprint means that another machine is impersonating it."
-                ),
-                (
-                    "This workstation has never connected to these nodes. "
-                    "Accept a key only if the fingerprint matches the one on the node itself. "
-                    "A different fingerprint means that another machine is impersonating it."
-                ),
-                n,
-            )
-        )
+        self._explanation.set_text(unknown_key_explanation(n))
+
+
+def unknown_key_explanation(n: int) -> str:
+    return ngettext(
+        (
+            "This workstation has never connected to this node. "
+            "Accept the key only if the fingerprint matches the one on the node itself. "
+            "A different fingerprint means that another machine is impersonating it."
+        ),
+        (
+            "This workstation has never connected to these nodes. "
+            "Accept a key only if the fingerprint matches the one on the node itself. "
+            "A different fingerprint means that another machine is impersonating it."
+        ),
+        n,
+    )
 
 
 def verify_host_keys(
@@ -250,10 +253,9 @@ class HostKeyChangedDialog(SmallDialog):
     """
 
     def __init__(self, error: HostKeyChanged, profile: Profile | None = None, parent: QWidget | None = None) -> None:
-        subtitle = _("The connection to {node} was stopped before any data was sent").format(node=error.machine_label)
         super().__init__(
             title=_("Host key changed"),
-            subtitle=subtitle,
+            subtitle=changed_key_subtitle(error),
             profile=profile,
             width=640,
             icon=state_icon(DisplayState.CRITICAL, 20),
@@ -264,31 +266,34 @@ class HostKeyChangedDialog(SmallDialog):
         self.retry_button = button(_("Reconnect"), icon="refresh-cw", on_click=self.accept)
         self.rebuild_button = button(_("Rebuild…"), icon="wrench", on_click=self.reject)
         self.set_body_and_footer(
-            self._body(), row(self.rebuild_button, FLEXIBLE_SPACE, self.retry_button, self.close_button)
+            changed_key_layout(error), row(self.rebuild_button, FLEXIBLE_SPACE, self.retry_button, self.close_button)
         )
         self.rebuild_button.hide()  # Only a node of an open cluster can be rebuilt.
         self.close_button.setDefault(True)
         self.close_button.setFocus()
 
-    def _body(self) -> QLayout:
-        error = self.error
-        items: list[QWidget | int] = [Label(str(error), "strong", wrap=True, selectable=True)]
-        items.append(Label(error.hint, "body", "text_secondary", wrap=True, selectable=True))
-        if error.stored_fingerprint:
-            detail = _("Stored in line {line} of {file}").format(line=error.line, file=error.file)
-            items.append(_key_panel(_("Stored key"), error.stored_fingerprint, detail))
-        if error.presented_fingerprint:
-            items.append(_key_panel(_("Key presented now"), error.presented_fingerprint, error.key_type))
-        if command := remove_key_command(error):
-            items += [4, Label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)]
-            items.append(CopyableLine(fingerprint_command(error.key_type), "#"))
-            items.append(
-                Label(
-                    _("If the command prints the new key, remove the old one on this workstation:"), "strong", wrap=True
-                )
-            )
-            items.append(CopyableLine(command, "$"))
-        return col(*items)
+
+def changed_key_subtitle(error: HostKeyChanged) -> str:
+    return _("The connection to {node} was stopped before any data was sent").format(node=error.machine_label)
+
+
+def changed_key_layout(error: HostKeyChanged) -> QLayout:
+    """Build the explanation of a changed key, with both fingerprints and the commands to check and remove it."""
+    items: list[QWidget | int] = [Label(str(error), "strong", wrap=True, selectable=True)]
+    items.append(Label(error.hint, "body", "text_secondary", wrap=True, selectable=True))
+    if error.stored_fingerprint:
+        detail = _("Stored in line {line} of {file}").format(line=error.line, file=error.file)
+        items.append(_key_panel(_("Stored key"), error.stored_fingerprint, detail))
+    if error.presented_fingerprint:
+        items.append(_key_panel(_("Key presented now"), error.presented_fingerprint, error.key_type))
+    if command := remove_key_command(error):
+        items += [4, Label(_("To verify, run this on the machine's own console:"), "strong", wrap=True)]
+        items.append(CopyableLine(fingerprint_command(error.key_type), "#"))
+        items.append(
+            Label(_("If the command prints the new key, remove the old one on this workstation:"), "strong", wrap=True)
+        )
+        items.append(CopyableLine(command, "$"))
+    return col(*items)
 
 
 def _key_panel(title: str, fingerprint: str, detail: str) -> Panel:

@@ -1,4 +1,4 @@
-"""The dialog for creating or editing a cluster profile."""
+"""The cluster settings: the dialog for editing a cluster profile, or for creating one without connecting."""
 
 from __future__ import annotations
 
@@ -15,13 +15,12 @@ from nasclustergui.local import profiles
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.pages.profile_part import ProfileFormSection
-from nasclustergui.ui.widgets.parts import Icon, Label, button, col, row, stretched
-from nasclustergui.ui.widgets.scrolling import FormScrollArea
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Icon, Label, button, col, row, stretched
 from nasclustergui.window.connection_test import ConnectionTestDialog, ConnectionTester
 from nasclustergui.window.profile_form import ProfileForm
 from nasclustergui.window.ssh_hosts_dialog import SshHostsDialog
 
-_SIZE = QSize(1040, 800)
+_SIZE = QSize(1160, 680)
 
 
 class ProfileDialog(DialogFrame):
@@ -46,10 +45,8 @@ class ProfileDialog(DialogFrame):
         profile: Profile | None = None,
         parent: QWidget | None = None,
     ) -> None:
-        title = _("Edit {cluster}").format(cluster=profile.name) if profile is not None else _("New cluster")
-        super().__init__(
-            title, _("Changes only the profile on this workstation, not the nodes"), profile, _SIZE, parent=parent
-        )
+        subtitle = _("Changes only the profile on this workstation, not the nodes")
+        super().__init__(_("Cluster settings"), subtitle, profile, _SIZE, parent=parent)
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._jobs = jobs
         self._tester = tester
@@ -68,9 +65,10 @@ class ProfileDialog(DialogFrame):
         self._icon = Icon("info", "text_muted")
         self.hint: Label = Label("", "caption", "text_secondary", wrap=True)
         self.discard_button.hide()
-        left = (self.import_button, self._icon, stretched(self.hint), self.test_button)
-        footer = row(*left, self.discard_button, self.cancel_button, self.save_button, margins=(16, 12, 24, 12))
-        self.set_body_and_footer(col(stretched(FormScrollArea(self.form)), gap=0), footer)
+        self.form.navigation_layout.addLayout(row(self.import_button, FLEXIBLE_SPACE, margins=(8, 0, 0, 0)))
+        left = (self._icon, stretched(self.hint), self.test_button)
+        footer = row(*left, self.discard_button, self.cancel_button, self.save_button, margins=(24, 12, 24, 12))
+        self.set_body_and_footer(col(stretched(self.form), gap=0), footer)
         self.form.edited.connect(self._on_edited)
         self.form.nodes_form.hosts_button.clicked.connect(self._on_import_hosts)
         for part in self.form.service_forms:
@@ -191,8 +189,7 @@ class ProfileDialog(DialogFrame):
         self._asked_to_discard = asked
         self.cancel_button.set_text(_("Keep editing") if asked else _("Cancel"))
         self.discard_button.setVisible(asked)
-        for other in (self.import_button, self.test_button):
-            other.setVisible(not asked)
+        self.test_button.setVisible(not asked)
         if asked:
             self.cancel_button.setFocus(Qt.FocusReason.OtherFocusReason)
         self._update_status()

@@ -1,27 +1,32 @@
-"""The single-page form for a cluster profile, validated as the user types."""
+"""The form for a cluster profile, with one section for each service. It is validated as the user types."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection
 from dataclasses import replace
+from typing import NamedTuple
 
 from PySide6.QtCore import QRectF, Qt, Signal
 from PySide6.QtGui import QColor, QIcon, QPainter, QPixmap
-from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QSpinBox, QWidget
+from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QSpinBox, QStackedWidget, QWidget
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Environment, Profile, ServerKind, SshDefaults
-from nasclustergui.registry import profile_form_part_classes
+from nasclustergui.registry import profile_form_part_classes, registry_entries
 from nasclustergui.ui.pages.profile_part import ProfileFormSection
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_color, environment_tag
 from nasclustergui.ui.widgets.list_fields import FilesField, PathField
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
+    BackgroundWidget,
+    ElidedLabel,
     Field,
     Label,
     Panel,
+    as_widget,
     clear_layout,
     col,
     combo,
@@ -29,7 +34,10 @@ from nasclustergui.ui.widgets.parts import (
     side_by_side,
     stretched,
 )
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
+from nasclustergui.ui.widgets.sidebar import PageEntry
 from nasclustergui.window.profile_form_nodes import MissingValue, NodesForm, form_problems
+from nasclustergui.window.profile_form_sections import SectionList
 from nasclustergui.window.profile_form_server import ServerForm
 
 # Each has a contrast of at least 4.5:1 with white text, and none is a status colour.
@@ -37,7 +45,7 @@ STRIPE_COLOURS = ("#1E4E8C", "#4338CA", "#0E7490", "#4D7C0F", "#7C4A1E", "#9D174
 _CONFIG_DEFAULT = "usual"
 _CONFIG_NONE = "none"
 _CONFIG_CUSTOM = "other"
-_CARD_MARGINS = (16, 14, 16, 16)
+_CLUSTER_SECTION = "cluster"
 
 
 def _swatch(color: QColor) -> QIcon:
@@ -77,9 +85,9 @@ class StripePreview(Panel):
         super().__init__(fill="inset", radius=8)
         self._stripe = EnvironmentStripe()
         self._tag = row()
-        self._name = Label("", "medium")
+        self._name = ElidedLabel("", "medium")
         labels = row(self._tag, self._name, FLEXIBLE_SPACE, gap=10, margins=(12, 6, 12, 8))
-        self.setLayout(col(self._stripe, labels, gap=0, margins=(1, 1, 1, 0)))
+        self.setLayout(col(self._stripe, stretched(labels), gap=0, margins=(1, 1, 1, 0)))
 
     def show_cluster(self, name: str, environment: Environment, colour: str) -> None:
         self._stripe.set_cluster(environment, colour)
@@ -117,7 +125,8 @@ class ClusterForm(ProfileFormSection):
             stretched(location, factor=4),
             gap=14,
         )
-        self.setLayout(col(first, row(stretched(self.preview), self.gluster, self.read_only, gap=16), gap=12))
+        switches = col(self.gluster, self.read_only, gap=0)
+        self.setLayout(col(first, row(stretched(self.preview), switches, gap=16), gap=12))
         for edit in (self.name, self.location):
             edit.textChanged.connect(self._on_edited)
         for box in (self.environment, self.colour):
@@ -229,6 +238,11 @@ class SshLoginForm(ProfileFormSection):
         self.edited.emit()
 
 
+class _Section(NamedTuple):
+    entry: PageEntry
+    parts: tuple[ProfileFormSection, ...]
+
+
 class ProfileForm(QWidget):
     """The complete profile form.
 
@@ -251,23 +265,41 @@ class ProfileForm(QWidget):
         self.servers = tuple(ServerForm(kind) for kind in ServerKind)
         self.problems: tuple[InvalidInput, ...] = ()
         self._taken_names: frozenset[str] = frozenset()
-        self._parts: tuple[ProfileFormSection, ...] = (
-            self.cluster_form,
-            self.nodes_form,
-            self.login,
-            *self.service_forms,
-            *self.servers,
-        )
-        node_lists = [part for part in self.service_forms if any(name.endswith(".nodes") for name in part.fields)]
-        others = [part for part in self.service_forms if part not in node_lists]
-        groups = ([self.login, *others], node_lists, self.servers)
-        rows = [row(*(stretched(_card(part)) for part in group), gap=12) for group in groups]
-        self.setLayout(
-            col(_card(self.cluster_form), stretched(self.nodes_form), *rows, gap=12, margins=(24, 16, 24, 16))
-        )
+        self._base_profile = Profile(name="", nodes=())  # provides the settings that have no field
+        self._sections = self._create_sections()
+        self._parts = tuple(part for section in self._sections for part in section.parts)
+        self._lay_out()
         for part in self._parts:
             part.edited.connect(self._validate)
         self._validate()
+
+    def _create_sections(self) -> list[_Section]:
+        sections = [
+            _Section(PageEntry(_CLUSTER_SECTION, "server", _("Name and nodes")), (self.cluster_form, self.nodes_form)),
+            _Section(PageEntry("ssh", "key-round", _("Login")), (self.login,)),
+            _Section(PageEntry("", title=_("Services")), ()),
+        ]
+        entries = (entry for entry in registry_entries() if entry.profile)
+        for entry, part in zip(entries, self.service_forms, strict=True):
+            sections.append(_Section(PageEntry(entry.subsystem_id, entry.icon, entry.title), (part,)))
+        for kind, server in zip(ServerKind, self.servers, strict=True):
+            icon = "scroll-text" if kind is ServerKind.LOKI else "chart-line"
+            sections.append(_Section(PageEntry(kind.value, icon, kind.capitalize()), (server,)))
+        return sections
+
+    def _lay_out(self) -> None:
+        self.section_list = SectionList([section.entry for section in self._sections])
+        stack = QStackedWidget()
+        pages: dict[str, QWidget] = {}
+        for entry, parts in self._sections:
+            if parts:
+                content = col(*parts[:-1], stretched(parts[-1]), gap=16, margins=(24, 16, 24, 16))
+                pages[entry.id] = FormScrollArea(as_widget(content))
+                stack.addWidget(pages[entry.id])
+        self.section_list.selected.connect(lambda section_id: stack.setCurrentWidget(pages[section_id]))
+        self.section_list.select(_CLUSTER_SECTION)
+        self.navigation_layout = col(self.section_list, margins=(0, 10, 0, 10))
+        self.setLayout(row(BackgroundWidget("inset", self.navigation_layout), stretched(stack), gap=0))
 
     def set_taken_names(self, names: Collection[str]) -> None:
         """Set the names that other clusters already use."""
@@ -275,12 +307,13 @@ class ProfileForm(QWidget):
         self._validate()
 
     def set_profile(self, profile: Profile) -> None:
+        self._base_profile = profile
         for part in self._parts:
             part.set_profile(profile)
 
     def profile(self) -> Profile:
         """Return the profile in the form, even if it is invalid."""
-        profile = Profile(name="", nodes=())
+        profile = self._base_profile
         for part in self._parts:
             profile = part.apply_to(profile)
         return profile
@@ -298,8 +331,12 @@ class ProfileForm(QWidget):
         for name, field in (pair for part in self._parts for pair in part.fields.items()):
             field.set_error_text(messages.get(name, ""))
         self.nodes_form.show_problems(self.problems)
+        problem_counts = Counter(self._section_of(field_name) for field_name in messages)
+        for section in self._sections:
+            self.section_list.set_problem_count(section.entry.id, problem_counts[section.entry.id])
         self.edited.emit()
 
-
-def _card(content: QWidget) -> Panel:
-    return Panel(col(content, gap=0, margins=_CARD_MARGINS))
+    def _section_of(self, field_name: str) -> str:
+        """Return the ID of the section with this field. The cells of the node table are not among the fields."""
+        owners = (section for section in self._sections if any(field_name in part.fields for part in section.parts))
+        return next((section.entry.id for section in owners), _CLUSTER_SECTION)

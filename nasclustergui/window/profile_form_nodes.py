@@ -7,11 +7,12 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 
 from PySide6.QtCore import QAbstractItemModel, QItemSelectionModel, QRectF, QSize, Qt
-from PySide6.QtGui import QGuiApplication, QIntValidator, QKeyEvent, QKeySequence, QPainter
+from PySide6.QtGui import QGuiApplication, QIntValidator, QKeyEvent, QKeySequence, QPainter, QResizeEvent
 from PySide6.QtWidgets import (
     QAbstractItemView,
     QComboBox,
     QFrame,
+    QHeaderView,
     QLineEdit,
     QStyledItemDelegate,
     QStyleOptionViewItem,
@@ -29,10 +30,10 @@ from nasclustergui.ui.theme.manager import role_color
 from nasclustergui.ui.theme.shapes import draw_box, draw_line_icon
 from nasclustergui.ui.theme.style import size_columns
 from nasclustergui.ui.widgets.parts import (
-    FLEXIBLE_SPACE,
     Field,
     Icon,
     Label,
+    OverflowButtonRow,
     Panel,
     Separator,
     as_widget,
@@ -54,6 +55,7 @@ from nasclustergui.window.profile_form_node_model import (
 
 _NODE_FIELD = re.compile(r"nodes\[(\d+)\]\.(\w+)")
 _COLUMN_WIDTHS = (-1, 140, 92, 66, 92, 104, 150)  # in the order of `COLUMNS`
+_MIN_ADDRESS_WIDTH = 140
 _EDIT = QAbstractItemView.EditTrigger
 _VISIBLE_ROWS = 5  # rows visible without scrolling
 
@@ -76,8 +78,8 @@ class NodesForm(ProfileFormSection):
         self._note_icon = Icon("info", "text_muted", 14)
         self._general_problem = ""  # a problem that concerns no single cell
         self._cell_problems: dict[tuple[int, str], str] = {}
-        buttons = (self.remove_button, self.hosts_button, self.paste_button, self.add_button)
-        head = row(Label(_("Nodes"), "heading"), self._count, FLEXIBLE_SPACE, *buttons, margins=(16, 10, 12, 10))
+        buttons = OverflowButtonRow((self.add_button, self.paste_button, self.hosts_button, self.remove_button))
+        head = row(Label(_("Nodes"), "heading"), self._count, stretched(buttons), margins=(16, 10, 12, 10))
         footer = row(self._note_icon, stretched(self._note), gap=6, margins=(14, 8, 14, 8))
         panel = Panel(
             col(head, Separator(), stretched(self.table), Separator(), as_widget(footer), gap=0, margins=(1, 1, 1, 1))
@@ -281,6 +283,17 @@ class NodeTable(QTableView):
         size_columns(self.horizontalHeader(), _COLUMN_WIDTHS, resizable=True)
         self.verticalHeader().setDefaultSectionSize(theme.size("input"))
         self.setMinimumHeight(theme.size("header") + _VISIBLE_ROWS * theme.size("input") + 2)
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        """Scroll sideways rather than squeeze the addresses, which get the width that the other columns leave."""
+        header = self.horizontalHeader()
+        min_width = theme.px(_MIN_ADDRESS_WIDTH)
+        if self.viewport().width() - (header.length() - header.sectionSize(0)) >= min_width:
+            header.setSectionResizeMode(0, QHeaderView.ResizeMode.Stretch)
+        else:
+            header.setSectionResizeMode(0, QHeaderView.ResizeMode.Interactive)
+            header.resizeSection(0, min_width)
+        super().resizeEvent(event)
 
     def keyPressEvent(self, event: QKeyEvent) -> None:
         ctrl = bool(event.modifiers() & Qt.KeyboardModifier.ControlModifier)

@@ -44,7 +44,8 @@ class WelcomePage(BackgroundWidget):
 
     Signals:
         open_requested: Carries the path of a profile to open.
-        new_requested: Create a profile from scratch.
+        edit_requested: Carries the path of a profile to edit.
+        new_requested: Connect to a cluster that has no profile yet.
         setup_requested: Set up a new cluster. Carries the path of a draft to continue from, or None.
         restore_requested: Restore from a cluster backup.
         import_requested: Create a profile from the hosts in the SSH configuration.
@@ -55,6 +56,7 @@ class WelcomePage(BackgroundWidget):
     """
 
     open_requested = Signal(object)
+    edit_requested = Signal(object)
     new_requested = Signal()
     setup_requested = Signal(object)
     restore_requested = Signal()
@@ -71,9 +73,9 @@ class WelcomePage(BackgroundWidget):
         self.cluster_list = ClusterList(jobs, monitor=monitor)
         heading = Label(_("Clusters on this workstation"), "heading")
         open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)
-        head = as_widget(
-            row(heading, FLEXIBLE_SPACE, self.cluster_list.new_window_button, open_button, margins=(16, 8, 10, 8))
-        )
+        self.edit_button = button("", icon="pencil", tip=_("Cluster settings…"), on_click=self._edit_selected)
+        buttons = (self.edit_button, self.cluster_list.new_window_button, open_button)
+        head = as_widget(row(heading, FLEXIBLE_SPACE, *buttons, margins=(16, 8, 10, 8)))
         self._card = Panel(col(head, Separator(), stretched(self.cluster_list), gap=0, margins=(1, 1, 1, 8)))
         self._card.hide()
         text = _(
@@ -100,7 +102,7 @@ class WelcomePage(BackgroundWidget):
         self.new_button = CommandLinkButton(
             "plug",
             _("Connect to a cluster"),
-            _("Enter its nodes and login. You can test the connection before anything is saved."),
+            _("Enter the address of one node. The other nodes and the services are discovered."),
             self.new_requested.emit,
         )
         self.setup_button = CommandLinkButton(
@@ -180,6 +182,10 @@ class WelcomePage(BackgroundWidget):
             profile=None,
             parent=self,
         ).open()
+
+    def _edit_selected(self) -> None:
+        if (stored := self.cluster_list.selected()) is not None:
+            self.edit_requested.emit(stored.path)
 
     def choose_file(self) -> None:
         name, _kind = QFileDialog.getOpenFileName(self, _("Open a profile"), "", _("Cluster profiles (*.toml)"))

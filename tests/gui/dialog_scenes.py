@@ -74,6 +74,7 @@ from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDi
 from nasclustergui.window.services_dialog import ServicesDialog
 from nasclustergui.window.setup_wizard.first_steps import FirstStepRequest, FirstStepsDialog
 from nasclustergui.window.shortcuts_dialog import ShortcutsDialog
+from tests.gui.connect_scenes import connect_dialogs
 from tests.gui.setup_scenes import setup_wizards
 from tests.recorded import drbd_states, pools
 from tests.recorded.docker_troubles import mostly_locked
@@ -123,6 +124,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield HostKeyDialog(unknown[:1], PROFILE, window)
     yield HostKeyDialog(unknown, PROFILE, window)
     yield HostKeyChangedDialog(changed, PROFILE, window)
+    yield from connect_dialogs(window, opener.jobs, changed)
     errors = (changed, unknown[3], Unreachable("node1"))
     yield connection_test.ConnectionTestDialog(PROFILE, partial(_report_failures, errors), opener.jobs, window)
     yield from _plan_dialogs(window)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import replace
 from unittest.mock import Mock
 
@@ -37,7 +38,8 @@ from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.widgets.parts import Label, Tree
 from nasclustergui.window import other_windows
 from nasclustergui.window.cluster_chooser import ClusterChooser
-from nasclustergui.window.profile_dialog import ProfileDialog
+from nasclustergui.window.connect.dialog import ConnectDialog
+from nasclustergui.window.controller import ClusterController
 from tests.gui.cluster.audit.test_page import SET
 from tests.gui.demo_window import DrivenWindow, demo_window
 from tests.gui.walk import visible_widgets
@@ -45,6 +47,7 @@ from tests.gui.whole_window import open_window, settle
 from tests.recorded.docker_troubles import TROUBLES
 from tests.recorded.states import having
 from tests.support import cluster_scenes, storage_scenes
+from tests.support.discoverable_cluster import PASSWORD, DiscoverableCluster
 from tests.support.fake_shell import FakeShells
 from tests.support.monitoring_states import healthy_monitoring
 
@@ -96,19 +99,19 @@ def run_plan(window: DrivenWindow) -> Plan:
     return plan
 
 
-def test_connect_to_a_cluster(live: DrivenWindow) -> None:
-    live.window.close_cluster_requested.emit()
-    assert live.opener.welcome is not None
-    settle(live.opener.jobs)
-    live.click(live.opener.welcome.new_button)
-    dialog = live.shown(ProfileDialog)
-    QTest.keyClicks(dialog.form.cluster_form.name, "staging")
-    live.click(dialog.form.nodes_form.add_button)
-    QApplication.clipboard().setText("nas1.example.org")
-    QTest.keyClick(dialog.form.nodes_form.table, Qt.Key.Key_V, Qt.KeyboardModifier.ControlModifier)
-    live.click(dialog.save_button)
-    live.wait(lambda: live.opener.workspace is not None)
-    assert [node.host for node in live.workspace.session.profile.nodes] == ["nas1.example.org"]
+def test_connect_to_a_cluster(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(ClusterController, "start", Mock())
+    with closing(DiscoverableCluster(monkeypatch)) as cluster, demo_window(qtbot, recording="") as window:
+        assert window.opener.welcome is not None
+        window.click(window.opener.welcome.new_button)
+        dialog = window.shown(ConnectDialog)
+        QTest.keyClicks(dialog.focusWidget(), cluster.address)
+        QTest.keyClicks(dialog.address_step.password, PASSWORD)
+        for text in ("Connect", "Accept key", "Accept 2 keys and open"):
+            window.click_button(text, dialog)
+        window.wait(lambda: window.opener.workspace is not None)
+        assert list(window.workspace.session.nodes) == ["nas1", "nas2", "nas3"]
+        assert window.clicks <= MAX_CLICKS
 
 
 def test_create_a_volume(live: DrivenWindow) -> None:

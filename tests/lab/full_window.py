@@ -30,6 +30,7 @@ class FullWindow:
         assert isinstance(self.qt, QApplication)
         style.install_style(self.qt)
         theme.apply_theme("light")
+        self.clicks = 0
         self.frame = MainWindow()
         self.frame.resize(1440, 900)
         self.frame.show()
@@ -103,6 +104,7 @@ class FullWindow:
         assert widget.isVisibleTo(widget.window()), f"{widget.accessibleName()} is not visible"
         assert widget.isEnabled(), f"{widget.accessibleName()} is disabled: {widget.toolTip()}"
         QTest.mouseClick(widget, Qt.MouseButton.LeftButton, Qt.KeyboardModifier.NoModifier, QPoint(8, 8))
+        self.clicks += 1
         self.qt.processEvents()
 
     def type(self, field: QLineEdit, text: str) -> None:

@@ -103,7 +103,7 @@ def answer_until(window: FullWindow, password: str, until: Callable[[], object])
     def answered() -> object:
         for question in window.open_dialogs():
             if isinstance(question, CredentialDialog):
-                question.share_check.setChecked(False)
+                question.form.share_check.setChecked(False)
                 window.type(question.field, password)
                 window.click(question.ok_button)
         return until()

@@ -24,11 +24,13 @@ from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.ui.widgets.parts import CopyableLine
+from nasclustergui.window.connect.dialog import ConnectDialog, ConnectStep
 from nasclustergui.window.connection_test import connection_tester
 from nasclustergui.window.credential_prompts import CredentialDialog, CredentialPrompter
 from nasclustergui.window.host_key_dialog import HostKeyPrompter
 from nasclustergui.window.profile_dialog import ProfileDialog
 from tests.lab.cluster import Lab
+from tests.lab.full_window import FullWindow
 from tests.lab.netns import on_hub
 
 pytestmark = pytest.mark.lab
@@ -282,6 +284,73 @@ def test_profile_is_imported_tested_and_saved(
     with person.qtbot.waitSignal(dialog.saved) as saved:
         person.qtbot.mouseClick(dialog.save_button, Qt.MouseButton.LeftButton)
     assert saved.args[1] == replace(named, nodes=(*named.nodes, NodeProfile("spare", UNUSED_ADDRESS)))
+
+
+@pytest.fixture
+def start_page(cluster: Lab) -> Iterator[FullWindow]:
+    with on_hub(cluster.name):
+        window = FullWindow()
+        yield window
+        window.close()
+
+
+def click_when_offered(window: FullWindow, dialog: ConnectDialog, text: str) -> None:
+    window.wait(lambda: dialog.next_button.text() == text and dialog.next_button.isEnabled(), text, 120)
+    assert window.open_dialogs() == [dialog]
+    window.click(dialog.next_button)
+
+
+def test_cluster_is_connected_from_one_address_in_four_clicks(
+    start_page: FullWindow, cluster: Lab, output: Path
+) -> None:
+    window = start_page
+    window.click(window.opener.welcome.new_button)
+    dialog = window.dialog(ConnectDialog)
+    window.type(dialog.address_step.address, f" ssh://admin@{cluster.address(2)}:22 ")
+    window.type(dialog.address_step.password, "lab-admin")
+    click_when_offered(window, dialog, "Connect")
+    click_when_offered(window, dialog, "Accept key")
+    window.wait(lambda: dialog.step is ConnectStep.RESULT, "the result", 120)
+    expected = {cluster.address(n): cluster.exec(n, "ssh-keygen", "-lf", f"{HOST_KEY}.pub").stdout for n in (1, 3)}
+    shown = {key.host: key.fingerprint for key in dialog.key_list.selected_keys()}
+    assert shown == {host: line.split()[1] for host, line in expected.items()}
+    assert "etcd requires a client certificate" in window.describe()
+    window.shot(output, "lab-connect-found", dialog)
+    dialog.scroll_area.ensureWidgetVisible(dialog.key_list.rows[-1])
+    click_when_offered(window, dialog, "Accept 2 keys and open")
+    window.wait(lambda: window.opener.workspace is not None, "the cluster", 120)
+    window.wait_online()
+    assert window.clicks == 4
+    assert window.open_dialogs() == []
+    assert sorted(window.opener.workspace.session.nodes) == ["node1", "node2", "node3"]
+    assert "certificate" in window.wait_alert("etcd")
+    window.shot(output, "lab-connect-opened")
+
+
+def test_cluster_is_connected_while_a_node_is_down(start_page: FullWindow, cluster: Lab, output: Path) -> None:
+    window = start_page
+    window.click(window.opener.welcome.new_button)
+    dialog = window.dialog(ConnectDialog)
+    window.type(dialog.address_step.key.edit, str(cluster.ssh_key))
+    cluster.unplug(3)
+    try:
+        window.type(dialog.address_step.address, cluster.address(3))
+        click_when_offered(window, dialog, "Connect")
+        window.wait(dialog.address_step.error_banner.isVisible, "the error")
+        assert cluster.address(3) in dialog.address_step.error_banner.title()
+        window.type(dialog.address_step.address, cluster.address(1))
+        click_when_offered(window, dialog, "Connect")
+        click_when_offered(window, dialog, "Accept key")
+        window.wait(lambda: dialog.step is ConnectStep.RESULT, "the result", 120)
+        assert "The node is added anyway" in window.describe()
+        window.shot(output, "lab-connect-node-down", dialog)
+        dialog.scroll_area.ensureWidgetVisible(dialog.key_list.rows[-1])
+        click_when_offered(window, dialog, "Accept key and open")
+        window.wait(lambda: window.opener.workspace is not None, "the cluster", 120)
+    finally:
+        cluster.plug(3)
+    hosts = sorted(node.host for node in window.opener.workspace.session.profile.nodes)
+    assert hosts == [cluster.address(n) for n in (1, 2, 3)]
 
 
 def test_closing_the_window_releases_waiting_threads(person: SimulatedUser, cluster: Lab, hosts: Path) -> None:

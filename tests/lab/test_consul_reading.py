@@ -137,6 +137,7 @@ def test_servers_are_discovered_from_a_client(cluster: Lab, monkeypatch: pytest.
     assert status == 0, found
     profile = parse_profile(found["profile"], "discovered")
     assert (len(profile.nodes), sorted(profile.consul.nodes)) == (4, ["node1", "node2", "node3"])
+    assert any("Consul uses ACLs" in note for note in found["notes"])
 
 
 @pytest.mark.long

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.dialogs.errors import ErrorDialog
+from nasclustergui.window.connect.dialog import ConnectDialog
 from nasclustergui.window.profile_dialog import ProfileDialog
 from tests.lab.cluster import Lab
 from tests.lab.full_window import FullWindow
@@ -235,6 +236,7 @@ def test_profile_dialog_rejects_invalid_hosts(cluster: Lab, output: Path) -> Non
     with opened(cluster) as window:
         window.wait(lambda: window.opener.welcome is not None, "the welcome page")
         window.opener.new_cluster()
+        window.click(window.dialog(ConnectDialog).settings_button)
         dialog = window.dialog(ProfileDialog)
         window.type(dialog.form.cluster_form.name, "typed")
         window.click(dialog.form.nodes_form.add_button)

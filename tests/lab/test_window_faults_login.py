@@ -58,7 +58,7 @@ def test_wrong_password_is_not_retried_automatically(cluster: Lab, tmp_path: Pat
     with open_window(cluster, write_profile(cluster, tmp_path, user="admin")) as window:
         question = window.dialog(CredentialDialog)
         assert "Password for admin on 10.77.0.1" in visible_texts(question)
-        question.share_check.setChecked(True)
+        question.form.share_check.setChecked(True)
         window.type(question.field, "not-this")
         window.click(question.ok_button)
         window.wait(lambda: len(refused_nodes(window)) == 3, "all nodes refused")
@@ -91,7 +91,7 @@ def answer_all(window: FullWindow, password: str) -> None:
     def answered() -> bool:
         for dialog in window.open_dialogs():
             assert isinstance(dialog, CredentialDialog)
-            dialog.share_check.setChecked(True)
+            dialog.form.share_check.setChecked(True)
             window.type(dialog.field, password)
             window.click(dialog.ok_button)
         return window.controller.state.state_of(GLUSTER) is not None

@@ -55,6 +55,7 @@ class FakeSshd:
         self.max_sessions = 10
         self.refuse_forwarding = False
         self.mute = False
+        self.address = ("127.0.0.1", 0)
         self.more_host_keys: list[paramiko.PKey] = []
         self.__dict__.update(options)
         self.ran: list[tuple[str, ...]] = []
@@ -66,7 +67,7 @@ class FakeSshd:
         self.transports: list[paramiko.Transport] = []
         self.processes: dict[int, threading.Event] = {}
         self.sockets: list[socket.socket] = []
-        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.listener = socket.create_server(self.address)
         self.port = self.listener.getsockname()[1]
         threading.Thread(target=self._accept, args=(self.listener,), daemon=True).start()
 
@@ -100,7 +101,7 @@ class FakeSshd:
 
     def listen_again(self) -> None:
         """Accept connections again on the same port."""
-        self.listener = socket.create_server(("127.0.0.1", self.port))
+        self.listener = socket.create_server((self.address[0], self.port))
         threading.Thread(target=self._accept, args=(self.listener,), daemon=True).start()
 
     def stop(self) -> None:
@@ -113,11 +114,11 @@ class FakeSshd:
 
     def known_hosts(self) -> str:
         """Return the server's line for a known_hosts file."""
-        return f"[127.0.0.1]:{self.port} {self.host_key.get_name()} {self.host_key.get_base64()}\n"
+        return f"[{self.address[0]}]:{self.port} {self.host_key.get_name()} {self.host_key.get_base64()}\n"
 
     def node(self, name: str = "nas-1", **options: object) -> NodeProfile:
         """Return a node profile for this server."""
-        return NodeProfile(name, "127.0.0.1", user="root", port=self.port, **options)  # type: ignore[arg-type]
+        return NodeProfile(name, self.address[0], user="root", port=self.port, **options)  # type: ignore[arg-type]
 
 
 class _ServerInterface(paramiko.ServerInterface):

@@ -32,6 +32,8 @@ SOURCES = {
     "changes-live": "lab-changes-live-1280",
     "clients": "lab-clients",
     "clients-stop": "lab-clients-stop",
+    "cluster-settings": "dialog-profile-light",
+    "connect": "dialog-connect-found",
     "consul": "consul-services",
     "consul-keys": "consul-keys",
     "consul-recovery": "consul-recovery",
@@ -99,7 +101,6 @@ SOURCES = {
     "split-brain-plan": "split-brain-plan",
     "terminal-brick": "lab-terminal-brick",
     "terminal-htop": "lab-terminal-htop",
-    "test-connection": "dialog-test-light",
     "two-admins": "lab-oplock-plan",
 }
 

@@ -25,12 +25,16 @@ class DiscoveryResult:
         profile: The profile extended with everything that was found.
         additions: One line for each addition.
         notes: What the user still needs to do or know.
+        service_notes: The notes that are not about a machine which could not be scanned.
+        subsystems_with_notes: The IDs of the subsystems that have a note on their settings.
     """
 
     machines: tuple[DiscoveredMachine, ...]
     profile: Profile
     additions: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
+    service_notes: tuple[str, ...] = ()
+    subsystems_with_notes: tuple[str, ...] = ()
 
     def services(self) -> list[tuple[ClusterService, list[str]]]:
         """Return the running services, each with its nodes."""
@@ -54,7 +58,8 @@ def build_discovery_result(profile: Profile, machines: Sequence[DiscoveredMachin
     additions = []
     if new:
         additions.append(_("Nodes: {nodes}").format(nodes=", ".join(_node_label(machine.node) for machine in new)))
-    notes = [note for machine in named for note in _machine_notes(machine)]
+    notes: list[str] = []
+    subsystems_with_notes = []
     scans = {machine.node.name: machine.daemon_scan for machine in named if machine.error is None}
     for subsystem, module in discovery_modules():
         if hasattr(module, "extend_profile"):
@@ -67,10 +72,21 @@ def build_discovery_result(profile: Profile, machines: Sequence[DiscoveredMachin
             extended = extension.profile
             additions += extension.additions
             notes += extension.notes
+            if extension.notes:
+                subsystems_with_notes.append(subsystem.id)
     if unsupported := [gap.service.name for gap in unsupported_services(DaemonInventory(extended, scans))]:
         note = _("The application cannot check {services}. The overall status reports this until you dismiss it.")
         notes.append(note.format(services=summarize_names(unsupported, 10)))
-    return DiscoveryResult(tuple(named), extended, tuple(additions), tuple(notes))
+    machine_notes = [note for machine in named for note in _machine_notes(machine)]
+    detection_errors = [text for machine in named for text in machine.detection_errors.values()]
+    return DiscoveryResult(
+        machines=tuple(named),
+        profile=extended,
+        additions=tuple(additions),
+        notes=(*machine_notes, *notes),
+        service_notes=(*detection_errors, *notes),
+        subsystems_with_notes=tuple(subsystems_with_notes),
+    )
 
 
 def unknown_host_keys(machines: Iterable[DiscoveredMachine]) -> list[tuple[NodeProfile, HostKeyUnknown]]:
@@ -83,7 +99,7 @@ def accept_host_key(profile: Profile, node: NodeProfile, error: HostKeyUnknown) 
     """Store a host key that the user has verified. The machine does not have to be in the profile."""
     nodes = SshNodes(replace(profile, nodes=(replace(node, name=error.node),)))
     try:
-        nodes.accept_host_key(error)
+        nodes.store_host_key(error)
     finally:
         nodes.close()
 

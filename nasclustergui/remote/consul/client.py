@@ -59,7 +59,7 @@ class ConsulClient:
 
     def token(self, job: Job | None) -> Secret:
         """Return the ACL token, which is empty if none is needed or given. May prompt."""
-        return self.token_source.get(partial(self._has_acls, job))
+        return self.token_source.get(partial(self.has_acls, job))
 
     def get(self, path: str, job: Job | None, query: QueryParameters | None = None) -> Any:
         """Return the parsed response to a GET request."""
@@ -147,7 +147,8 @@ class ConsulClient:
         except NoLeader:
             return ""
 
-    def _has_acls(self, job: Job | None) -> bool:
+    def has_acls(self, job: Job | None) -> bool:
+        """Return whether ACLs are enabled. Needs no token."""
         request = ConsulRequest("GET", "/v1/acl/token/self?stale", DEFAULT_TIMEOUT)
         statuses = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.INTERNAL_SERVER_ERROR)
         return self._send(request, job, allowed_statuses=statuses).status != HTTPStatus.UNAUTHORIZED

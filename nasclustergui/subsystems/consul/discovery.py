@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -59,12 +60,16 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     if (configured := next((settings for settings in found if settings is not None), None)) is None:
         return ServiceDetection()
     settings = {"datacenter": "dc1"} | configured
+    client = anonymous_client(node, connection_profile(settings))
     try:
         with translate_parse_errors():
-            peers = anonymous_client(node, connection_profile(settings)).get("/v1/status/peers", job)
+            peers = client.get("/v1/status/peers", job)
             neighbours = tuple(DetectedPeer((host_of(peer),)) for peer in peers or ())
     except (StoreError, UnexpectedOutput) as error:
         return ServiceDetection(settings=settings | {"error": error.message_with_hint})
+    with suppress(StoreError):  # The peers are of use even if this cannot be answered.
+        if client.has_acls(job):
+            settings["acl"] = "true"
     return ServiceDetection(neighbours, settings)
 
 
@@ -83,6 +88,10 @@ def extend_profile(inventory: DaemonInventory, detections: Mapping[str, ServiceD
     chosen = [node for node in members if _is_server(agents[node])] or members
     new = [node for node in chosen if node not in known]
     notes = [agents[node].settings["error"] for node in new if "error" in agents[node].settings]
+    if not known and any("acl" in agents[node].settings for node in new):
+        notes.append(
+            _("Consul uses ACLs. Enter a token when the application asks for it, or later on the Consul page.")
+        )
     if others := [node for node in agents if node not in (*members, *known)]:
         note = _("These Consul agents belong to another datacenter, and are not added: {nodes}.")
         notes.append(note.format(nodes=", ".join(others)))

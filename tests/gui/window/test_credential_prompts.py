@@ -72,7 +72,7 @@ def test_answer_reaches_the_waiting_thread(qtbot: QtBot, asker: CredentialPrompt
     assert not dialog.ok_button.isEnabled()
     assert dialog.field.echoMode() == QLineEdit.EchoMode.Password
     qtbot.keyClicks(dialog.field, "geheim")
-    dialog.remember_check.click()
+    dialog.form.remember_check.click()
     qtbot.keyClick(dialog.field, Qt.Key.Key_Return)
     wait_for_workers(qtbot, worker)
     assert worker.answer == PromptAnswer(Secret("geheim"), remember=True)
@@ -122,8 +122,8 @@ def test_shared_answer_is_reused_until_a_node_rejects_it(qtbot: QtBot, asker: Cr
     other = LoginPrompt(LOGIN.kind, "Password for admin on 10.0.0.2", "admin@10.0.0.2")
     first = Worker(lambda: prompts(LOGIN))
     dialog = wait_for_dialog(qtbot, asker)
-    assert dialog.share_check.isVisible()
-    dialog.share_check.click()
+    assert dialog.form.share_check.isVisible()
+    dialog.form.share_check.click()
     qtbot.keyClicks(dialog.field, "same")
     dialog.ok_button.click()
     second = Worker(lambda: prompts(other))
@@ -178,8 +178,8 @@ def test_remember_option_is_disabled_without_a_keyring(qtbot: QtBot, asker: Cred
     credentials = StoreOrPromptCredentials(SecretStore(lambda: None), asker.for_cluster(PROFILE))
     worker = Worker(lambda: credentials.password("admin", "10.0.0.1"))
     dialog = wait_for_dialog(qtbot, asker)
-    assert not dialog.remember_check.isEnabled()
-    assert "no keyring" in dialog.remember_check.toolTip()
+    assert not dialog.form.remember_check.isEnabled()
+    assert "no keyring" in dialog.form.remember_check.toolTip()
     qtbot.keyClicks(dialog.field, "x")
     dialog.ok_button.click()
     wait_for_workers(qtbot, worker)
@@ -189,9 +189,9 @@ def test_remember_option_is_disabled_without_a_keyring(qtbot: QtBot, asker: Cred
 def test_input_can_be_revealed(qtbot: QtBot) -> None:
     dialog = CredentialDialog(LOGIN, PROFILE)
     qtbot.addWidget(dialog)
-    dialog.reveal_button.click()
+    dialog.form.reveal_button.click()
     assert dialog.field.echoMode() == QLineEdit.EchoMode.Normal
-    dialog.reveal_button.click()
+    dialog.form.reveal_button.click()
     assert dialog.field.echoMode() == QLineEdit.EchoMode.Password
 
 

@@ -23,6 +23,8 @@ from nasclustergui.window.credential_prompts import CredentialDialog
 from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDialog
 from nasclustergui.window.profile_dialog import ProfileDialog
 from nasclustergui.window.settings_dialog import SettingsDialog
+from tests.gui.connect_scenes import connect_dialogs
+from tests.gui.window.test_host_key_dialog import changed_key
 
 SCREEN_SIZE = (1280, 800)
 NODES = tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in range(1, 8))
@@ -124,10 +126,18 @@ def test_changed_host_key_dialog_fits(qtbot: QtBot, output: Path) -> None:
 def test_profile_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path) -> None:
     window = QWidget()
     dialog = ProfileDialog(jobs, _no_op_tester, Path("fra-storage.toml"), PROFILE, window)
-    assert_fits(qtbot, dialog, output, "profile")
+    for section in ("ssh", "ceph", "etcd", "consul", "prometheus", "cluster"):
+        dialog.form.section_list.select(section)
+        assert_fits(qtbot, dialog, output, f"profile-{section}")
     dialog.form.cluster_form.name.setText("other")
     dialog.reject()
     assert_fits(qtbot, dialog, output, "profile-discard")
+
+
+def test_connect_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path, tmp_path: Path) -> None:
+    window = QWidget()
+    for dialog in connect_dialogs(window, jobs, changed_key(tmp_path)):
+        assert_fits(qtbot, dialog, output, f"connect-{dialog.objectName()}")
 
 
 def _no_op_tester(_profile: Profile, _job: Job, _tell: ResultCallback) -> None:

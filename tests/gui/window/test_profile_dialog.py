@@ -272,6 +272,26 @@ def test_banner_colours_have_enough_contrast_with_white() -> None:
     assert all(tokens.contrast_ratio("#FFFFFF", colour) >= 4.5 for colour in STRIPE_COLOURS)
 
 
+def test_setting_without_a_field_is_preserved(qtbot: QtBot) -> None:
+    form = ProfileForm()
+    qtbot.addWidget(form)
+    form.set_profile(replace(FULL_PROFILE, round_trips=True))
+    assert form.profile().round_trips
+
+
+def test_section_list_shows_one_section_and_counts_invalid_values(qtbot: QtBot, dialog: ProfileDialog) -> None:
+    form = dialog.form
+    form.set_profile(replace(FULL_PROFILE, etcd=EtcdProfile(("not an endpoint",))))
+    assert not etcd_form(form).isVisible()
+    model = form.section_list.model()
+    names = [model.index(n, 0).data(Qt.ItemDataRole.AccessibleTextRole) for n in range(model.rowCount())]
+    assert [name for name in names if "problem" in name] == ["etcd, 1 problem, critical"]
+    position = form.section_list.visualRect(model.index(names.index("etcd, 1 problem, critical"), 0)).center()
+    qtbot.mouseClick(form.section_list.viewport(), Qt.MouseButton.LeftButton, pos=position)
+    assert etcd_form(form).isVisible()
+    assert not form.nodes_form.isVisible()
+
+
 def test_custom_colour_is_preserved(qtbot: QtBot) -> None:
     form = ProfileForm()
     qtbot.addWidget(form)
@@ -293,7 +313,7 @@ def test_screenshots(qtbot: QtBot, jobs: JobRunner, window: QWidget, output: Pat
     theme.apply_theme(name, scale)
     size = "" if scale == 1.0 else f"-{scale:.0%}".rstrip("%")
     dialog = open_editor(jobs, window, Path("fra-storage.toml"), FULL_PROFILE)
-    dialog.resize(round(1040 * scale), round(800 * scale))
+    dialog.resize(round(1160 * scale), round(680 * scale))
     QApplication.processEvents()
     assert dialog.grab().save(str(output / f"dialog-profile-{name}{size}.png"))
     type_into(qtbot, dialog, 2, "host", "10.0.0.3; reboot")

@@ -72,6 +72,15 @@ def test_enter_opens_a_stored_cluster(qtbot: QtBot, welcome: WelcomePage, stored
     assert opened.args == [stored[1]]
 
 
+def test_settings_of_the_selected_cluster_can_be_opened(
+    qtbot: QtBot, welcome: WelcomePage, stored: tuple[Path, ...]
+) -> None:
+    reload(qtbot, welcome)
+    with qtbot.waitSignal(welcome.edit_requested) as requested:
+        qtbot.mouseClick(welcome.edit_button, Qt.MouseButton.LeftButton)
+    assert requested.args == [stored[0]]
+
+
 def test_invalid_profile_shows_its_error_and_does_not_open(
     qtbot: QtBot, welcome: WelcomePage, stored: tuple[Path, ...]
 ) -> None:

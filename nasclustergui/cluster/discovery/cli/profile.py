@@ -12,6 +12,7 @@ from typing import Any
 
 from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, discover_machines, unused_node_name
 from nasclustergui.cluster.discovery.findings import scan_data
+from nasclustergui.cluster.discovery.new_profile import named_after_hostname
 from nasclustergui.cluster.discovery.survey import (
     DiscoveryResult,
     accept_host_key,
@@ -46,7 +47,7 @@ def discover(options: Namespace) -> Exit:
                 machine.error.hint = _trust_hint([machine.error])
             raise machine.error
     if stored is None:
-        profile, machines = _named_after_hostname(profile, machines, options.name)
+        profile, machines = named_after_hostname(profile, machines, options.name)
     result = build_discovery_result(profile, machines)
     if unknown := [error for _node, error in unknown_host_keys(result.machines)]:
         result = replace(result, notes=(*result.notes, _trust_hint(unknown)))
@@ -108,16 +109,6 @@ def _crawl_with_host_keys(profile: Profile, fingerprints: Sequence[str]) -> tupl
             return machines
         for node, error in accepted:
             accept_host_key(profile, node, error)
-
-
-def _named_after_hostname(
-    profile: Profile, machines: Sequence[DiscoveredMachine], name: str
-) -> tuple[Profile, tuple[DiscoveredMachine, ...]]:
-    """Name a new profile's first node after its host name, and the cluster after that node unless a name was given."""
-    first, *others = machines
-    node = replace(first.node, name=unused_node_name(first.hostname, ()))
-    named = replace(profile, name=name or f"{node.name}-cluster", nodes=(node,))
-    return named, (replace(first, node=node), *others)
 
 
 def _trust_hint(errors: Sequence[HostKeyUnknown]) -> str:

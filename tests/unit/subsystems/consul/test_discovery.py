@@ -68,6 +68,14 @@ def test_only_the_servers_of_one_datacenter_are_offered() -> None:
     assert extend_profile(inventory, client).profile.consul.nodes == ("node1",)
 
 
+def test_need_for_a_token_is_noted() -> None:
+    inventory = DaemonInventory(replace(PROFILE, consul=ConsulProfile()), {})
+    settings = {"datacenter": "dc1", "server": "true"}
+    assert extend_profile(inventory, {"node1": ServiceDetection(settings=settings)}).notes == ()
+    (note,) = extend_profile(inventory, {"node1": ServiceDetection(settings=settings | {"acl": "true"})}).notes
+    assert "Enter a token" in note
+
+
 def test_nodes_are_matched_by_address_before_name() -> None:
     hosts = {"node2": "10.77.0.11", "alias": "nas.example", "NODE3": "third.example", "gone": "10.9.9.9"}
     profile = Profile("test", tuple(NodeProfile(*entry) for entry in hosts.items()), consul=ConsulProfile(tuple(hosts)))
