@@ -40,7 +40,7 @@ ENGLISH_QUERIES = {
 GERMAN_QUERIES = {
     "smb": ("Windows-Freigabe", "Netzlaufwerk"),
     "domain": ("Domäne",),
-    "backup": ("Datensicherung",),
+    "backup": ("Sicherungskopie",),
     "s3": ("Objektspeicher",),
     "balancer": ("Lastverteilung",),
     "prometheus": ("Überwachung",),
