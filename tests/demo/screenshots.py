@@ -1,35 +1,44 @@
-"""Take screenshots of every page of the demo recording: `python -m tests.demo.screenshots`.
-
-With --docs it updates the manual's pictures of recordings, the reboot check, failure simulation, monitoring and alerts.
-"""
+"""Take screenshots of every page of the demo recording, or with --docs the manual's pictures in `scenes.py`."""
 
 from __future__ import annotations
 
+import argparse
+import os
 import signal
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from PySide6.QtCore import QEventLoop, QTimer
-from PySide6.QtWidgets import QApplication, QWidget
+from PySide6.QtTest import QTest
+from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QTabBar, QWidget
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO_RECORDING_NAME
+from nasclustergui.ui.pages.view_switcher import ViewSwitcher
+from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
+from nasclustergui.ui.widgets.parts import Tree
 from nasclustergui.window.cluster_opener import ClusterOpener
-from nasclustergui.window.compare_dialog import CompareDialog
 from nasclustergui.window.main_window import MainWindow
-from tests.tools.shrink_pictures import shrink
+from tests.demo.scenes import SCENES, DemoScene, Moment
+from tests.gui.walk import visible_widgets
+from tests.tools.shrink_pictures import IMAGES, shrink
 
-ROOT = Path(__file__).resolve().parents[2]
-FOLDER = ROOT / "tests" / "output" / "demo-screenshots"
-IMAGES = ROOT / "docs" / "images"
-SIZE = (1440, 900)
+FOLDER = Path(__file__).resolve().parents[1] / "output" / "demo-screenshots"
+SIZE = (1366, 768)
 SETTLE_MS = 900  # time for a page to load its data
-LOAD_TIMEOUT = 30.0  # seconds
+LOAD_TIMEOUT = 60.0  # seconds
+FAULT_DELAY = 20  # seconds after a fault at which every page shows it
+
+
+class SceneError(Exception):
+    """The window does not show what a scene asks for."""
 
 
 def pause(milliseconds: int) -> None:
@@ -38,102 +47,175 @@ def pause(milliseconds: int) -> None:
     loop.exec()
 
 
-def wait(until: Callable[[], object]) -> bool:
+def wait(until: Callable[[], object], subject: str) -> None:
+    """Process events until the condition holds. Raises SceneError after LOAD_TIMEOUT."""
     end = time.monotonic() + LOAD_TIMEOUT
     while not until():
         if time.monotonic() > end:
-            return False
+            raise SceneError(f"timed out waiting for {subject}")
         pause(50)
-    return True
 
 
-def main(words: list[str]) -> int:
+@contextmanager
+def opened_demo() -> Iterator[ClusterOpener]:
+    window = MainWindow()
+    window.resize(*SIZE)
+    window.show()
+    opener = ClusterOpener(window, LaunchOptions(recording=DEMO_RECORDING_NAME, smoke=True), Settings())
+    try:
+        opener.start()
+        wait(
+            lambda: opener.workspace is not None and not opener.workspace.controller.state.never_read_subsystems,
+            "the demo",
+        )
+        yield opener
+    finally:
+        opener.close()
+        window.hide()
+
+
+def open_dialogs() -> list[QDialog]:
+    return [each for each in QApplication.topLevelWidgets() if isinstance(each, QDialog) and each.isVisible()]
+
+
+def front_window(opener: ClusterOpener) -> QWidget:
+    return QApplication.activeModalWidget() or next(iter(open_dialogs()), opener.main_window)
+
+
+def settle(opener: ClusterOpener) -> None:
+    player = opener.player
+    assert player is not None
+    pause(SETTLE_MS // 3)
+    wait(lambda: player.is_settled and not opener.jobs._tasks, "the page's data")
+    pause(SETTLE_MS)
+
+
+def seek(opener: ClusterOpener, moment: Moment) -> None:
+    player = opener.player
+    assert player is not None
+    if moment is Moment.END:
+        player.seek(time.time())
+    else:
+        wait(lambda: player.bar.slider.events, "the recording's events")
+        critical = next(event for event in player.bar.slider.events if event.severity is Severity.CRITICAL)
+        player.seek(critical.at + FAULT_DELAY)
+    settle(opener)
+
+
+def run_action(opener: ClusterOpener, action: str) -> None:
+    assert opener.workspace is not None
+    if command := opener.search._commands.get(action):
+        command.run()
+    elif not opener.workspace.run_action(action):
+        raise SceneError(f"there is no action {action}")
+
+
+def choose(window: QWidget, text: str) -> None:
+    """Choose the tab, view, button or top-level row with this text."""
+    for bar in visible_widgets(window, QTabBar):
+        titles = [bar.tabText(index) for index in range(bar.count())]
+        if text in titles:
+            bar.setCurrentIndex(titles.index(text))
+            return
+    for switcher in visible_widgets(window, ViewSwitcher):
+        if switcher.selector.findText(text) >= 0:
+            switcher.selector.setCurrentText(text)
+            return
+    for button in visible_widgets(window, QAbstractButton):
+        if button.isEnabled() and text in (button.text(), button.accessibleName()):
+            button.click()
+            return
+    for tree in visible_widgets(window, Tree):
+        for row in range(tree.model().rowCount()):
+            index = tree.model().index(row, 0)
+            if index.data() == text:
+                tree.select_key(tree.tree_model.key(index))
+                return
+    raise SceneError(f"nothing on the screen is called “{text}”")
+
+
+def show_demo_scene(opener: ClusterOpener, scene: DemoScene) -> None:
+    assert opener.player is not None
+    opener.player.bar.setVisible(scene.shows_playback_bar)
+    run_action(opener, scene.action)
+    settle(opener)
+    for choice in scene.choices:
+        if isinstance(choice, Moment):
+            seek(opener, choice)
+        else:
+            choose(front_window(opener), choice)
+            settle(opener)
+    if scene.typed:
+        QTest.keyClicks(front_window(opener).focusWidget(), scene.typed)
+        settle(opener)
+
+
+def update_picture(opener: ClusterOpener, name: str) -> None:
+    scene = SCENES[name]
+    if isinstance(scene, DemoScene):
+        show_demo_scene(opener, scene)
+    else:
+        scene.build(opener.main_window).open()
+        settle(opener)
+    path = IMAGES / f"{name}.png"
+    front_window(opener).grab().save(str(path))
+    shrink(path)
+
+
+def close_dialogs_and_details(opener: ClusterOpener) -> None:
+    for dialog in open_dialogs():
+        dialog.reject()
+        dialog.hide()
+    for palette in list(visible_widgets(opener.main_window, SearchPalette)):
+        palette.dismiss()
+    for page in opener.main_window.pages.values():
+        if hasattr(page, "page_layout") and page.page_layout.detail is not None:
+            page.page_layout.close_detail()
+
+
+def update_pictures(names: Sequence[str]) -> int:
+    """Update the manual's pictures, and return the exit status. A scene that fails keeps its old picture."""
+    status = 0
+    for moment in dict.fromkeys(SCENES[name].moment for name in names):
+        with opened_demo() as opener:
+            seek(opener, moment)
+            for name in (name for name in names if SCENES[name].moment is moment):
+                try:
+                    update_picture(opener, name)
+                except SceneError as error:
+                    print(f"{name}.png was not updated: {error}", file=sys.stderr, flush=True)
+                    status = 1
+                else:
+                    print(IMAGES / f"{name}.png", flush=True)
+                close_dialogs_and_details(opener)
+    return status
+
+
+def capture_all_pages() -> None:
+    FOLDER.mkdir(parents=True, exist_ok=True)
+    with opened_demo() as opener:
+        for number, name in enumerate(opener.main_window.pages, 1):
+            opener.main_window.show_page(name)
+            pause(SETTLE_MS)
+            picture = FOLDER / f"{number}-{name}.png"
+            opener.main_window.grab().save(str(picture))
+            print(picture, flush=True)
+
+
+def main(arguments: list[str]) -> int:
+    parser = argparse.ArgumentParser(prog="python -m tests.demo.screenshots", description=__doc__)
+    parser.add_argument("--docs", nargs="*", choices=SCENES, metavar="NAME", help="update these pictures, or all")
+    names = parser.parse_args(arguments).docs
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # otherwise Ctrl-C does not interrupt Qt's event loop
     app = QApplication([])
     style.install_style(app)
     theme.apply_theme("light")
-    frame = MainWindow()
-    frame.resize(*SIZE)
-    frame.show()
-    opener = ClusterOpener(frame, LaunchOptions(recording=DEMO_RECORDING_NAME, smoke=True), Settings())
-    opener.start()
-    if not wait(lambda: opener.workspace is not None and opener.workspace.controller.state.read_at):
-        print("The demo recording cannot be read.", file=sys.stderr)
-        return 1
-    wait(lambda: opener.workspace is not None and not opener.workspace.controller.state.never_read_subsystems)
-    (_capture_for_docs if "--docs" in words else _capture_all_pages)(frame, opener)
-    opener.close()
+    with TemporaryDirectory() as home:  # keeps the user's own settings, such as column widths, out of the pictures
+        os.environ.update(dict.fromkeys(("XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_STATE_HOME"), home))
+        if names is not None:
+            return update_pictures(names or list(SCENES))
+        capture_all_pages()
     return 0
-
-
-def _capture_all_pages(frame: MainWindow, _opener: ClusterOpener) -> None:
-    FOLDER.mkdir(parents=True, exist_ok=True)
-    for number, name in enumerate(frame.pages, 1):
-        frame.show_page(name)
-        pause(SETTLE_MS)
-        picture = FOLDER / f"{number}-{name}.png"
-        frame.grab().save(str(picture))
-        print(picture, flush=True)
-
-
-def _capture_for_docs(frame: MainWindow, opener: ClusterOpener) -> None:
-    """Capture a moment with a critical alert, and its comparison with the end of the recording."""
-    player = opener.player
-    assert player is not None
-    wait(lambda: player.bar.slider.events)
-    critical = next(event for event in player.bar.slider.events if event.severity is Severity.CRITICAL)
-    frame.show_page("nodes")
-    player.seek(critical.at + 20)
-    pause(3 * SETTLE_MS)
-    _save_for_docs(frame, "recording")
-    player.compare()
-    pause(3 * SETTLE_MS)
-    dialog = next(widget for widget in QApplication.topLevelWidgets() if isinstance(widget, CompareDialog))
-    _save_for_docs(dialog, "recording-compare")
-    dialog.close()
-    assert opener.workspace is not None
-    opener.workspace.nodes_page.select_node("nas1")
-    opener.workspace.nodes_page.detail.reboot_check_bar.reasons_button.click()
-    pause(SETTLE_MS)
-    _save_for_docs(frame, "reboot")
-    _capture_simulation(frame, opener)
-
-
-def _capture_simulation(frame: MainWindow, opener: ClusterOpener) -> None:
-    """Capture the simulated failure of a node."""
-    assert opener.workspace is not None
-    overview = opener.workspace.overview
-    frame.show_page("overview")
-    overview.simulate_button.setChecked(True)
-    overview.simulation_card.select(["nas4"])
-    wait(lambda: overview.tolerance_line.isVisible())
-    pause(SETTLE_MS)
-    _save_for_docs(frame, "what-if")
-    overview.simulate_button.setChecked(False)
-    _capture_charts(frame, opener)
-
-
-def _capture_charts(frame: MainWindow, opener: ClusterOpener) -> None:
-    """Capture the charts of the whole recording."""
-    assert opener.player is not None
-    opener.player.seek(time.time())  # jump to the end
-    frame.show_page("monitoring")
-    pause(6 * SETTLE_MS)
-    _save_for_docs(frame, "monitoring")
-    _capture_rules(frame, opener)
-
-
-def _capture_rules(frame: MainWindow, opener: ClusterOpener) -> None:
-    assert opener.workspace is not None
-    assert opener.workspace.run_action("monitoring.tab:rules")
-    pause(SETTLE_MS)
-    _save_for_docs(frame, "alerts")
-
-
-def _save_for_docs(widget: QWidget, name: str) -> None:
-    path = IMAGES / f"{name}.png"
-    widget.grab().save(str(path))
-    shrink(path)
 
 
 if __name__ == "__main__":

@@ -29,16 +29,8 @@ DOCUMENTED_STATIONS = (  # the stations shown in the documentation
     "overview",
     "create-volume",
     "plan",
-    "nodes",
-    "rebalance",
-    "brick-down",
-    "storage-degraded",
-    "healing",
     "probe-failed",
-    "probes",
-    "overview-dark",
     "storage",
-    "delete",
 )
 
 
