@@ -146,3 +146,15 @@ def test_wheel_has_the_manual(tmp_path: Path) -> None:
 
 def test_pages_in_subfolders_are_checked() -> None:
     assert {DOCS / manual / "storage/volumes.md" for manual in MANUALS} <= set(PAGES)
+
+
+@pytest.mark.parametrize("page", [page for page in PAGES if page.parent.name != "reference"], ids=page_id)
+def test_task_page_has_a_picture_before_its_second_section(page: Path) -> None:
+    introduction_and_first_section = CODE.sub("`", page.read_text("utf-8")).split("\n## ")[:2]
+    assert any("![" in part for part in introduction_and_first_section)
+
+
+def test_every_picture_is_shown() -> None:
+    """The wheel includes all pictures, so an unused one only makes it larger."""
+    text = "".join(page.read_text("utf-8") for page in (*DOCS.rglob("*.md"), DOCS.parent / "README.md"))
+    assert not [picture.name for picture in (DOCS / "images").iterdir() if f"images/{picture.name}" not in text]
