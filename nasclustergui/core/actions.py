@@ -8,7 +8,8 @@ from pkgutil import resolve_name
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.i18n import untranslated_text
+from nasclustergui.core.clock import is_playback
+from nasclustergui.core.i18n import _, untranslated_text
 from nasclustergui.core.search import SearchItem, SearchKind
 
 
@@ -71,6 +72,15 @@ class LazyDialog:
 def dialogs_in(package: str) -> Callable[[str], LazyDialog]:
     """Return a function that names a dialog within the package, as in `dialog("pools.dialogs:EditPoolDialog")`."""
     return lambda path: LazyDialog(f"{package}.{path}")
+
+
+def live_cluster_text() -> str:
+    return _("This needs a connection to the nodes, so it does not work in a recording.")
+
+
+def unavailable_in_recordings(_state: object, _item: object) -> str:
+    """The `unavailable_reason` of an action whose form needs data that is never recorded."""
+    return live_cluster_text() if is_playback() else ""
 
 
 def opens_dialog(plan_or_dialog_factory: object) -> bool:

@@ -42,6 +42,7 @@ from nasclustergui.cluster.s3_setup.flow import S3SetupFlow
 from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
+from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState
 from nasclustergui.core.errors import LockHeld, NasError
@@ -73,6 +74,7 @@ from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.controller import REFRESH_INTERVAL_MS, ClusterController
 from nasclustergui.window.desktop_notifications import DesktopNotifier
+from nasclustergui.window.live_actions import needs_live_cluster
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.plan_refresher import PlanRefresher
 from nasclustergui.window.polling_status import ClusterLockWatcher, PollingRate
@@ -414,6 +416,8 @@ class Workspace(QObject):
             self.main_window.close_row_pages()
         elif action_id.endswith(".read"):
             self.read_now()
+        elif self.session.playback is not None and needs_live_cluster(action):
+            self.main_window.toasts.show(DisplayState.INFO, live_cluster_text())
         elif action_id == "operation.break":
             self.break_lock()
         elif not any(flow.run_action(action) for flow in self.flows):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from nasclustergui.core.actions import RowAction, dialogs_in
+from nasclustergui.core.actions import RowAction, dialogs_in, unavailable_in_recordings
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.docker.compose.plans import plan_stack_remove, plan_stack_rollback
 from nasclustergui.subsystems.docker.health import is_reachable
@@ -178,6 +178,7 @@ def container_actions() -> tuple[RowAction, ...]:
             "boxes",
             _dialog("dialogs.service:ConvertContainerDialog"),
             applies_to=is_standalone,
+            unavailable_reason=unavailable_in_recordings,
         ),
         destructive_action("remove", _("Remove…"), "trash-2", plan_container_action, is_standalone, ("remove",)),
     )

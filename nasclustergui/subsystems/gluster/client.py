@@ -183,10 +183,8 @@ class GlusterClient:
 
     def _combine_errors(self, errors: Mapping[str, NasError]) -> NasError:
         """Combine the errors of all nodes into one. A single error is returned unchanged."""
-        if len(errors) == 1:
+        if len(errors) == 1 or (errors and all(isinstance(error, NotRecorded) for error in errors.values())):
             return next(iter(errors.values()))
-        if errors and all(isinstance(error, NotRecorded) for error in errors.values()):
-            return NasError(_("The recording does not contain this query."))
         hints = [error.hint for error in errors.values() if error.hint]
         ordered = {name: errors[name] for name in self._nodes if name in errors}
         text = _("GlusterFS cannot be queried on any node ({reasons})").format(reasons=_group_reasons(ordered))

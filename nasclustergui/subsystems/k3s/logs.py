@@ -137,7 +137,7 @@ def read_logs(manager: K3sManager, query: PodLogQuery, on_lines: LineSink, job: 
 
 def _recorded_lines(playback: Playback, state: K3sState, query: PodLogQuery) -> Iterator[PodLogLine]:
     pods = _pods_of(state, query.target)
-    if query.previous or not pods:
+    if query.previous:
         raise NotRecorded(query.target.kind_and_name)
     for pod in pods:
         lines = read_recorded_detail(playback, RecordedDetailKind.LOGS, pod.ref, tuple[PodLogLine, ...])

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QDialog, QWidget
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.bugs import as_nas_error, is_bug
-from nasclustergui.core.errors import Cancelled
+from nasclustergui.core.errors import Cancelled, NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
@@ -33,6 +33,9 @@ class ErrorDescription(NamedTuple):
 
 def describe_error(error: BaseException) -> ErrorDescription:
     """Return an error's title, hint and details. Anything but a NasError is reported as a bug, with its traceback."""
+    if isinstance(error, NotRecorded):
+        hint = _("A live cluster would be asked now. A recording only has the answers that were read at the time.")
+        return ErrorDescription(_("The recording does not contain this query."), hint, details="")
     nas_error = as_nas_error(error)
     return ErrorDescription(str(nas_error), nas_error.hint, nas_error.details)
 
@@ -78,11 +81,13 @@ class ErrorDialog(QDialog):
     def __init__(self, error: BaseException, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         title, hint, _details = describe_error(error)
-        self.setWindowTitle(_("Operation failed") if not is_bug(error) else title)
+        self.error = error
+        is_failure = not isinstance(error, NotRecorded)
+        self.setWindowTitle(_("Operation failed") if is_failure and not is_bug(error) else title)
         self.setModal(True)
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self.details = ErrorDetails(error)
-        icon = state_icon(DisplayState.CRITICAL, 20)
+        icon = state_icon(DisplayState.CRITICAL if is_failure else DisplayState.INFO, 20)
         text = col(Label(title, "heading", wrap=True), gap=6)
         if hint:
             text.addWidget(Label(hint, "body", "text_secondary", wrap=True))

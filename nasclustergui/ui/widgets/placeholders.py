@@ -10,6 +10,7 @@ from PySide6.QtGui import QPainter, QPaintEvent
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui import deprecated_names
+from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.dialogs.errors import ErrorDetails, describe_error
 from nasclustergui.ui.theme import manager as theme
@@ -86,6 +87,7 @@ class ErrorPlaceholder(MessagePlaceholder):
         )
         self.details = details
         self.install_button = install_button
+        self._retry_button = retry_button
         self.below.addWidget(self.details)
         retry_button.clicked.connect(self.retry_requested)
         if error is not None:
@@ -93,7 +95,10 @@ class ErrorPlaceholder(MessagePlaceholder):
 
     def set_error(self, error: BaseException) -> None:
         title, hint, _details = describe_error(error)
-        self.set_message("octagon-x", "critical", title, hint)
+        is_failure = not isinstance(error, NotRecorded)
+        icon, role = ("octagon-x", "critical") if is_failure else ("history", "text_muted")
+        self.set_message(icon, role, title, hint)
+        self._retry_button.setVisible(is_failure)
         self.details.set_error(error)
         self.install_button.offer_for_error(error)
 

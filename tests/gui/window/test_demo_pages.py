@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from PySide6.QtWidgets import QApplication, QPushButton
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.overview.totals import TileWidget
+from nasclustergui.core.actions import live_cluster_text
+from nasclustergui.core.errors import NotRecorded
 from nasclustergui.subsystems.k3s.page.detail import ObjectDetail
-from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder
+from nasclustergui.ui.dialogs.errors import ErrorDialog
+from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder
 from tests.gui.demo_window import demo_window
 from tests.gui.walk import visible_widgets
 
@@ -28,3 +32,17 @@ def test_k3s_details_are_played_back(qtbot: QtBot) -> None:
         assert demo.shown(EmptyPlaceholder).title.text() == "This log is not in the recording"
         detail.tabs.show_tab("yaml")
         demo.wait(lambda: "kind: Deployment" in detail.yaml.view.toPlainText())
+
+
+def test_action_that_needs_a_live_cluster_says_so_at_once(qtbot: QtBot) -> None:
+    with demo_window(qtbot) as demo:
+        demo.workspace.run_action("node.remove:nas4")
+        assert [toast.text for toast in demo.window.toasts.visible_toasts] == [live_cluster_text()]
+        assert QApplication.activeModalWidget() is None
+
+
+def test_missing_answer_is_not_shown_as_a_failure() -> None:
+    error = NotRecorded("nas1")
+    assert ErrorDialog(error).windowTitle() == "The recording does not contain this query."
+    placeholder = ErrorPlaceholder(error)
+    assert not [button for button in placeholder.findChildren(QPushButton) if button.isVisibleTo(placeholder)]

@@ -1,0 +1,31 @@
+"""The actions that cannot work on a recording, because they open connections or write to this workstation."""
+
+from __future__ import annotations
+
+_LIVE_ACTION_PREFIXES = (
+    "cluster.backup",
+    "cluster.replace_credentials",
+    "consul.login",
+    "consul.recover",
+    "consul.restore",
+    "consul.snapshot",
+    "k3s.apply",
+    "k3s.certificates",
+    "k3s.snapshot",
+    "node.change_address",
+    "node.heartbeat",
+    "node.join",
+    "node.remove",
+    "node.rename",
+    "node.replace",
+    "node.shutdown",
+    "power.shutdown",
+    "power.start",
+    "power.ups_",
+    "terminal.",
+)
+
+
+def needs_live_cluster(action: str) -> bool:
+    """Return whether an action, such as "node.remove:node3", is refused in a recording."""
+    return action.startswith(_LIVE_ACTION_PREFIXES)
