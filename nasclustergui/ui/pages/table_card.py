@@ -31,6 +31,5 @@ class TableCard(Panel):
 
     def restyle(self) -> None:
         row_count = max(1, self.tree.expanded_row_count(_MAX_ROWS_WITHOUT_SCROLLING))
-        header_height = self.tree.header().sizeHint().height()
-        self.tree.setMinimumHeight(header_height + row_count * theme.size("row") + 2)
+        self.tree.setMinimumHeight(theme.size("header") + row_count * theme.size("row") + 2)
         self.setFixedHeight(self.minimumSizeHint().height())

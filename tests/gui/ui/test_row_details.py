@@ -225,6 +225,7 @@ def test_links_lead_both_ways_and_follow_the_state(layout: PageLayout, table: Be
     related = press_enter(layout, table, "door").related
     settle(jobs)
     tree = related.dependencies.tree
+    assert tree.verticalScrollBar().maximum() == 0
     (wire,) = tree.tree_model.visible_rows()
     assert [(row.cells[0].text, row.cells[1].state) for row in wire.children] == [("main", "unknown")]
     QTest.mouseClick(tree.viewport(), Qt.MouseButton.LeftButton, pos=tree.visualRect(tree.model().index(0, 0)).center())

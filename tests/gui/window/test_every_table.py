@@ -37,7 +37,6 @@ NOT_OBJECTS = {
     ("timeline", "Events"): "log entries; Enter shows the logs of that time",
     ("timeline", "Availability"): "statistics of the endpoints, whose pages are under Probes",
     ("logs", "Log entries"): "log lines",
-    ("monitoring", "Latest values"): "query results",
     ("docker", "Decisions"): "log entries",
     ("docker", "Service settings"): "the values of one service",
     ("k3s", "Events"): "log entries; Enter opens the object that they are about",

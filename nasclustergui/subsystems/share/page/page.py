@@ -86,9 +86,6 @@ class SharesPage(ServicePage):
     def run_action(self, action: str) -> bool:
         """Run "share.TAB[.ACTION][:KEY]": show the tab, select the row with the key, and press the action's button."""
         path, _colon, key = action.removeprefix("share.").partition(":")
-        if action.startswith("share.list-on:"):
-            self._show_shares_of(volume=key)
-            return True
         tab_id, _dot, action_id = path.partition(".")
         if not action.startswith("share.") or tab_id not in self.tables:
             return False
@@ -101,13 +98,6 @@ class SharesPage(ServicePage):
         elif action_id:
             table.trigger_action(action_id)
         return True
-
-    def _show_shares_of(self, volume: str) -> None:
-        state = self._state or ShareState()
-        has_shares = any(share.volume == volume for share in state.shares)
-        has_only_exports = not has_shares and any(export.volume == volume for export in state.nfs.exports)
-        self.run_action("share.nfs" if has_only_exports else "share.smb")
-        self.tabs.filter_field.setText(volume if has_only_exports else f"{volume}:/")
 
     def _update_view(self) -> None:
         state = self._state

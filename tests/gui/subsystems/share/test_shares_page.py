@@ -100,12 +100,6 @@ def test_purpose_sets_the_form(page: SharesPage) -> None:
     form.reject()
 
 
-def test_shares_of_one_volume(page: SharesPage) -> None:
-    page.set_state(replace(OFFICE, shares=(OFFICE.shares[0], replace(OFFICE.shares[1], volume="media"))))
-    assert page.run_action("share.list-on:media")
-    assert page.tables["smb"].tree.tree_model.rowCount() == 1
-
-
 def test_connection_text_follows_the_address(page: SharesPage) -> None:
     page.run_action("share.smb.connect:sales")
     dialog = page.tables["smb"].dialog
