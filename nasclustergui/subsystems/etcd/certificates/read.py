@@ -54,7 +54,7 @@ _ADVERTISED_URLS = {
 def read_inventory(nodes: Nodes, profile: Profile, job: Job) -> CertificateInventory:
     """Read the files of all nodes and of this workstation, and the stored CA. Raises InvalidInput for a recording."""
     if profile.is_recording:
-        raise InvalidInput(_("On a live cluster, the nodes' certificate files are listed too."))
+        raise InvalidInput(_("The nodes' certificate files can only be listed on a live cluster."))
     inventory = read_node_files(nodes, job)
     authority = StoredAuthority.for_profile(profile)
     return replace(
