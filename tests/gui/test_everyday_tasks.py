@@ -6,6 +6,7 @@ Tasks that only need readings run on the demo. Those that a recording does not a
 from __future__ import annotations
 
 import inspect
+import time
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
@@ -28,11 +29,15 @@ from nasclustergui.local import profiles
 from nasclustergui.local.audit import AuditEntry
 from nasclustergui.local.audit_reader import AuditChangeReader
 from nasclustergui.remote.ssh import login_shell
+from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.model import DiskFault
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
 from nasclustergui.subsystems.gluster.options.view.card import OptionCard
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.subsystems.monitoring.dialogs.notification_setup import NotificationSetupDialog
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog
+from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
 from nasclustergui.subsystems.terminal.page.window import TerminalWindow
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.widgets.parts import Label, Tree
@@ -40,8 +45,10 @@ from nasclustergui.window import other_windows
 from nasclustergui.window.cluster_chooser import ClusterChooser
 from nasclustergui.window.connect.dialog import ConnectDialog
 from nasclustergui.window.controller import ClusterController
+from nasclustergui.window.services_dialog import ServicesDialog
 from tests.gui.cluster.audit.test_page import SET
 from tests.gui.demo_window import DrivenWindow, demo_window
+from tests.gui.subsystems.gluster.disk_replacement.test_wizard import EMPTY, FAILED, make_diagnosis
 from tests.gui.walk import visible_widgets
 from tests.gui.whole_window import open_window, settle
 from tests.recorded.docker_troubles import TROUBLES
@@ -203,6 +210,28 @@ def test_set_up_mail_for_alerts(live: DrivenWindow) -> None:
     live.click_button("Set up notifications…")
     live.click_button("Email and webhooks…", live.shown(NotificationSetupDialog))
     live.shown(ReceiversDialog)
+
+
+def test_find_the_smb_setup_under_add_service(live: DrivenWindow) -> None:
+    live.click_button("Add service…")
+    live.click(live.shown(ServicesDialog).setup_buttons["smb"])
+    live.shown(SmbSetupDialog)
+
+
+def test_replace_a_failed_disk(live: DrivenWindow) -> None:
+    data = storage_scenes.data()
+    fault = DiskFault(BrickFault.DISK_ERRORS, "The disk returns errors.")
+    bricks = tuple(replace(brick, disk_fault=fault) if brick.name == FAILED else brick for brick in data.bricks)
+    controller = live.workspace.controller
+    pool = storage_scenes.pool(replace(data, bricks=bricks), at=time.time())
+    controller.state = having(cluster_scenes.healthy(), gluster=pool)
+    controller.merge_machine_readings({})
+    live.click_button("Replace failed disk…", live.workspace.overview.verdict)
+    wizard = live.shown(DiskWizard)
+    settle(live.opener.jobs)
+    wizard.show_findings(make_diagnosis(EMPTY))  # The fake nodes cannot report that a new disk is mounted
+    live.click_button("Review plan…", wizard)
+    assert any("reset-brick" in str(step.command) for step in run_plan(live).steps)
 
 
 def test_see_why_a_service_is_down(live: DrivenWindow) -> None:
