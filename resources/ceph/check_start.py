@@ -17,7 +17,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 LOGIN_TIMEOUT = 6  # Seconds
-ZONE_TIMEOUT = 15  # For all queries about one gateway
+ZONE_TIMEOUT = 20  # For all queries about one gateway
+ROOT_POOL = ".rgw.root"
+ID_OFFSET = 10  # In an object that holds only an ID: two versions, the length of the record and that of the ID
 DEFAULT_MIN_FREE_PERCENT = 5
 KEY_ERRORS = (errno.EACCES, errno.EPERM)
 UNIT_PREFIXES = {"rgw": ("ceph-radosgw@rgw.", "ceph-radosgw@")}
@@ -232,19 +234,24 @@ def zone_options(process_id):
     return [f"{words[index]}={words[index + 1]}" for index in indexes]
 
 
-def query_json(argv, ends_at):
-    """Raises OSError, SubprocessError or ValueError."""
+def query(argv, ends_at):
+    """Return the output. Raises OSError or SubprocessError."""
     timeout = max(0.1, ends_at - time.monotonic())
     result = subprocess.run(
         argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=timeout, check=True
     )
-    return json.loads(result.stdout)
+    return result.stdout
+
+
+def read_id(login_options, name, ends_at):
+    """Return the ID that an object of the gateways' root pool refers to."""
+    return query(["rados", *login_options, f"--pool={ROOT_POOL}", "get", name, "-"], ends_at)[ID_OFFSET:]
 
 
 def zone_settings(login_options, process_id, ends_at):
     """Return the gateway's settings by name. Its command line overrides ceph.conf, and that the monitors' database."""
     entity = login_options[login_options.index("--name") + 1]
-    stored = query_json(["ceph", *login_options, "config", "get", entity, "--format=json"], ends_at)
+    stored = json.loads(query(["ceph", *login_options, "config", "get", entity, "--format=json"], ends_at))
     settings = {name: entry["value"] for name, entry in stored.items()}
     in_file = (line.partition(" = ") for line in run("ceph-conf", *login_options, "--dump-all").stdout.splitlines())
     settings.update({name: value for name, _equals, value in in_file if value})
@@ -261,15 +268,12 @@ def next_zone(login_options, process_id):
     ends_at = time.monotonic() + ZONE_TIMEOUT
     admin = ["radosgw-admin", *login_options, *zone_options(process_id)]
     settings = zone_settings(login_options, process_id, ends_at)
-    has_realm = settings.get("rgw_realm") or settings.get("rgw_realm_id")
-    if has_realm and not (settings.get("rgw_zone") or settings.get("rgw_zone_id")):
-        # In Ceph 18, "zone get" would answer for the default realm.
-        realm_id = query_json([*admin, "realm", "get"], ends_at)["id"]
-        zone_id = query_json([*admin, "zone", "list", f"--realm-id={realm_id}"], ends_at)["default_info"]
-        if not zone_id:
-            raise ValueError("The realm has no default zone")
-        admin.append(f"--zone-id={zone_id}")
-    return query_json([*admin, "zone", "get"], ends_at)["name"]
+    realm, realm_id = settings.get("rgw_realm"), settings.get("rgw_realm_id")
+    if (realm or realm_id) and not (settings.get("rgw_zone") or settings.get("rgw_zone_id")):
+        # In Ceph 18, "zone get" may answer for the default realm.
+        realm_id = realm_id or read_id(login_options, f"realms_names.{realm}", ends_at)
+        admin.append("--zone-id=" + read_id(login_options, f"default.zone.{realm_id}", ends_at))
+    return json.loads(query([*admin, "zone", "get"], ends_at))["name"]
 
 
 def zone_report(login_options, process_id):
@@ -309,8 +313,8 @@ def main(fsid, at_boot, daemons):
     for report, process in logins:
         report["logged_in"] = True
         report["faults"] += login_faults(process)
-    for report, query in zone_queries:
-        report.update(query.result())
+    for report, zone_query in zone_queries:
+        report.update(zone_query.result())
     sys.stdout.write(json.dumps(reports) + "\n")
 
 

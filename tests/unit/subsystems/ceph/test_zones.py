@@ -108,6 +108,19 @@ def test_zone_is_asked_for_with_the_gateway_s_own_options() -> None:
     assert run.call_args.args[0] == expected.split()
 
 
+def test_gateway_with_only_a_realm_gets_that_realm_s_default_zone() -> None:
+    script = load_script("check_start.py")
+    ids = (encode_record(name).decode() for name in (b"realm-1", b"zone-2"))
+    outputs = ('{"rgw_realm": {"value": "home"}}', "", *ids, '{"name": "attic"}')
+    with patch("subprocess.run", side_effect=[Mock(stdout=output) for output in outputs]) as run:
+        assert script["zone_report"](["--name", "client.rgw.a"], "0") == {"zone": "attic"}
+    assert [" ".join(call.args[0][3:]) for call in run.call_args_list[2:]] == [
+        "--pool=.rgw.root get realms_names.home -",
+        "--pool=.rgw.root get default.zone.realm-1 -",
+        "--zone-id=zone-2 zone get",
+    ]
+
+
 @pytest.mark.parametrize(
     ("error", "expected"),
     [
