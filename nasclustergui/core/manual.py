@@ -22,7 +22,7 @@ _CONTENTS_PAGE = re.compile(r" *- (\S+\.md)")
 _CONTENTS_CHAPTER = re.compile(r" *- (.+):")
 _HEADING_OR_CODE = re.compile(r"^( *)```.*?^\1```|^#+ (?P<heading>[^\n]+)", re.DOTALL | re.MULTILINE)
 _COMMENT = re.compile(r"<!--.*?-->\n*", re.DOTALL)
-_IMAGE = re.compile(r"!\[[^]]*\]\([^)]*\)\n*")
+_IMAGE = re.compile(r"(?:^ +)?!\[[^]]*\]\([^)]*\)\n*", re.MULTILINE)
 _LINK = re.compile(r"\[([^]]*)\]\([^)]*\)")
 _MARKUP = re.compile(r"[*`|]|-{3,}")
 
