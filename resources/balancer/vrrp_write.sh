@@ -1,7 +1,8 @@
 # Replace keepalived's configuration with standard input, unless it was changed meanwhile or has new errors.
 # The old files are restored unless the address reaches the state that the mode requires.
 # Arguments: OLD_CHECKSUM NEW_CHECKSUM MODE ADDRESS SECONDS. For the modes, see `WriteMode` in vrrp_nodes.py, which also
-# prepends $perl_files (keepalived_files.pl with its libraries). Needs POSIX sh, coreutils, iproute2, perl-base and systemd.
+# prepends $perl_files (keepalived_files.pl with its libraries), and hold_connections.sh for "hand-over".
+# Needs POSIX sh, coreutils, iproute2, perl-base and systemd.
 # shellcheck shell=sh disable=SC2154
 
 fail() {
@@ -55,6 +56,31 @@ reload_or_stop() {
     fi
 }
 
+# Reload with a lower priority. It is no error if the addresses stay, since the other node may be down.
+# Arguments: SECONDS ADDRESS…
+hand_over() {
+    attempts=$(($1 * 5))
+    shift
+    start_hold $((attempts / 5 + 10)) "$@"
+    reload_or_stop
+    status=$?
+    while [ "$status" = 0 ] && [ "$attempts" -gt 0 ] && holds_any_address "$@"; do
+        attempts=$((attempts - 1))
+        sleep 0.2
+    done
+    end_hold
+    return "$status"
+}
+
+activate() {
+    # shellcheck disable=SC2086 # "hand-over" takes several addresses
+    case $mode in
+        "") reload_or_stop ;;
+        hand-over) hand_over "$seconds" $address ;;
+        *) reload_or_stop && wait_for_address "$mode" "$address" "$seconds" ;;
+    esac
+}
+
 old_checksum=$1
 new_checksum=$2
 mode=$3
@@ -80,7 +106,7 @@ if [ "$mode" = check ] || [ "$mode" = free ]; then
 fi
 changed=$(config install "$input") || exit 1
 # On success, delete keepalived's state dump, which is now outdated.
-reload_or_stop && { [ -z "$mode" ] || wait_for_address "$mode" "$address" "$seconds"; } && config expire && exit
+activate && config expire && exit
 config_has_checksum "$new_checksum" || exit 1 # somebody else has already replaced the new configuration
 config restore "$changed"
 reload_or_stop

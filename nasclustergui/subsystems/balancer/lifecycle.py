@@ -12,6 +12,7 @@ from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.balancer import edits, plans
 from nasclustergui.subsystems.balancer.model import AdminState, BalancerState
+from nasclustergui.subsystems.balancer.vrrp_handover import hand_back_steps, hand_over_steps
 
 
 def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> LifecycleSteps:
@@ -28,29 +29,48 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
             state, node, [(balancer, server) for balancer, server in servers if not server.is_discovered]
         )
     target_state = AdminState.READY if event == LifecycleEvent.UNDRAIN else AdminState.DRAIN
+    for_servers = _server_steps(state, node, servers, target_state)
+    for_vips = _undrain_vip_steps(state, node) if event == LifecycleEvent.UNDRAIN else _drain_vip_steps(state, node)
+    return LifecycleSteps((*for_servers.steps, *for_vips.steps), (*for_servers.consequences, *for_vips.consequences))
+
+
+def _server_steps(
+    state: BalancerState, node: str, servers: plans.BalancerServers, target_state: AdminState
+) -> LifecycleSteps:
     ready_title = _("Send clients to {node} again").format(node=node)
     drain_title = _("Stop sending new clients to {node}").format(node=node)
     title, undo_title = (ready_title, drain_title) if target_state is AdminState.READY else (drain_title, ready_title)
     try:
         steps = plans.server_steps(state, servers, target_state, title)
     except InvalidInput as error:
-        title = _("The load balancers cannot be updated for {node}").format(node=node)
-        return LifecycleSteps(
-            consequences=(
-                Consequence(Severity.WARN, title, error.message_with_hint),
-                *_remaining_duties(state, node, target_state),
-            )
-        )
+        return LifecycleSteps(consequences=(_not_updated_warning(node, error),))
     return LifecycleSteps(
         tuple(step.with_undo_title(undo_title) for step in steps),
-        (
-            *(plans.server_consequences(servers, target_state) if steps else ()),
-            *_remaining_duties(state, node, target_state),
-        ),
+        tuple(plans.server_consequences(servers, target_state)) if steps else (),
     )
 
 
-def _remaining_duties(state: BalancerState, node: str, target_state: AdminState | None = None) -> Iterator[Consequence]:
+def _drain_vip_steps(state: BalancerState, node: str) -> LifecycleSteps:
+    try:
+        handover = hand_over_steps(state, node)
+    except InvalidInput as error:
+        return LifecycleSteps(consequences=(_not_updated_warning(node, error), *_remaining_duties(state, node)))
+    return handover if handover.steps else LifecycleSteps(consequences=tuple(_remaining_duties(state, node)))
+
+
+def _undrain_vip_steps(state: BalancerState, node: str) -> LifecycleSteps:
+    try:
+        return LifecycleSteps(tuple(hand_back_steps(state, node)))
+    except InvalidInput as error:
+        return LifecycleSteps(consequences=(_not_updated_warning(node, error),))
+
+
+def _not_updated_warning(node: str, error: InvalidInput) -> Consequence:
+    title = _("The load balancers cannot be updated for {node}").format(node=node)
+    return Consequence(Severity.WARN, title, error.message_with_hint)
+
+
+def _remaining_duties(state: BalancerState, node: str) -> Iterator[Consequence]:
     """Yield a note on what a node still does for clients until it is shut down."""
     held_ips = [
         ip
@@ -61,7 +81,7 @@ def _remaining_duties(state: BalancerState, node: str, target_state: AdminState 
     ]
     duties = ["HAProxy"] if any(host.node == node and host.running for host in state.hosts) else []
     duties += held_ips
-    if target_state is not AdminState.READY and duties:
+    if duties:
         title = _("{node} remains active for clients: {duties}").format(node=node, duties=", ".join(duties))
         text = _(
             "Connections through this node are dropped when it is shut down. Move any virtual IP to another node first."

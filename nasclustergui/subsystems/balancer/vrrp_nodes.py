@@ -35,6 +35,7 @@ class WriteMode(StrEnum):
     TAKE_ADDRESS = "take"  # the node must get the address
     STAND_BY = "stay"  # the node must not claim the address
     DROP_ADDRESS = "drop"  # the node must release the address
+    HAND_OVER = "hand-over"  # clients are held until the addresses, separated by spaces, have left
 
 
 def write_config_command(new: bytes, old: bytes, mode: WriteMode, address: str = "", wait_seconds: int = 0) -> Command:
@@ -43,7 +44,10 @@ def write_config_command(new: bytes, old: bytes, mode: WriteMode, address: str =
     The old file is restored unless `address` is in the state that `mode` requires within `wait_seconds`.
     """
     args = (text_checksum(old), text_checksum(new), mode.value, address.partition("/")[0], str(wait_seconds))
-    script = f"perl_files={quote(perl_source(*_FILE_SCRIPTS))}\n{resource_text('balancer', 'vrrp_write.sh')}"
+    script = f"perl_files={quote(perl_source(*_FILE_SCRIPTS))}\n"
+    if mode is WriteMode.HAND_OVER:
+        script += resource_text("balancer", "hold_connections.sh")
+    script += resource_text("balancer", "vrrp_write.sh")
     return shell(script, *args, timeout=30.0 + wait_seconds, stdin=without_config_id(new))
 
 

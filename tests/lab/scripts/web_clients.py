@@ -15,7 +15,7 @@ from collections import Counter
 # seconds
 CLIENTS = 8
 PAUSE = 0.04
-LONGEST = 100
+LONGEST = 900
 answers: Counter[str] = Counter()
 lost: list[str] = []
 closed: list[str] = []

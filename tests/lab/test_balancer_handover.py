@@ -1,0 +1,76 @@
+"""A drained or rebooted node hands its virtual IP over and takes it back, and HTTP clients lose no request."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.balancer.specs import VirtualIpSpec
+from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip
+from tests.lab.balancer_helpers import ClientResults, client_traffic, run_plan
+from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
+from tests.lab.rolling_maintenance import boot_id, maintain
+from tests.lab.smb_cluster import run_app
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {"nodes": 3, "balancers": 2, "disks": 0, "gluster": False}
+ADDRESS = "10.77.0.100"
+CONFIG = "/etc/keepalived/keepalived.conf"
+
+
+def holders(lab: Lab) -> list[int]:
+    return [n for n in (1, 2) if lab.exec(n, "ip", "-o", "addr", "show", "to", ADDRESS).stdout]
+
+
+def configs(lab: Lab) -> list[str]:
+    return [lab.exec(n, "cat", CONFIG).stdout for n in (1, 2)]
+
+
+def assert_no_loss(clients: ClientResults) -> None:
+    print(clients)
+    assert clients.lost == []
+    assert not [answer for answer in clients.answers if answer.isdecimal()], "HTTP errors"
+    assert sum(clients.answers.values()) >= 1000
+
+
+@pytest.fixture(autouse=True)
+def virtual_ip(cluster: Lab, session: Session) -> Iterator[None]:
+    """Give node1 the virtual IP, and check that the test leaves everything as it was."""
+    if not holders(cluster):
+        run_plan(session, plan_set_vip, VirtualIpSpec("web", f"{ADDRESS}/24", 51, ("node1", "node2")))
+    before = configs(cluster)
+    yield
+    assert wait_until(lambda: holders(cluster) == [1], 15)
+    assert configs(cluster) == before
+    for n in (1, 2):
+        assert "nascluster" not in cluster.sh(n, "iptables-save; systemctl list-timers --all").stdout
+
+
+def test_drain_moves_the_virtual_ip_and_undrain_returns_it(cluster: Lab) -> None:
+    with client_traffic(cluster, ADDRESS) as clients:
+        run_app(cluster, "node", "drain", "node1", "--yes")
+        assert holders(cluster) == [2]
+        cluster.exec(1, "systemctl", "restart", "keepalived")
+        assert not wait_until(lambda: 1 in holders(cluster), 6), "a drained node does not take it back"
+        run_app(cluster, "node", "undrain", "node1", "--yes")
+    assert_no_loss(clients)
+
+
+def test_drained_node_remains_a_standby(cluster: Lab) -> None:
+    run_app(cluster, "node", "drain", "node1", "--yes")
+    cluster.exec(2, "systemctl", "stop", "haproxy")
+    assert wait_until(lambda: holders(cluster) == [1], 20)
+    cluster.exec(2, "systemctl", "start", "haproxy")
+    assert wait_until(lambda: holders(cluster) == [2], 20)
+    run_app(cluster, "node", "undrain", "node1", "--yes")
+
+
+def test_rolling_reboot_loses_no_request(cluster: Lab) -> None:
+    before = {n: boot_id(cluster, n) for n in (1, 2, 3)}
+    with client_traffic(cluster, ADDRESS) as clients:
+        maintain(cluster, "all", "--reboot")
+    assert all(boot_id(cluster, n) != old for n, old in before.items())
+    assert_no_loss(clients)
