@@ -45,7 +45,6 @@ class NodeComponent(NamedTuple):
         is_virtual_ip: Whether it is a virtual IP that moves to another node on failure.
         disk_error: A sentence on why the file system that should hold `path` does not work.
         object_path: Its `ClusterObject.path`, by which it is linked to the disk that holds `path`.
-        open_action_id: The action ID that opens its detail page.
     """
 
     node: str
@@ -70,7 +69,6 @@ class NodeComponent(NamedTuple):
     is_virtual_ip: bool = False
     disk_error: str = ""
     object_path: str = ""
-    open_action_id: str = ""
 
     @property
     def row_severity(self) -> str:

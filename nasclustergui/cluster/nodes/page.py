@@ -33,7 +33,9 @@ from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page
+from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.banner import Banner
@@ -94,8 +96,7 @@ class NodesPage(Page):
     def _connect(self) -> None:
         self.tree.current_row_changed.connect(self._show_node)
         self.filter.textChanged.connect(self._ensure_selection)
-        self.tree.opens_details = True
-        self.tree.row_activated.connect(self._open_selected)
+        self.row_details = RowDetails(self.tree, _describe_component, open_own_page=self._open_own_page)
         self.tree.properties_requested.connect(self._open_selected)
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self.menu_groups()))
         self.page_layout.detail_closed.connect(self._on_detail_closed)
@@ -226,12 +227,12 @@ class NodesPage(Page):
         return find(self.tree.current_key()) or find(parent_key)
 
     def _open_selected(self) -> None:
-        """Open the page of the selected brick or member if it has one, and otherwise that of its node."""
-        component = self.tree.current_item(NodeComponent)
-        if component is not None and component.open_action_id:
-            self.command_requested.emit(component.open_action_id)
-        else:
-            self.open_node(self.selected_node())
+        self.row_details.open(self.tree.current_key())
+
+    def _open_own_page(self, row: Row) -> bool:
+        """Open the node's page, unless the row is a component with links of its own, such as a brick."""
+        has_links = isinstance(row.data, NodeComponent) and bool(row.data.object_path)
+        return not has_links and self.open_node(self.selected_node())
 
     def _on_detail_closed(self) -> None:
         self._opened_node = ""
@@ -291,6 +292,13 @@ class NodesPage(Page):
     def _run_node_action(self, action_id: str) -> None:
         if node := self.selected_node():
             self.command_requested.emit(f"{action_id}:{node}")
+
+
+def _describe_component(row: Row) -> RowDescription:
+    component = row.data
+    if not isinstance(component, NodeComponent):
+        return RowDescription()
+    return RowDescription(path=component.object_path, name=component.tooltip)
 
 
 def _node_tree() -> Tree:

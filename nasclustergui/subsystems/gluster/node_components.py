@@ -13,7 +13,7 @@ from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.objects import brick_object_path, open_brick_action_id
+from nasclustergui.subsystems.gluster.objects import brick_object_path
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -112,7 +112,6 @@ def _brick_component(node: str, volume: Volume, brick: Brick, indispensable: boo
         outage_affects_users=True,
         disk_error=_disk_error(brick),
         object_path=brick_object_path(brick.name),
-        open_action_id=open_brick_action_id(volume, brick),
         removal_blocker=_("{node} hosts bricks. Remove it from the cluster instead.").format(node=node),
     )
 

@@ -6,8 +6,6 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext
 
-VOLUME_SNAPSHOTS_TAB = "volume-snapshots"  # "snapshots" is the tab about the whole pool
-
 
 class SectionSpec(NamedTuple):
     """A registered section.
@@ -41,7 +39,7 @@ def volume_section_groups() -> tuple[SectionGroup, ...]:
         SectionSpec("quorum", "scale", _("Quorum"), "quorum.view:QuorumSection"),
     )
     protection = (
-        SectionSpec(VOLUME_SNAPSHOTS_TAB, "camera", _("Snapshots"), "snapshots.view.section:VolumeSnapshotsSection"),
+        SectionSpec("volume-snapshots", "camera", _("Snapshots"), "snapshots.view.section:VolumeSnapshotsSection"),
         SectionSpec(
             "geo-replication", "send", _("Geo-replication"), "geo_replication.view.section:GeoReplicationSection"
         ),

@@ -49,6 +49,7 @@ NOT_OBJECTS = {
     ("config", "Import preview"): "the preview of a form",
     ("consul", "Consul keys"): "a browser whose editor is always beside it; Enter moves there",
     ("consul", "Search results"): "query results",
+    ("gluster", "Shares of the volume"): "links to the Shares page",
     ("gluster", "Options"): "settings; Enter edits the value",
     ("gluster", "Changes"): "the settings that are about to be changed",
     ("gluster", "Differing settings"): "a comparison",

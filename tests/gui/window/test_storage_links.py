@@ -27,6 +27,7 @@ from nasclustergui.ui.pages.related_objects import RelatedObjects
 from nasclustergui.window.workspace import Workspace
 from tests.gui.walk import visible_widgets
 from tests.gui.whole_window import ImmediateJobs, open_window, settle
+from tests.recorded.states import having
 from tests.support import cluster_scenes, nfs, shares, storage_scenes
 
 BRICK = "node3:/bricks/sdd/data"
@@ -78,6 +79,22 @@ def test_links_lead_from_a_volume_to_its_node_and_back(workspace: Workspace) -> 
     names = (BRICK, "sdd", "node3", "sdd", BRICK, "data")
     titles = [follow_link(workspace, name).title.name.text() for name in names]
     assert titles == list(names)
+
+
+def test_shares_tab_leads_to_the_shares_of_its_volume(workspace: Workspace) -> None:
+    share = replace(shares.share("sales"), volume="data")
+    office = replace(shares.OFFICE, shares=(share, shares.share("team")))
+    show_state(workspace, having(replace(workspace.controller.state, profile=shares.PROFILE), share=office))
+    workspace.run_action("gluster.shares:data")
+    settle(workspace.jobs)
+    section = workspace.services["gluster"].volume_page.current_section()
+    (row,) = section.tree.tree_model.visible_rows()
+    assert [cell.text for cell in (row.cells[0], *row.cells[2:])] == ["sales", "SMB share", "/sales"]
+    commands: list[str] = []
+    section.command_requested.connect(commands.append)
+    section.tree.select_key(row.key)
+    QTest.keyClick(section.tree, Qt.Key.Key_Return)
+    assert commands == ["details:share.smb#sales"]
 
 
 def test_dead_disk_is_neither_healthy_nor_writable(workspace: Workspace) -> None:

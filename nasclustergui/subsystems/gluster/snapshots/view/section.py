@@ -9,6 +9,7 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.missing_packages import MissingPackages
+from nasclustergui.core.objects import volume_path
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.read import read_disk_survey
@@ -17,7 +18,6 @@ from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
-from nasclustergui.subsystems.gluster.sections import VOLUME_SNAPSHOTS_TAB
 from nasclustergui.subsystems.gluster.snapshots import dialogs, plans, schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.actions import SnapshotBlockers, snapshot_actions
 from nasclustergui.subsystems.gluster.snapshots.boot_mounts import SharedUuidMounts, with_mount_corrections
@@ -100,7 +100,7 @@ class SnapshotsSection(GlusterSection):
             read_node_info, self._on_node_info, interval_ms=NODE_INFO_INTERVAL_MS
         )
         self.setFocusProxy(self.tree)
-        self.row_details = RowDetails(self.tree, _describe_row, self.action_set, open_own_page=self._open_own_page)
+        self.row_details = RowDetails(self.tree, _describe_row, self.action_set)
 
     # ---- Called by the page
 
@@ -219,12 +219,6 @@ class SnapshotsSection(GlusterSection):
             take_blocker = self.blocked_reason() or self._take_blocker(self.volume)
             self.card.show_row(selected.data, self.state, inventory, self.node_info, take_blocker)
 
-    def _open_own_page(self, row: Row) -> bool:
-        """Open a volume's page, at its snapshots."""
-        if isinstance(row.data, Volume):
-            self.command_requested.emit(f"gluster.{VOLUME_SNAPSHOTS_TAB}:{row.data.name}")
-        return isinstance(row.data, Volume)
-
     # ---- Actions
 
     def action_target(self) -> Snapshot | None:
@@ -334,9 +328,6 @@ class VolumeSnapshotsSection(SnapshotsSection):
         volume = self.section_data.volume if self.section_data is not None else None
         return [row for row in super()._rows() if volume is not None and row.key == volume_row_key(volume.name)]
 
-    def _open_own_page(self, row: Row) -> bool:
-        return False
-
 
 def _describe_row(row: Row) -> RowDescription:
     item = row.data
@@ -346,4 +337,4 @@ def _describe_row(row: Row) -> RowDescription:
         return RowDescription(_("Schedule"), facts=[(_("Volume"), item.volume)])
     if isinstance(item, ThinPool):
         return RowDescription(_("Thin pool"), facts=[(_("Bricks"), ", ".join(item.bricks))])
-    return RowDescription(_("Volume"), children_title=_("Snapshots"))
+    return RowDescription(_("Volume"), volume_path(row.cells[0].text), children_title=_("Snapshots"))
