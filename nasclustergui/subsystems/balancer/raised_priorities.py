@@ -41,7 +41,8 @@ def with_raised_priority(config: bytes, instance: str, priority: int, drained_no
     raised = vrrp.with_priority(config, instance, priority)
     old_block = vrrp.instance_block(config, instance)
     new_block = vrrp.instance_block(raised, instance)
-    assert old_block is not None and new_block is not None
+    assert old_block is not None
+    assert new_block is not None
     option = new_block.child("priority") or new_block
     draft = LineEdits(TextFile(raised))
     line = draft.line_text(option.first_line)
