@@ -96,7 +96,7 @@ OFFERS = (
     ),
     ServiceOffer(
         id="smb",
-        title=N_("SMB shares"),
+        title=N_("Windows shares (SMB, Samba)"),
         icon="share-2",
         purpose=N_("Shares folders with Windows, macOS and Linux computers, also for Time Machine."),
         keywords=N_("samba cifs ctdb windows share file server network drive folder mac macos time machine"),
