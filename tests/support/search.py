@@ -5,11 +5,12 @@ from __future__ import annotations
 from nasclustergui.core.search import SearchItem
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.search.action_launcher import ActionLauncher
+from tests.support.page_actions import run_on_page
 
 
 def choose(page: Page, item: SearchItem) -> None:
     """Show the item's view and start its action. If that asks for a row, cancel."""
-    assert page.run_action(item.action_id), item
+    assert run_on_page(page, item.action_id), item
     if item.row_action_id:
         launcher = ActionLauncher(page.window())
         refusals: list[str] = []

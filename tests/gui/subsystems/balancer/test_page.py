@@ -23,8 +23,8 @@ from nasclustergui.subsystems.balancer.page.rows import STATUS_COLUMN
 from nasclustergui.subsystems.balancer.profile_form import BalancerProfileForm
 from nasclustergui.subsystems.balancer.search import search_items
 from nasclustergui.ui.tables.tree import Tree
-from tests.gui.page_actions import run_on_page
 from tests.support import balancer_scenes as scenes
+from tests.support.page_actions import run_on_page
 
 DOWN = ServiceDown("node1, node2 and node3 do not answer.")
 

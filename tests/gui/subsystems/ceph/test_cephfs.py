@@ -12,11 +12,11 @@ from nasclustergui.core.search import SearchKind
 from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey, PathAccess
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.ui.theme import manager as theme
-from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.gui.subsystems.ceph.test_page import SIZE, page_with
 from tests.recorded.ceph_states import healthy
 from tests.recorded.ceph_troubles.cephfs import BLOCKLISTED, TROUBLES, metadata_host, with_file_system
+from tests.support.page_actions import run_on_page
 
 TABS = ("cephfs", "cephfs-directories", "cephfs-clients")
 

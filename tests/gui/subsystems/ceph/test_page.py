@@ -17,10 +17,10 @@ from nasclustergui.subsystems.ceph.page.rows import OsdRowBuilder
 from nasclustergui.subsystems.ceph.profile_form import CephProfileForm
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.ui.theme import manager as theme
-from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.recorded.ceph_states import TROUBLES, degraded, healthy, without_manager
 from tests.support.cluster_scenes import PROFILE
+from tests.support.page_actions import run_on_page
 
 SIZE = QSize(1140, 660)
 

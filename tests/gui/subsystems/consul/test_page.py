@@ -15,9 +15,9 @@ from nasclustergui.subsystems.consul.page.page import ConsulPage
 from nasclustergui.subsystems.consul.profile_form import ConsulProfileForm
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.widgets.parts import Label
-from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support.consul_states import INSTANCE_FAILING, NO_TOKEN, PROFILE, SERVER_REMOVED
+from tests.support.page_actions import run_on_page
 
 SIZE = QSize(1142, 720)  # in a window of 1366 × 768
 

@@ -205,7 +205,7 @@ def test_buttons_match_selected_row_and_explain_when_disabled(page: DockerPage, 
     assert "Scale…" not in button_reasons(body)
     assert button_reasons(body)["Roll back…"]
     body.tree.select_key(" shop")
-    assert list(button_reasons(body)) == ["Logs", "Redeploy…", "Roll back…", "Remove…"]
+    assert list(button_reasons(body)) == ["Open", "Logs", "Redeploy…", "Roll back…", "Remove…"]
     body.trigger_action("remove")
     assert [plan.title for plan in proposed] == [
         "Roll back media",

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 from typing import cast
 
 import pytest
+from PySide6.QtCore import QCoreApplication, QEvent
 from PySide6.QtWidgets import QTabBar
 from pytestqt.qtbot import QtBot
 
@@ -19,8 +20,8 @@ from nasclustergui.subsystems.etcd.page import ConfigurationPage, EtcdReader
 from nasclustergui.subsystems.etcd.search import search_items, search_sources
 from nasclustergui.subsystems.etcd.service import EtcdService
 from tests.gui.keyvalue.keys.test_view import FakeWatch, SynchronousReader
-from tests.gui.page_actions import run_on_page
 from tests.support.etcd_range_client import RangeClient
+from tests.support.page_actions import run_on_page
 
 STATE = EtcdState((Member(1, "node1", "node1", healthy=True, is_leader=True),))
 KEY = b"/cluster/services/web/version"
@@ -59,6 +60,7 @@ def test_every_search_item_is_handled_without_tabs_inside_tabs(qtbot: QtBot) -> 
     qtbot.addWidget(page)
     page.set_state(STATE)
     assert [item.action_id for item in search_items(STATE) if not run_on_page(page, item.action_id)] == []
+    QCoreApplication.sendPostedEvents(None, QEvent.Type.DeferredDelete)  # The members' detail pages
     assert page.findChildren(QTabBar) == [page.tabs.bar]
 
 

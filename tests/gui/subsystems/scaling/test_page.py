@@ -125,10 +125,11 @@ def test_service_detail_page_shows_its_policy(host: DockerPage, page: ScalingPag
     assert (tab.stack.current_view_name(), tab.create_button.isEnabled()) == ("empty", False)
 
 
-def test_every_search_item_is_handled(page: ScalingPage) -> None:
+def test_every_search_item_is_handled(host: DockerPage, page: ScalingPage) -> None:
     items = list(search_items(active_scaling()))
     assert "details:scaling.policy#web" in [item.action_id for item in items]
     for item in items:
+        host.show_embedded_page(page)  # As the window does
         choose(page, item)
         if page.policies.dialog is not None:
             page.policies.dialog.reject()

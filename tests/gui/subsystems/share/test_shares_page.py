@@ -12,8 +12,8 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.subsystems.share.page.page import SharesPage
 from nasclustergui.subsystems.share.subsystem import SHARE
-from tests.gui.page_actions import run_on_page
 from tests.gui.page_pictures import save_screenshot, show_with_header
+from tests.support.page_actions import run_on_page
 from tests.support.search import choose
 from tests.support.shares import NODE, NODES, OFFICE, PROFILE, STANDALONE, UNHEALTHY, with_nodes
 
