@@ -41,7 +41,7 @@ from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
 from nasclustergui.subsystems.terminal.page.window import TerminalWindow
 from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.widgets.parts import Label, Tree
-from nasclustergui.window import other_windows
+from nasclustergui.window import other_windows, search
 from nasclustergui.window.cluster_chooser import ClusterChooser
 from nasclustergui.window.connect.dialog import ConnectDialog
 from nasclustergui.window.controller import ClusterController
@@ -210,6 +210,17 @@ def test_set_up_mail_for_alerts(live: DrivenWindow) -> None:
     live.click_button("Set up notifications…")
     live.click_button("Email and webhooks…", live.shown(NotificationSetupDialog))
     live.shown(ReceiversDialog)
+
+
+def test_find_the_smb_setup_in_the_search(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    steps = {search: "index_source", search.IndexLoader: "_index_sources", search.SearchController: "_show_results"}
+    for owner, name in steps.items():  # Search the real state instead of returning generated examples
+        monkeypatch.setattr(owner, name, inspect.unwrap(getattr(owner, name)))
+    monkeypatch.setattr(search, "remote_sources", Mock(return_value=[]))
+    live.workspace.controller.state = cluster_scenes.healthy()  # Without the load balancer that is named smb
+    live.workspace.refresh()
+    live.search_and_enter("smb")
+    live.shown(SmbSetupDialog)
 
 
 def test_find_the_smb_setup_under_add_service(live: DrivenWindow) -> None:
