@@ -58,6 +58,7 @@ NOT_OBJECTS = {
 # Search results that are not rows of a table, by category
 RESULTS_WITHOUT_PAGE = {
     "Datacenter": "selects what the whole Consul page shows",
+    "Floating address": "a value of the node that holds it, whose page opens",
     "Virtual IP": "a card above the table, with all its facts and actions",
 }
 

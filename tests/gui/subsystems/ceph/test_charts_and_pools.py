@@ -95,5 +95,5 @@ def test_pools_are_grouped_and_explained() -> None:
     commands = []
     page.command_requested.connect(commands.append)
     assert not page.run_action("ceph.pools.remove:rgw:pools")
-    assert page.run_action("ceph.pools.open:rgw:pools")
+    assert page.run_action("ceph.pools.service:rgw:pools")
     assert commands == ["ceph.buckets"]
