@@ -22,7 +22,7 @@ from nasclustergui.subsystems.ceph.model import (
     ServiceDaemon,
     TrashedImage,
 )
-from nasclustergui.subsystems.ceph.objects import ceph_path
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.pools.description import group_figures, pool_figures
 from nasclustergui.subsystems.ceph.pools.groups import PoolGroup
 from nasclustergui.subsystems.ceph.s3.columns import bucket_facts, user_facts

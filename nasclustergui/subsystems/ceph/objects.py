@@ -11,23 +11,18 @@ from nasclustergui.core.objects import (
     node_paths,
     open_row_action_id,
 )
-from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.ceph import badges, columns
 from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.cephfs.columns import file_system_badge
 from nasclustergui.subsystems.ceph.gateways.columns import gateway_badge, gateway_key
 from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways
 from nasclustergui.subsystems.ceph.model import CephState, Pool
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.pools.groups import OBJECT_STORE_KEY, PoolGroup, grouped_pools
 from nasclustergui.subsystems.ceph.s3.actions import BUCKETS_TAB, USERS_TAB
 from nasclustergui.subsystems.ceph.s3.columns import access_badge, user_badge
 
 _GATEWAYS_TAB = "gateways"
-
-
-def ceph_path(tab: str, row_key: str | int) -> str:
-    """Return the path of the object that has this row in a tab of the Ceph page."""
-    return resource_path("ceph", tab, str(row_key))
 
 
 def open_action_id(tab: str, row_key: str | int) -> str:
