@@ -5,6 +5,7 @@ BOOT_UNITS are the units that a boot starts, separated by spaces.
 Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
 The entry of a gateway that could be logged in as also has "zone", the zone that it would join. If the query for it has
 failed, that is empty, and "zone_error" is "timeout" or the error message.
+It also has "missing_tls_files", the certificate and key files that its next start would lack, or null if unknown.
 """
 
 import errno
@@ -287,6 +288,34 @@ def zone_report(login_options, process_id):
         return {"zone": "", "zone_error": str(error)}
 
 
+def next_frontends(login_options, process_id):
+    """Return rgw_frontends. The gateway's command line overrides ceph.conf, and that the monitors' database."""
+    if match := re.search(r"\0--rgw[-_]frontends[=\0]([^\0]*)", read_text(f"/proc/{process_id}/cmdline")):
+        return match[1]
+    if in_file := run("ceph-conf", *login_options, "--lookup", "rgw_frontends").stdout.strip():
+        return in_file
+    entity = login_options[login_options.index("--name") + 1]
+    return query(["ceph", *login_options, "config", "get", entity, "rgw_frontends"], time.monotonic() + ZONE_TIMEOUT)
+
+
+def missing_tls_files(login_options, process_id):
+    """A gateway reads these files as root. Without a key file, it takes the key from the certificate's file."""
+    try:
+        frontends = next_frontends(login_options, process_id)
+    except (OSError, subprocess.SubprocessError):
+        return None
+    missing = []
+    for frontend in frontends.split(","):
+        options = dict(word.partition("=")[::2] for word in frontend.split())
+        if "ssl_port" not in options and "ssl_endpoint" not in options:
+            continue
+        paths = [options.get("ssl_certificate", "")]
+        if "PRIVATE KEY" not in read_text(paths[0]):
+            paths.append(options.get("ssl_private_key", ""))
+        missing += [path for path in paths if path.startswith("/") and "$" not in path and not read_text(path)]
+    return missing
+
+
 def main(fsid, at_boot, daemons):
     reports = []
     logins = []
@@ -305,6 +334,7 @@ def main(fsid, at_boot, daemons):
                 gateways.append((report, command[1:], found[0]))
     threads = ThreadPoolExecutor()  # Only now, since `can_access` forks.
     zone_queries = [(report, threads.submit(zone_report, *login)) for report, *login in gateways]
+    tls_queries = [(report, threads.submit(missing_tls_files, *login)) for report, *login in gateways]
     for daemon, unit in autostart_faults(fsid, at_boot):
         if daemon not in daemons:
             reports.append({"daemon": daemon, "logged_in": False, "faults": []})
@@ -315,6 +345,8 @@ def main(fsid, at_boot, daemons):
         report["faults"] += login_faults(process)
     for report, zone_query in zone_queries:
         report.update(zone_query.result())
+    for report, tls_query in tls_queries:
+        report["missing_tls_files"] = tls_query.result()
     sys.stdout.write(json.dumps(reports) + "\n")
 
 

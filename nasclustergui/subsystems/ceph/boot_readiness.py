@@ -48,7 +48,7 @@ def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str,
                     report["faults"].append(("key", ""))
         _add_configured_zones(state, client, reports, job)
         faults = fault_effects(node, [*reports, *_certificate_reports(state, nodes, node, job)])
-        return [*faults, *zone_change_effects(state, node, reports)]
+        return [*faults, *zone_change_effects(state, node, reports), *tls_effects(reports)]
 
 
 def _add_configured_zones(state: CephState, client: CephClient, reports: Sequence[Any], job: Job) -> None:
@@ -86,6 +86,21 @@ def _unknown_zone_effect(name: str, error: str) -> FailureEffect:
     if error == "timeout":
         return FailureEffect(Harm.UNKNOWN, title, _("The query for its zone timed out."), temporary=True)
     return FailureEffect(Harm.UNKNOWN, title, join_sentences(printable(error)), zone_setting_advice())
+
+
+def tls_effects(reports: Sequence[Any]) -> Iterator[FailureEffect]:
+    """Report the gateways whose certificate or key file is gone. They would start, but fail each TLS handshake."""
+    for report in reports:
+        name = report["daemon"]
+        paths = report.get("missing_tls_files", ())
+        if paths is None:
+            title = _("It is unknown which certificate {name} would load after the reboot").format(name=name)
+            yield FailureEffect(Harm.UNKNOWN, title, _("Its setting rgw_frontends cannot be read."), temporary=True)
+            continue
+        for path in paths:
+            text, advice = _fault_texts("missing")
+            title = _("{name} would refuse TLS connections after the reboot").format(name=name)
+            yield FailureEffect(Harm.OUTAGE, title, text.format(evidence=printable(path)), advice)
 
 
 def _certificate_reports(state: CephState, nodes: Nodes, node: str, job: Job) -> Iterator[dict[str, Any]]:

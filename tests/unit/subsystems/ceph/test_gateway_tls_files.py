@@ -1,0 +1,51 @@
+"""A gateway keeps its certificate in memory, so a lost file shows only after its next start."""
+
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+from unittest.mock import Mock
+
+import pytest
+
+from nasclustergui.core.impact import Harm
+from nasclustergui.core.resources import resource_text
+from nasclustergui.subsystems.ceph.boot_readiness import tls_effects
+
+
+def find_missing_files(query: Mock, *, in_file: str = "") -> Any:
+    script: dict[str, Any] = {"__name__": "check_start"}
+    exec(resource_text("ceph", "check_start.py"), script)
+    script.update(run=Mock(return_value=Mock(stdout=in_file)), query=query)
+    return script["missing_tls_files"](["--name", "client.rgw.a"], "0")
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="The script takes POSIX paths")
+@pytest.mark.parametrize(
+    ("frontends", "expected"),
+    [
+        ("beast ssl_port=443 ssl_certificate=/DIR/gone", ["gone"]),
+        ("beast ssl_port=443 ssl_certificate=/DIR/chain ssl_private_key=/DIR/gone", ["gone"]),
+        ("beast ssl_port=443 ssl_certificate=/DIR/both ssl_private_key=/DIR/gone", []),
+        ("beast ssl_port=443 ssl_certificate=config://rgw/cert/a", []),
+        ("beast port=80 ssl_certificate=/DIR/gone", []),
+    ],
+)
+def test_missing_files(tmp_path: Path, frontends: str, expected: list[str]) -> None:
+    (tmp_path / "chain").write_text("CERTIFICATE")
+    (tmp_path / "both").write_text("CERTIFICATE PRIVATE KEY")
+    missing = find_missing_files(Mock(return_value=frontends.replace("/DIR", str(tmp_path))))
+    assert missing == [str(tmp_path / name) for name in expected]
+
+
+def test_file_in_ceph_conf_blocks_the_reboot() -> None:
+    in_file = "beast ssl_port=443 ssl_certificate=/gone/rgw.pem"
+    missing = find_missing_files(Mock(return_value="beast port=80"), in_file=in_file)
+    [effect] = tls_effects([{"daemon": "rgw.a", "missing_tls_files": missing}, {"daemon": "osd.1"}])
+    assert (effect.harm, effect.text) == (Harm.OUTAGE, "/gone/rgw.pem is missing or empty.")
+
+
+def test_failed_query_is_unknown() -> None:
+    missing = find_missing_files(Mock(side_effect=subprocess.TimeoutExpired("ceph", 20)))
+    [effect] = tls_effects([{"daemon": "rgw.a", "missing_tls_files": missing}])
+    assert effect.harm is Harm.UNKNOWN
