@@ -126,6 +126,7 @@ def describe(fs, path):
             "max_bytes": number(fs, path, "ceph.quota.max_bytes"),
             "max_files": number(fs, path, "ceph.quota.max_files"),
             "is_empty": not number(fs, path, "ceph.dir.entries"),
+            "layout_pool": os.fsdecode(attribute(fs, path, "ceph.dir.layout.pool")),
             "snapshots": list(snapshots(fs, path)),
         }
     except (cephfs.ObjectNotFound, cephfs.NotDirectory):

@@ -2,6 +2,7 @@
 
 `ceph fs authorize` grants access to the pools that are tagged with the file system's name. Pools that older releases
 or other tools have added can lack that tag. The admin key is not affected, so only a round trip would notice it.
+A key that names its pools instead is refused where a directory's layout has another.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ from __future__ import annotations
 import shlex
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey, PoolTag
+from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey, PoolTag, is_within
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
 
 _ANY_VALUE = ("*", "all")
@@ -30,8 +31,25 @@ def keys_without_data_access(state: CephState, file_system: CephFileSystem) -> l
     return [
         key
         for key in state.cephfs.keys
-        if key.data_tags and _is_meant_for(state, key, file_system) and not all(_selects(key, tag) for tag in tags)
+        if _is_meant_for(state, key, file_system)
+        and (_misses_tag(key, tags) or _names_other_pools(state, key, file_system))
     ]
+
+
+def _misses_tag(key: CephFsKey, tags: list[PoolTag]) -> bool:
+    return bool(key.data_tags) and not all(_selects(key, tag) for tag in tags)
+
+
+def _names_other_pools(state: CephState, key: CephFsKey, file_system: CephFileSystem) -> bool:
+    """Return whether none of the key's directories uses a pool that it names. Reaching only some can be intended."""
+    contents = state.cephfs.contents_of(file_system.name)
+    if not key.data_pools or contents is None or not contents.is_complete:
+        return False
+    roots = [access.path for access in key.access if access.file_system in ("", file_system.name)]
+    below = [each.path for each in contents.directories if any(is_within(each.path, root) for root in roots)]
+    used_pools = {contents.data_pool_of(path) for path in (*roots, *below)}
+    are_known = used_pools <= {pool.name for pool in state.pools_of(file_system)}
+    return bool(used_pools) and are_known and used_pools.isdisjoint(key.data_pools)
 
 
 def _is_meant_for(state: CephState, key: CephFsKey, file_system: CephFileSystem) -> bool:

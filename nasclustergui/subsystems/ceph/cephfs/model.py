@@ -33,7 +33,10 @@ class DirectorySnapshot:
 
 @dataclass(frozen=True)
 class CephFsDirectory:
-    """A directory with its recursive usage. `used_files` includes directories. A limit of 0 means none."""
+    """A directory with its recursive usage. `used_files` includes directories. A limit of 0 means none.
+
+    `layout_pool` is the data pool for new files, or "" if the directory inherits it.
+    """
 
     file_system: str
     path: str
@@ -43,6 +46,7 @@ class CephFsDirectory:
     max_files: int = 0
     is_empty: bool = False
     snapshots: tuple[DirectorySnapshot, ...] = ()
+    layout_pool: str = ""
 
     @property
     def location(self) -> str:
@@ -116,12 +120,14 @@ class CephFsKey:
     Attributes:
         has_other_uses: Whether it grants more than CephFS.
         data_tags: The values of "tag cephfs data=" in its OSD capability. Empty if that also selects pools otherwise.
+        data_pools: The values of "pool=" in its OSD capability. Empty if that also selects pools otherwise.
     """
 
     entity: str
     access: tuple[PathAccess, ...] = ()
     has_other_uses: bool = False
     data_tags: tuple[str, ...] = ()
+    data_pools: tuple[str, ...] = ()
 
     @property
     def client_id(self) -> str:
@@ -155,6 +161,16 @@ class FileSystemContents:
 
     def directory(self, path: str) -> CephFsDirectory | None:
         return self._directories_by_path.get(path)
+
+    def data_pool_of(self, path: str) -> str:
+        """Return the pool for a directory's new files, or "" if the listing does not show it."""
+        for ancestor in (path, *map(str, PurePosixPath(path).parents)):
+            directory = self.directory(ancestor)
+            if directory is None:
+                break
+            if directory.layout_pool:
+                return directory.layout_pool
+        return ""
 
     def lacks_directory(self, path: str) -> bool:
         """Return whether the listing shows that it does not exist. Below the listed levels, that is unknown."""

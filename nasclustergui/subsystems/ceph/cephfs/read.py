@@ -38,6 +38,7 @@ _CEPHFS_GRANTS = {
     "osd": re.compile(r"allow rw?( namespace=\S+)? (tag cephfs|pool=).*"),
 }
 _DATA_TAG_GRANT = re.compile(r"allow \S+(?: namespace=\S+)? tag cephfs (?:data=(\S+)|metadata=\S+)")
+_DATA_POOL_GRANT = re.compile(r"allow \S+ pool[= ](\S+)(?: namespace=\S+)?")
 _SECRET = re.compile(r"^[A-Za-z0-9+/]{38,}={0,2}$", re.MULTILINE)
 
 
@@ -70,6 +71,7 @@ def _directory(file_system: str, entry: Any) -> CephFsDirectory:
         max_files=int(entry["max_files"]),
         is_empty=bool(entry["is_empty"]),
         snapshots=tuple(DirectorySnapshot(str(each["name"]), float(each["created_at"])) for each in entry["snapshots"]),
+        layout_pool=str(entry.get("layout_pool", "")),
     )
 
 
@@ -125,12 +127,18 @@ def cephfs_keys(listing: Mapping[str, Mapping[str, str]]) -> Iterator[CephFsKey]
     for entity, capabilities in sorted(listing.items()):
         if entity.startswith("client.") and (grants := _GRANT.findall(capabilities.get("mds", ""))):
             access = tuple(_path_access(permissions, restrictions) for permissions, restrictions in grants)
-            data_tags = _data_tags(capabilities.get("osd", ""))
-            yield CephFsKey(entity, access, has_other_uses=_has_other_uses(capabilities), data_tags=data_tags)
+            yield CephFsKey(
+                entity,
+                access,
+                has_other_uses=_has_other_uses(capabilities),
+                data_tags=_granted_values(_DATA_TAG_GRANT, capabilities.get("osd", "")),
+                data_pools=_granted_values(_DATA_POOL_GRANT, capabilities.get("osd", "")),
+            )
 
 
-def _data_tags(capability: str) -> tuple[str, ...]:
-    matches = [_DATA_TAG_GRANT.fullmatch(grant.strip()) for grant in capability.split(",")]
+def _granted_values(pattern: re.Pattern[str], capability: str) -> tuple[str, ...]:
+    """Return what the grants select, or nothing unless all of them match the pattern."""
+    matches = [pattern.fullmatch(grant.strip()) for grant in capability.split(",")]
     return tuple(match[1].strip("\"'") for match in matches if match and match[1]) if all(matches) else ()
 
 
