@@ -37,6 +37,7 @@ from nasclustergui.window.menu_bar import MenuBar
 from nasclustergui.window.workspace import Workspace
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
+from tests.support.clicks import click_widget
 from tests.support.storage_page import volume_menu_item
 
 WAIT_TIMEOUT = 60.0  # seconds; only a failing test waits this long
@@ -206,10 +207,7 @@ class App:
         self.qt.processEvents()
 
     def click(self, widget: QWidget) -> None:
-        """Click a widget, which must be visible and enabled."""
-        assert widget.isVisibleTo(widget.window()), f"{widget.accessibleName()} is not visible"
-        assert widget.isEnabled(), f"{widget.accessibleName()} is disabled: {widget.toolTip()}"
-        QTest.mouseClick(widget, Qt.MouseButton.LeftButton, Qt.KeyboardModifier.NoModifier, QPoint(8, 8))
+        click_widget(widget)
         self.qt.processEvents()
 
     def type(self, field: QLineEdit, text: str) -> None:

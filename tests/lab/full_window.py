@@ -5,7 +5,6 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
 
-from PySide6.QtCore import QPoint, Qt
 from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QApplication, QDialog, QLineEdit, QWidget
 
@@ -18,6 +17,7 @@ from nasclustergui.window.controller import ClusterController
 from nasclustergui.window.main_window import MainWindow
 from tests.lab.app import WAIT_TIMEOUT, save_when_settled, wait_for
 from tests.lab.monitored_app import visible_texts
+from tests.support.clicks import click_widget
 
 D = TypeVar("D", bound=QDialog)
 
@@ -100,11 +100,7 @@ class FullWindow:
         return visible_texts(self.opener.workspace.alerts)
 
     def click(self, widget: QWidget) -> None:
-        """Click a widget, which must be visible and enabled."""
-        assert widget.isVisibleTo(widget.window()), f"{widget.accessibleName()} is not visible"
-        assert widget.isEnabled(), f"{widget.accessibleName()} is disabled: {widget.toolTip()}"
-        QTest.mouseClick(widget, Qt.MouseButton.LeftButton, Qt.KeyboardModifier.NoModifier, QPoint(8, 8))
-        self.clicks += 1
+        self.clicks += click_widget(widget)
         self.qt.processEvents()
 
     def type(self, field: QLineEdit, text: str) -> None:
