@@ -65,6 +65,8 @@ def run_job(job: Job, task: Callable[[Job], T], *, read_only: bool = False) -> T
         progress.show()
         progress.clear()
     if signals and (read_only or isinstance(thread.error, Cancelled)):
+        if not job.cancelled:  # It ended before the loop above saw the signal.
+            print_stderr(_("Cancelled."))
         raise Interrupted(_SIGNAL_EXIT_CODES[signals[0]]) from thread.error
     if thread.error is not None:
         raise thread.error

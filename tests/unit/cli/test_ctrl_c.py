@@ -36,13 +36,14 @@ def test_ctrl_c_does_not_wait_for_unresponsive_node() -> None:
 
 
 @unix
-def test_result_of_read_is_discarded_after_ctrl_c() -> None:
+def test_result_of_read_is_discarded_after_ctrl_c(capsys: pytest.CaptureFixture[str]) -> None:
     def read(_job: Job) -> str:
         os.kill(os.getpid(), signal.SIGINT)
         return "read all the same"
 
     with pytest.raises(Interrupted):
         run_without_progress("read", read)
+    assert capsys.readouterr().err in ("Cancelled.\n", "Cancelling…\n")
 
 
 @unix
