@@ -19,6 +19,7 @@ from nasclustergui.cluster.addresses.dialogs import ChangeAddressDialog, RenameN
 from nasclustergui.cluster.disks.dialog import PrepareDiskDialog
 from nasclustergui.cluster.grafana.dialogs import GrafanaSetupDialog, PushDashboardsDialog
 from nasclustergui.cluster.grafana.plans import GrafanaFrontend
+from nasclustergui.cluster.maintenance.dialog import MaintenanceDialog
 from nasclustergui.cluster.membership.join.dialogs.add_node import AddNodeDialog
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinReport
@@ -113,6 +114,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield PrerequisitesDialog(OFFERS_BY_ID["s3"], [OFFERS_BY_ID["ceph"], OFFERS_BY_ID["osds"]], window.profile, window)
     yield InstallServiceDialog(PROFILE, BackgroundReader(), window, service="keepalived")
     yield RebuildDialog(RebuildRequest("node3", ""), PROFILE, BackgroundReader(), window)
+    yield MaintenanceDialog("node2", lambda _done, _failed: None, PROFILE, window)
     yield GrafanaSetupDialog(grafana_facts(), GrafanaFrontend(), window)
     yield PushDashboardsDialog(PROFILE, window)
     yield restore_browser(opener.jobs, parent=window)

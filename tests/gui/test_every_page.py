@@ -12,6 +12,7 @@ import re
 import sys
 import traceback
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
@@ -24,6 +25,7 @@ from nasclustergui.core import i18n
 from nasclustergui.core.settings import Settings
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window import about_dialog
+from nasclustergui.window.cluster_opener import ClusterOpener
 from tests.gui import all_dialogs, dialog_scenes, widget_checks
 from tests.gui.walk import Walk
 from tests.gui.whole_window import open_window, settle
@@ -77,6 +79,13 @@ def delete_dialog(dialog: QWidget) -> None:
         dialog.deleteLater()
 
 
+def reopen_volume(opener: ClusterOpener) -> None:
+    """Show the volume's page again. Unlike a button's errors, those of this call do not pass through the hook."""
+    if opener.workspace is not None:
+        with suppress(*EXAMPLE_ERRORS):
+            opener.workspace.run_action("gluster.healing:data")
+
+
 @pytest.mark.qt_no_exception_capture
 @pytest.mark.qt_log_ignore("does not support grabbing the keyboard", extend=True)
 @pytest.mark.parametrize("look", APPEARANCES)
@@ -107,7 +116,7 @@ def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: s
     opener.app_features.settings = Settings(theme=look, text_scale=round(100 * scale))
     opener.main_window.setUpdatesEnabled("WALK_PICTURES" in os.environ)  # painting is only needed for screenshots
     walk = Walk(opener.main_window, see, lambda: settle(opener.jobs))
-    walk.reopen = lambda: opener.workspace is not None and opener.workspace.run_action("gluster.healing:data")
+    walk.reopen = functools.partial(reopen_volume, opener)
     walk.visit_all_pages()
     for n, dialog in enumerate(dialog_scenes.unreachable_dialogs(opener, tmp_path)):
         dialog.open()

@@ -38,8 +38,10 @@ _DATA = re.compile(  # Not translated: names in the cluster, products, units, da
     r"\b(?:[Cc]eph|Consul|DRBD|StatefulSet)\b|^(?:min_size|default)$|"
     r"^(?:pause|no(?:out|in|down|up|rebalance|backfill|recover|scrub|deep-scrub|snaptrim))$|"  # Ceph's flags
     r"^@?(?:alice|bob|interns|sales)$|"  # SMB users and groups
+    r"^admin(?:@|$)|"  # An SSH user
     r"\b(?:web|office|fra-storage|data|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
-    r"Rack|root|sd[a-z]|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|cpu|xff|[KMGT]iB)\b|[\w.-]*[\d/][\w./-]*"
+    r"Rack|root|sd[a-z]|HDD|SSD|NVMe|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|cpu|xff|[KMGT]iB)\b|"
+    r"[\w.-]*[\d/][\w./-]*"
 )
 _FACTS = re.compile(r"\d| · ")  # Summary lines may be elided, because their tooltip has the full text
 TOLERANCE = 1  # Pixels

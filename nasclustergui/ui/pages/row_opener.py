@@ -29,6 +29,10 @@ class RowOpener(QObject):
         self._key = ""
         self._timer = single_shot_timer(self, _LOADING_CHECK_INTERVAL_MS, self._continue)
 
+    @property
+    def is_waiting(self) -> bool:
+        return self._timer.isActive()
+
     def open(self, view: QWidget, key: str) -> None:
         """Open the row with this key in one of the tables that the view shows."""
         self._timer.stop()

@@ -222,6 +222,7 @@ def opened_title(demo: DrivenWindow, action_id: str) -> str:
     demo.window.show_page("overview")
     demo.workspace.run_action(action_id)
     wait_until_loaded(demo)
+    demo.wait(lambda: not demo.workspace._row_opener.is_waiting)
     detail = shown_detail(demo)
     return detail.title.name.text() if detail is not None else ""
 

@@ -21,6 +21,7 @@ from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.registry import registry_entries
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.ceph.osds.dialogs import ReweightOsdDialog
+from nasclustergui.subsystems.gluster.page.shares import VolumeSharesSection
 from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.search.action_launcher import find_action_set
 from nasclustergui.ui.widgets.banner import ProblemBanner
@@ -61,6 +62,8 @@ def items_by_page(demo: DrivenWindow) -> dict[str, list[SearchItem]]:
     items["protection"] = list(BACKUP.search_items(state.state_of(BACKUP)))
     for item in cluster_action_items(state.profile):
         items.setdefault(item.action_id.removeprefix("page:").partition(".")[0], []).append(item)
+    # Rules, silences and receivers are tabs of Alerts.
+    items["alerts"] += [item for item in items["monitoring"] if item.kind is not SearchKind.OBJECT]
     return items
 
 
@@ -150,12 +153,11 @@ def test_every_declared_action_is_in_the_view_that_its_item_shows(demo: DrivenWi
     assert not lost, "\n".join(lost)
 
 
-def test_volume_leads_to_its_shares(demo: DrivenWindow, qtbot: QtBot) -> None:
+def test_volume_leads_to_its_shares(demo: DrivenWindow) -> None:
     item = next(item for item in items_by_page(demo)["gluster"] if item.title == "Shares")
     assert demo.workspace.run_action(item.action_id)
-    page = demo.workspace.services["share"]
-    qtbot.waitUntil(page.isVisible, timeout=120_000)
-    assert page.tabs.filter_field.text().startswith(item.parent_name)
+    demo.wait(lambda: any(visible_widgets(demo.window, VolumeSharesSection)))
+    assert demo.window.current_page().page_layout.visible_detail().title.name.text() == item.parent_name
 
 
 def test_action_on_a_row_asks_for_the_row(demo: DrivenWindow) -> None:
