@@ -21,7 +21,7 @@ from nasclustergui.cluster.grafana.dialogs import GrafanaSetupDialog, PushDashbo
 from nasclustergui.cluster.grafana.plans import GrafanaFrontend
 from nasclustergui.cluster.maintenance.dialog import MaintenanceDialog
 from nasclustergui.cluster.membership.join.dialogs.add_node import AddNodeDialog
-from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
+from nasclustergui.cluster.membership.join.dialogs.join_node import HeartbeatDialog, JoinDialog
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinReport
 from nasclustergui.cluster.membership.join.preflight import FindingsCallback
 from nasclustergui.cluster.rebuild.dialog import RebuildDialog
@@ -138,6 +138,9 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield confirm_close([("node1", ["vim"]), ("node2", None)], bool, PROFILE, window)
     yield confirm_paste("ls -l /\n" * 9, 9, bool, PROFILE, window)
     yield JoinDialog(
+        node="node5", inspect=_fake_inspection, plan_factory=Mock(), jobs=opener.jobs, profile=PROFILE, parent=window
+    )
+    yield HeartbeatDialog(
         node="node5", inspect=_fake_inspection, plan_factory=Mock(), jobs=opener.jobs, profile=PROFILE, parent=window
     )
     adding = AddNodeDialog(PROFILE, lambda _node, job, report: _fake_inspection(job, report), opener.jobs, window)
