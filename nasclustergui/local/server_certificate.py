@@ -16,6 +16,7 @@ from nasclustergui.core.units import format_date
 from nasclustergui.local import certificates
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.local.files import read_file
+from nasclustergui.local.system_trust import system_ca_certificates
 
 
 @dataclass(frozen=True)
@@ -110,8 +111,7 @@ def _find_issuer(chain: Sequence[Certificate], candidates: Sequence[Certificate]
 
 def _system_roots(name: str) -> list[Certificate]:
     """Return the trusted CAs that contain this name. Others are not parsed, as some old ones break today's rules."""
-    trusted = ssl.create_default_context().get_ca_certs(binary_form=True)
-    matching = (ssl.DER_cert_to_PEM_cert(der) for der in trusted if name.encode() in der)
+    matching = (ssl.DER_cert_to_PEM_cert(der) for der in system_ca_certificates() if name.encode() in der)
     return [certificates.parse_certificate(pem.encode()) for pem in matching]
 
 

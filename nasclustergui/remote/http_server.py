@@ -29,6 +29,7 @@ from nasclustergui.core.profile import Profile, ServerKind, ServerProfile
 from nasclustergui.core.prompts import PromptKind
 from nasclustergui.core.threads import DeadlineExceeded
 from nasclustergui.core.units import format_duration
+from nasclustergui.local.system_trust import system_tls_context
 from nasclustergui.remote.http import DEFAULT_TIMEOUT, NO_TENANT_MESSAGE, NodeHttpClient, error_message, status_hint
 from nasclustergui.remote.http_transport import DirectConnection, TlsConnection
 from nasclustergui.remote.ssh.tunnel import request_deadline
@@ -143,11 +144,15 @@ class ExternalServerClient:
 
     @cached_property
     def _tls_context(self) -> ssl.SSLContext:
+        if not self.settings.ca:
+            return system_tls_context()
         try:
-            return ssl.create_default_context(cafile=os.path.expanduser(self.settings.ca) or None)
+            context = ssl.create_default_context(cafile=os.path.expanduser(self.settings.ca))
         except OSError as error:
             text = _("{file} cannot be read as a CA certificate in PEM format.").format(file=self.settings.ca)
             raise InvalidInput(text, field="ca", details=str(error)) from error
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # Python 3.13 would reject CAs that earlier ones accept.
+        return context
 
     def _exchange(self, method: str, target: str, headers: Mapping[str, str], body: bytes) -> tuple[int, bytes]:
         connection = HTTPConnection(self._host, self.port)

@@ -159,11 +159,13 @@ def _fetch(address: str) -> bytes:
     from urllib.error import URLError
     from urllib.request import Request, urlopen
 
+    from nasclustergui.local.system_trust import system_tls_context
+
     if not address.startswith(("https://", "http://")):
         raise UpdateCheckFailed(_("The update URL is invalid: {address}").format(address=address))
     try:
-        # The version is not disclosed.
-        with urlopen(Request(address, headers={"User-Agent": PRODUCT}), timeout=REQUEST_TIMEOUT) as response:
+        request = Request(address, headers={"User-Agent": PRODUCT})  # The version is not disclosed.
+        with urlopen(request, timeout=REQUEST_TIMEOUT, context=system_tls_context()) as response:
             data: bytes = response.read(MAX_MANIFEST_BYTES + 1)
     except (OSError, ValueError, HTTPException) as error:
         reason = error.reason if isinstance(error, URLError) else error

@@ -16,6 +16,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import ConsulProfile, Profile
 from nasclustergui.core.prompts import PromptKind
 from nasclustergui.core.secret import Secret
+from nasclustergui.local.system_trust import system_tls_context
 from nasclustergui.remote.consul.agent import Agent
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.token import TokenSource, environment_token
@@ -131,12 +132,10 @@ def _read_tls_context(node: Node, settings: ConsulProfile, job: Job | None) -> s
             raise ServiceDown(message, hint=hint, details=result.stderr)
         return result.stdout.encode("ascii", "ignore")
 
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if settings.ca_file else system_tls_context()
     try:
         if settings.ca_file:
             context.load_verify_locations(cadata=read_pem(settings.ca_file).decode())
-        else:
-            context.load_default_certs()
         if settings.cert_file:
             load_client_certificate(context, read_pem(settings.cert_file), read_pem(settings.key_file))
     except (ssl.SSLError, ValueError, TypeError) as error:  # The error's text may quote the key.

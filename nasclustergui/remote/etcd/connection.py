@@ -168,7 +168,7 @@ class MemberConnection:
     def _open(self) -> Any:
         if not self.endpoint.tls:
             return grpc_module().insecure_channel(self.endpoint.host_port, _CHANNEL_OPTIONS)
-        credentials = grpc_module().ssl_channel_credentials(self.tls.ca, self.tls.key, self.tls.cert)
+        credentials = grpc_module().ssl_channel_credentials(self.tls.grpc_roots(), self.tls.key, self.tls.cert)
         return grpc_module().secure_channel(self.endpoint.host_port, credentials, _CHANNEL_OPTIONS)
 
     def _metadata(self, timeout_seconds: float, job: Job | None) -> tuple[tuple[str, str], ...]:

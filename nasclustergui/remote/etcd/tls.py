@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import os
 import socket
 import ssl
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 from nasclustergui.core.errors import InvalidInput
@@ -14,6 +16,7 @@ from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.core.text import printable
 from nasclustergui.local.files import read_limited
+from nasclustergui.local.system_trust import system_ca_certificates
 from nasclustergui.remote.etcd.endpoint import Endpoint
 from nasclustergui.remote.tls_probe import unverified_context
 
@@ -32,9 +35,26 @@ class TlsFiles:
     ca: bytes | None
     cert: bytes | None
     key: bytes | None
-    context: ssl.SSLContext
+    _context: ssl.SSLContext
     ca_path: str = ""
     cert_path: str = ""
+
+    @cached_property
+    def context(self) -> ssl.SSLContext:
+        """The context, with the system's CAs if the profile names none. Profiles without TLS never load those.
+
+        They are loaded as a list that gRPC gets too, so that a diagnosis with it applies to gRPC's connection.
+        """
+        for certificate in system_ca_certificates() if self.ca is None else ():
+            with suppress(ssl.SSLError):  # One that OpenSSL cannot read must not lock out the others.
+                self._context.load_verify_locations(cadata=certificate)
+        return self._context
+
+    def grpc_roots(self) -> bytes | None:
+        """Return the CAs for gRPC, which cannot use a context. With None, it uses its own setting or its own list."""
+        if self.ca is not None or os.environ.get("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH"):
+            return self.ca
+        return "".join(map(ssl.DER_cert_to_PEM_cert, self.context.get_ca_certs(binary_form=True))).encode() or None
 
 
 def load_tls(profile: EtcdProfile) -> TlsFiles:
@@ -48,17 +68,15 @@ def load_tls(profile: EtcdProfile) -> TlsFiles:
     if key is not None and b"ENCRYPTED" in key:
         raise _file_error(profile.key, "key", _("it is protected by a passphrase, which etcd clients do not support"))
     return TlsFiles(
-        ca=ca, cert=cert, key=key, context=_context(profile, ca), ca_path=profile.ca, cert_path=profile.cert
+        ca=ca, cert=cert, key=key, _context=_create_context(profile, ca), ca_path=profile.ca, cert_path=profile.cert
     )
 
 
-def _context(profile: EtcdProfile, ca: bytes | None) -> ssl.SSLContext:
+def _create_context(profile: EtcdProfile, ca: bytes | None) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.set_alpn_protocols(["h2"])
     try:
-        if ca is None:
-            context.load_default_certs()
-        else:
+        if ca is not None:
             # `cadata` must be ASCII, but a bundle may have a BOM or accented names in its comments.
             context.load_verify_locations(cadata=ca.decode("ascii", "ignore"))
     except ssl.SSLError as error:

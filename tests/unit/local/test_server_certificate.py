@@ -84,7 +84,8 @@ def test_files_are_normalised(tmp_path: Path, contents: tuple[bytes, ...]) -> No
 
 
 def test_root_comes_from_the_operating_system(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(server_certificate, "_system_roots", lambda _name: certificates.split_bundle(ROOT.certificate))
+    roots = [ssl.PEM_cert_to_DER_cert(ROOT.certificate.decode())]
+    monkeypatch.setattr(server_certificate, "system_ca_certificates", lambda: roots)
     loaded = load(tmp_path, LEAF.certificate + INTERMEDIATE.certificate, LEAF.key)
     assert loaded.chain_pem == CHAIN
     assert loaded.is_publicly_trusted
