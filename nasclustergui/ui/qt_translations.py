@@ -20,3 +20,8 @@ def install_qt_translations(app: QCoreApplication) -> None:
 def native_shortcut_text(keys: str) -> str:
     """Return a shortcut as it is labelled on the keyboard: in German, "Ctrl+J" becomes "Strg+J"."""
     return QKeySequence(keys).toString(QKeySequence.SequenceFormat.NativeText)
+
+
+def with_shortcut(description: str, keys: str) -> str:
+    """Return a tooltip such as "Settings (Ctrl+,)", which on macOS reads "Settings (⌘,)". `keys` may be empty."""
+    return f"{description} ({native_shortcut_text(keys)})" if keys else description

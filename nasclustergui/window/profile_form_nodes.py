@@ -25,6 +25,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.ui.pages.profile_part import ProfileFormSection
+from nasclustergui.ui.qt_translations import native_shortcut_text
+from nasclustergui.ui.tables.tree import is_delete_key
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import role_color
 from nasclustergui.ui.theme.shapes import draw_box, draw_line_icon
@@ -128,7 +130,8 @@ class NodesForm(ProfileFormSection):
         self._show_note(problem_text or self._general_problem or next(iter(self._cell_problems.values()), ""))
 
     def _show_note(self, problem_text: str) -> None:
-        about = _("Empty cells use the defaults under Login. Ctrl+V pastes a list of hosts, one per line.")
+        about = _("Empty cells use the defaults under Login. {shortcut} pastes a list of hosts, one per line.")
+        about = about.format(shortcut=native_shortcut_text("Ctrl+V"))
         self._note.set_text(problem_text or about)
         self._note.set_color_role("critical" if problem_text else "text_muted")
         self._note_icon.set_icon("octagon-x" if problem_text else "info", "critical" if problem_text else "text_muted")
@@ -301,7 +304,7 @@ class NodeTable(QTableView):
             self.paste()
         elif event.matches(QKeySequence.StandardKey.Copy):
             self.copy()
-        elif event.key() == Qt.Key.Key_Delete and ctrl:
+        elif is_delete_key(event) and ctrl:
             self.remove_rows()
         elif event.key() in (Qt.Key.Key_Delete, Qt.Key.Key_Backspace):
             for index in self.selectedIndexes():

@@ -35,6 +35,7 @@ from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import DisplayState
@@ -72,7 +73,8 @@ class NodesPage(Page):
         self.tree = _node_tree()
         self.detail = NodePane(series_store)
         self.detail.hide()
-        self.add_button = Button(_("Add node…"), "primary", "plus", tip=_("Ctrl+N"), on_click=self.add_requested.emit)
+        shortcut = native_shortcut_text("Ctrl+N")
+        self.add_button = Button(_("Add node…"), "primary", "plus", tip=shortcut, on_click=self.add_requested.emit)
         self.open_button = Button(_("Open"), icon="arrow-right", small=True, on_click=self._open_selected)
         self.buttons = self._create_action_buttons()
         self.action_bar = ActionBar([self.open_button, *self.buttons.values()], menu=self.menu_groups)

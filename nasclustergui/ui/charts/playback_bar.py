@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.time_input import parse_time
 from nasclustergui.core.units import NBSP, format_date
 from nasclustergui.ui.charts.time_slider import TimeSlider
-from nasclustergui.ui.qt_translations import native_shortcut_text
+from nasclustergui.ui.qt_translations import with_shortcut
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.badge import Icon
 from nasclustergui.ui.widgets.buttons import Button, button
@@ -153,7 +153,7 @@ class PlaybackBar(BackgroundWidget):
         if running != self.running:
             self.running = running
             self.play_button.set_icon("pause" if running else "play")
-            self.play_button.set_text("", _with_shortcut(_("Pause") if running else _("Play"), "Ctrl+P"))
+            self.play_button.set_text("", with_shortcut(_("Pause") if running else _("Play"), "Ctrl+P"))
 
 
 def step_button(direction: int) -> Button:
@@ -164,10 +164,6 @@ def step_button(direction: int) -> Button:
 
 
 def _icon_button(icon: str, description: str, keys: str) -> Button:
-    control = button("", "quiet", icon, small=True, tip=_with_shortcut(description, keys))
+    control = button("", "quiet", icon, small=True, tip=with_shortcut(description, keys))
     control.setShortcut(QKeySequence(keys))
     return control
-
-
-def _with_shortcut(description: str, keys: str) -> str:
-    return f"{description} ({native_shortcut_text(keys)})" if keys else description

@@ -16,6 +16,7 @@ from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.pages.action_bar import buttons_and_menu
 from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.pages.tabs import Tab, TabView
+from nasclustergui.ui.qt_translations import with_shortcut
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import Badge, Icon
 from nasclustergui.ui.widgets.banner import Banner
@@ -90,7 +91,12 @@ class DetailPage(QWidget):
         """`list_title` names the list that the back button returns to. `menu` returns the groups of "Actions"."""
         super().__init__()
         self.back_button = Button(
-            list_title, "quiet", "arrow-left", small=True, tip=_("Back (Alt+Left)"), on_click=self.back_requested.emit
+            list_title,
+            "quiet",
+            "arrow-left",
+            small=True,
+            tip=with_shortcut(_("Back"), "Alt+Left"),
+            on_click=self.back_requested.emit,
         )
         self.title = ObjectTitle()
         self.set_title = self.title.set_title

@@ -19,7 +19,7 @@ from PySide6.QtWidgets import (
 )
 
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.ui.qt_translations import native_shortcut_text
+from nasclustergui.ui.qt_translations import native_shortcut_text, with_shortcut
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, px, role_color
 from nasclustergui.ui.theme.shapes import draw_focus_ring, draw_line_icon
@@ -326,7 +326,7 @@ class Sidebar(QWidget):
         self.add_service_button = button(_("Add service…"), "quiet", "plus", small=True, tip=_("Add service…"))
         self._add_service_row = as_widget(row(self.add_service_button, FLEXIBLE_SPACE, margins=(12, 2, 8, 2)))
         self._add_service_row.hide()
-        self.settings_button = button("", "quiet", "settings", small=True, tip=_("Settings (Ctrl+,)"))
+        self.settings_button = button("", "quiet", "settings", small=True, tip=with_shortcut(_("Settings"), "Ctrl+,"))
         self._connection = ElidedLabel("", "caption", "text_muted")
         self._connection_icon = Icon("link", "text_muted", 14)
         self._footer_layout = row(

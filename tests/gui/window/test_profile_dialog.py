@@ -1,5 +1,6 @@
 """The profile dialog: editing, pasting, validation, saving, and protection of unsaved changes."""
 
+import sys
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -216,6 +217,19 @@ def test_hosts_are_pasted_as_rows(qtbot: QtBot, dialog: ProfileDialog) -> None:
     assert nodes.model.nodes()[1].rack == ""
     qtbot.keyClick(nodes.table, Qt.Key.Key_Delete, Qt.KeyboardModifier.ControlModifier)
     assert [n.name for n in nodes.model.nodes()] == ["nas-1", "node1", "node2"]
+
+
+def test_command_backspace_removes_a_row_on_macos(
+    qtbot: QtBot, dialog: ProfileDialog, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    nodes = dialog.form.nodes_form
+    QGuiApplication.clipboard().setText("10.0.0.1 nas-1\n10.0.0.2 nas-2\n")
+    qtbot.mouseClick(nodes.paste_button, Qt.MouseButton.LeftButton)
+    nodes.table.select_cell(1, "rack")
+    with monkeypatch.context() as patch:
+        patch.setattr(sys, "platform", "darwin")
+        qtbot.keyClick(nodes.table, Qt.Key.Key_Backspace, Qt.KeyboardModifier.ControlModifier)
+    assert [node.name for node in nodes.model.nodes()] == ["nas-1"]
 
 
 def test_down_on_last_row_adds_a_row_that_is_ignored_while_empty(qtbot: QtBot, dialog: ProfileDialog) -> None:

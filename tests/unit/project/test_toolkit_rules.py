@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -44,6 +45,19 @@ def test_every_used_icon_is_bundled() -> None:
 
 def test_no_style_sheets_are_used() -> None:
     assert [path.name for path, function, _call in calls() if function == "setStyleSheet"] == []
+
+
+def test_texts_of_the_window_spell_no_modifier_keys() -> None:
+    """macOS has other ones, so a shortcut is inserted with `native_shortcut_text`. A terminal has Ctrl everywhere."""
+    texts = [
+        argument.value
+        for path, function, call in calls()
+        if function in ("_", "N_", "ngettext", "pgettext") and "cli" not in (path.stem, path.parent.name)
+        for argument in call.args
+        if isinstance(argument, ast.Constant) and isinstance(argument.value, str)
+    ]
+    assert len(texts) > 1000
+    assert [text for text in texts if re.search(r"\b(Ctrl|Alt|Shift)\+", text)] == []
 
 
 def test_fonts_and_icons_have_licences() -> None:

@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.terminal.emulator.terminal import TerminalFrame
 from nasclustergui.subsystems.terminal.find import MAX_MATCHES, CellSpan, find_matches
 from nasclustergui.subsystems.terminal.page.surface import TerminalSurface
+from nasclustergui.ui.qt_translations import with_shortcut
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, BackgroundWidget, Label, Separator, button, col, row
@@ -41,8 +42,8 @@ class FindBar(QWidget):
         self.field.addAction(theme.icon("search", "text_muted"), QLineEdit.ActionPosition.LeadingPosition)
         self.field.installEventFilter(self)
         self.count_label: Label = Label("", "caption", "text_muted")
-        previous_tip = _("Previous match (Enter)")
-        next_tip = _("Next match (Shift+Enter)")
+        previous_tip = with_shortcut(_("Previous match"), "Return")
+        next_tip = with_shortcut(_("Next match"), "Shift+Return")
         self.previous_button = button(
             "", "quiet", "arrow-up", small=True, tip=previous_tip, on_click=lambda: self.step(-1)
         )

@@ -7,6 +7,7 @@ from PySide6.QtGui import QMouseEvent, QPainter, QPaintEvent
 from PySide6.QtWidgets import QTabBar, QToolButton
 
 from nasclustergui.core.i18n import _
+from nasclustergui.ui.qt_translations import with_shortcut
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, role_color
 from nasclustergui.ui.theme.shapes import draw_focus_ring
@@ -35,7 +36,7 @@ class TerminalTabBar(QTabBar):
     def add(self, text: str, icon: str, role: str) -> int:
         """Append a tab and return its index."""
         index = self.addTab(text)
-        close = Button("", "quiet", "x", small=True, tip=_("Close this terminal (Ctrl+Shift+W)"))
+        close = Button("", "quiet", "x", small=True, tip=with_shortcut(_("Close this terminal"), "Ctrl+Shift+W"))
         close.setFixedSize(theme.size("hit"), theme.size("hit"))
         close.setFocusPolicy(Qt.FocusPolicy.NoFocus)
         close.clicked.connect(lambda: self._on_close(close))
