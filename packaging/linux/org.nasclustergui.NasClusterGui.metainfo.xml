@@ -28,6 +28,7 @@
   <launchable type="desktop-id">org.nasclustergui.NasClusterGui.desktop</launchable>
   <provides>
     <binary>nasclustergui</binary>
+    <mediatype>application/x-nasclustergui-recording</mediatype>
   </provides>
   <supports>
     <control>keyboard</control>

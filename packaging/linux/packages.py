@@ -64,6 +64,7 @@ def fill_tree() -> None:
     (doc_dir / "changelog.gz").write_bytes(gzip.compress((ROOT / "CHANGELOG.md").read_bytes(), mtime=0))
     copy_file(ROOT / "resources" / "icons" / "app.svg", share / "icons/hicolor/scalable/apps/nasclustergui.svg")
     copy_file(HERE / f"{ID}.desktop", share / "applications" / f"{ID}.desktop")
+    copy_file(HERE / "mime.xml", share / "mime" / "packages" / f"{ID}.xml")
     metainfo = share / "metainfo" / f"{ID}.metainfo.xml"
     metainfo.parent.mkdir()
     metainfo.write_text(render_template(f"{ID}.metainfo.xml", VERSION=version(), DATE=day), "utf-8")

@@ -8,6 +8,7 @@ archive_at=@LINE@
 id=@ID@
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/nasclustergui/portable
 menu=share/applications/org.nasclustergui.NasClusterGui.desktop
+file_type=share/mime/packages/org.nasclustergui.NasClusterGui.xml
 
 log() { printf '%s\n' "$*" >&2; }
 
@@ -18,11 +19,25 @@ unpack() { # into an existing directory; gzip's checksum detects a truncated fil
     }
 }
 
+update_file_types() { # a system without these tools has no desktop that would read their caches
+    update-mime-database "$1/share/mime" 2>/dev/null || true
+    update-desktop-database "$1/share/applications" 2>/dev/null || true
+}
+
+remove_file_type() { # and the caches, unless other programs are in them
+    [ -e "$1/$file_type" ] || return 0
+    rm "$1/$file_type"
+    update_file_types "$1"
+    if rmdir "$1/share/mime/packages" 2>/dev/null; then rm -rf "$1/share/mime"; fi
+    grep -qs = "$1/share/applications/mimeinfo.cache" || rm -f "$1/share/applications/mimeinfo.cache"
+}
+
 uninstall() {
     rm -rf "$1/lib/nasclustergui" "$1/share/doc/nasclustergui"
     rm -f "$1/bin/nasclustergui" "$1/$menu" "$1/share/man/man1/nasclustergui.1.gz" \
         "$1/share/metainfo/org.nasclustergui.NasClusterGui.metainfo.xml" \
         "$1/share/icons/hicolor/scalable/apps/nasclustergui.svg"
+    remove_file_type "$1"
     (cd "$1" && rmdir -p --ignore-fail-on-non-empty bin lib share/applications share/doc share/man/man1 \
         share/metainfo share/icons/hicolor/scalable/apps) 2>/dev/null || true # only those that are now empty
 }
@@ -46,7 +61,8 @@ case ${1-} in
         mkdir -p "$place"
         unpack "$place"
         place=$(cd "$place" && pwd)
-        sed -i "s|^Exec=.*|Exec=\"$place/bin/nasclustergui\"|" "$place/$menu"
+        sed -i "s|^Exec=nasclustergui|Exec=\"$place/bin/nasclustergui\"|" "$place/$menu"
+        update_file_types "$place"
         log "Installed: $place/bin/nasclustergui"
         ;;
     *)

@@ -14,6 +14,7 @@ Release: 1
 Summary: Monitor and manage a cluster of NAS machines
 License: MIT AND LGPL-3.0-only AND LGPL-2.1-only AND Apache-2.0 AND BSD-3-Clause AND PSF-2.0 AND OFL-1.1
 Vendor: Stumpf.Works and the NAS Cluster GUI contributors
+Recommends: ca-certificates
 Recommends: openssh-clients
 Recommends: xdg-utils
 
@@ -36,5 +37,6 @@ find %{buildroot}/usr/lib -name '*.so*' -type f -exec chmod 755 {} +
 /usr/share/applications/org.nasclustergui.NasClusterGui.desktop
 /usr/share/icons/hicolor/scalable/apps/nasclustergui.svg
 /usr/share/metainfo/org.nasclustergui.NasClusterGui.metainfo.xml
+/usr/share/mime/packages/org.nasclustergui.NasClusterGui.xml
 %doc /usr/share/man/man1/nasclustergui.1.gz
 %license /usr/share/doc/nasclustergui

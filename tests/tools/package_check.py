@@ -114,7 +114,7 @@ def check_portable_file(machine: Chroot, file: Path) -> None:
     machine.run(program, "--install", user=USER)
     assert machine.run(f"{place}/bin/nasclustergui", "--version", user=USER).startswith("nasclustergui ")
     entry = (machine.root / place[1:] / "share/applications/org.nasclustergui.NasClusterGui.desktop").read_text()
-    assert f'Exec="{place}/bin/nasclustergui"' in entry
+    assert f'Exec="{place}/bin/nasclustergui" %f' in entry
     machine.run(program, "--uninstall", user=USER)
     assert not [path for path in (machine.root / HOME[1:]).rglob("*") if not path.is_dir()]
     shutil.rmtree(machine.root / HOME[1:])

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-sys.path.append(str(Path(__file__).parents[3] / "packaging"))
+PACKAGING = Path(__file__).parents[3] / "packaging"
+sys.path.append(str(PACKAGING))
 
 from linux.portable import write_portable
 
 ENTRY = "share/applications/org.nasclustergui.NasClusterGui.desktop"
+FILE_TYPE = "share/mime/packages/org.nasclustergui.NasClusterGui.xml"
+MEDIA_TYPE = "application/x-nasclustergui-recording"
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="it is for Linux")
 
 
@@ -31,11 +35,13 @@ class Portable:
         """Build the file with a program that prints `message` and its arguments."""
         program = self.tree / "usr" / "bin" / "nasclustergui"
         entry = self.tree / "usr" / ENTRY
-        for path in (program, entry):
+        file_type = self.tree / "usr" / FILE_TYPE
+        for path in (program, entry, file_type):
             path.parent.mkdir(parents=True, exist_ok=True)
         program.write_text(f'#!/bin/sh\necho {message} "$@"\n')
         program.chmod(0o755)
-        entry.write_text("[Desktop Entry]\nExec=nasclustergui\n")
+        shutil.copy(PACKAGING / "linux" / entry.name, entry)
+        shutil.copy(PACKAGING / "linux" / "mime.xml", file_type)
         write_portable(self.tree, self.file, "1.0", 0, quick=True)
 
     def run(self, *words: str | Path, status: int = 0) -> str:
@@ -72,10 +78,25 @@ def test_install_and_uninstall_leave_nothing(portable: Portable) -> None:
     place = portable.home / ".local"
     portable.run()
     portable.run("--install", place)
-    assert f'Exec="{place}/bin/nasclustergui"' in (place / ENTRY).read_text().splitlines()
+    assert f'Exec="{place}/bin/nasclustergui" %f' in (place / ENTRY).read_text().splitlines()
     assert subprocess.run((place / "bin" / "nasclustergui", "x"), capture_output=True, text=True).stdout == "one x\n"
     portable.run("--uninstall", place)
     assert not [path for path in portable.home.rglob("*") if path.name not in (".local", ".cache")]
+
+
+@pytest.mark.skipif(not shutil.which("update-mime-database"), reason="needs shared-mime-info")
+def test_file_type_is_registered_and_others_are_kept(portable: Portable) -> None:
+    place = portable.home / ".local"
+    other = (place / FILE_TYPE).with_name("other.xml")
+    other.parent.mkdir(parents=True)
+    other.write_text((PACKAGING / "linux" / "mime.xml").read_text().replace("nas", "other"))
+    patterns = place / "share" / "mime" / "globs2"
+    portable.run("--install", place)
+    assert f"{MEDIA_TYPE}:*.nasrec" in patterns.read_text()
+    assert f"MimeType={MEDIA_TYPE};" in (place / ENTRY).read_text().splitlines()
+    portable.run("--uninstall", place)
+    assert "*.nasrec" not in patterns.read_text()
+    assert "*.otherrec" in patterns.read_text()
 
 
 def test_truncated_file_reports_an_error_and_leaves_nothing(portable: Portable) -> None:
