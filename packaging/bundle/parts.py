@@ -154,11 +154,13 @@ def compile_modules(folder: Path, *, legacy_layout: bool = False) -> None:
     run(*interpreter, "-m", "compileall", *flags, folder, env=environment)
 
 
-def library_archive(archive: Path) -> None:
-    """Pack the compiled standard library into a ZIP archive that Python can import from."""
+def library_archive(archive: Path, additions: Path | None = None) -> None:
+    """Pack the compiled standard library into a ZIP archive that Python can import from, with `additions`."""
     work = empty_dir(BUILD / "python" / "archive")
     skip = shutil.ignore_patterns(*NOT_SHIPPED, "__pycache__", "_sysconfigdata*", "config-*", "*.txt")
     shutil.copytree(standard_library(), work, ignore=skip, dirs_exist_ok=True)
+    if additions is not None:
+        shutil.copytree(additions, work, ignore=skip, dirs_exist_ok=True)
     compile_modules(work, legacy_layout=True)
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as zip_file:
         for module in sorted(work.rglob("*.pyc")):

@@ -9,10 +9,11 @@ import sys
 from pathlib import Path
 
 from bundle import icons, parts, trim
-from macos import closure, macho
+from macos import checks, closure, macho
 
 HERE = Path(__file__).resolve().parent
 APP = "NAS Cluster GUI"
+RECORDING_TYPE = "org.nasclustergui.recording"
 MIN_MACOS = "13.0"  # the oldest macOS that Qt runs on
 PROCESSORS = {"arm64": ("aarch64", macho.ARM64), "x86_64": ("x86_64", macho.X86_64)}
 LIBPYTHON = f"libpython{parts.PYTHON}.dylib"
@@ -33,12 +34,20 @@ def build(name: str) -> Path:
     parts.install_application(packages, f"{arch}-apple-darwin", overrides.read_text() if overrides.exists() else "")
     _trim(packages)
     parts.compile_modules(packages)
-    parts.library_archive(home / "lib" / f"python{parts.PYTHON.replace('.', '')}.zip")
+    archive = home / "lib" / f"python{parts.PYTHON.replace('.', '')}.zip"
+    parts.library_archive(archive, additions=HERE / "library")
     _install_python(app, packages, f"{arch}-apple-darwin")
     _strip_architectures(app, processor)
     _build_launcher(app, f"{arch}-macos.{MIN_MACOS}")
     _write_metadata(app)
-    if problems := list(closure.problems(app, processor)):
+    problems = [
+        *closure.problems(app, processor),
+        *closure.version_problems(app, MIN_MACOS),
+        *checks.certificate_store_problems(archive, packages),
+        *checks.entitlement_problems(app),
+        *checks.info_plist_problems(app),
+    ]
+    if problems:
         sys.exit("\n".join(problems))
     return app.parent
 
@@ -116,6 +125,14 @@ def info_plist(version: str) -> dict[str, object]:
     return {
         "CFBundleDevelopmentRegion": "en",
         "CFBundleDisplayName": APP,
+        "CFBundleDocumentTypes": [
+            {
+                "CFBundleTypeName": "Cluster recording",
+                "CFBundleTypeRole": "Viewer",
+                "LSHandlerRank": "Owner",
+                "LSItemContentTypes": [RECORDING_TYPE],
+            }
+        ],
         "CFBundleExecutable": "nasclustergui",
         "CFBundleIconFile": "app.icns",
         "CFBundleIdentifier": "org.nasclustergui.NasClusterGui",
@@ -131,4 +148,12 @@ def info_plist(version: str) -> dict[str, object]:
         "NSLocalNetworkUsageDescription": "It connects to the nodes of your clusters.",
         "NSPrincipalClass": "NSApplication",
         "NSSupportsAutomaticGraphicsSwitching": True,
+        "UTExportedTypeDeclarations": [
+            {
+                "UTTypeConformsTo": ["public.data"],
+                "UTTypeDescription": "Cluster recording",
+                "UTTypeIdentifier": RECORDING_TYPE,
+                "UTTypeTagSpecification": {"public.filename-extension": ["nasrec"]},
+            }
+        ],
     }

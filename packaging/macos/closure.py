@@ -29,6 +29,15 @@ def problems(contents: Path, processor: int) -> Iterator[str]:
                 yield f"{name} needs {library}, which is neither in the .app nor part of macOS"
 
 
+def version_problems(contents: Path, min_macos: str) -> Iterator[str]:
+    """Yield a message for each file that was built for a newer macOS than the bundle claims to run on."""
+    claimed = tuple(map(int, min_macos.split(".")))
+    for path in binaries(contents):
+        major, minor = macho.read(path.read_bytes()).min_macos
+        if (major, minor) > claimed:
+            yield f"{path.relative_to(contents)} needs macOS {major}.{minor}, not {min_macos}"
+
+
 def needed(root: Path) -> set[Path]:
     """Return the libraries under `root` that another file there depends on."""
     names = {

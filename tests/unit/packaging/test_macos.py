@@ -1,18 +1,24 @@
 """The checks of the macOS packages, tested on small generated files."""
 
+import _ctypes
 import hashlib
+import json
 import plistlib
+import runpy
 import struct
 import sys
+import zipfile
 import zlib
 from pathlib import Path
 
 import pytest
 
+from nasclustergui.recording import RECORDING_SUFFIX
+
 ROOT = Path(__file__).parents[3]
 sys.path.append(str(ROOT / "packaging"))
 
-from macos import app, closure, dmg, macho, signature
+from macos import app, checks, closure, developer_id, dmg, macho, signature
 
 PAGE = 4096
 
@@ -156,6 +162,109 @@ def test_info_plist_describes_the_application() -> None:
     assert (info["CFBundleShortVersionString"], info["CFBundleVersion"]) == ("0.2.0rc1", "0.2.0")
     assert info["LSMinimumSystemVersion"] == app.MIN_MACOS
     assert info["NSLocalNetworkUsageDescription"]  # without it, macOS 15 denies access to the local network
+
+
+def test_library_for_a_newer_macos_is_reported(tmp_path: Path) -> None:
+    write(tmp_path, {"a.so": binary()})
+    assert list(closure.version_problems(tmp_path, "13.2")) == []
+    assert list(closure.version_problems(tmp_path, "13.0")) == ["a.so needs macOS 13.2, not 13.0"]
+
+
+@pytest.mark.parametrize(
+    ("change", "problem"),
+    [
+        ({}, None),
+        ({"NSLocalNetworkUsageDescription": ""}, "lacks NSLocalNetworkUsageDescription"),
+        ({"CFBundleExecutable": "other"}, "names MacOS/other"),
+        ({"CFBundleVersion": "1.0rc1"}, "one to three numbers"),
+        ({"UTExportedTypeDeclarations": []}, f"declare and open the file type {app.RECORDING_TYPE}"),
+    ],
+)
+def test_info_plist_is_checked(tmp_path: Path, change: dict[str, object], problem: str | None) -> None:
+    info = plistlib.dumps(app.info_plist("1.0.0") | change)
+    write(tmp_path, {"Info.plist": info, "MacOS/nasclustergui": b"", "Resources/app.icns": b""})
+    assert [problem in found for found in checks.info_plist_problems(tmp_path)] == ([True] if problem else [])
+
+
+def test_recordings_are_registered() -> None:
+    (declaration,) = app.info_plist("1.0.0")["UTExportedTypeDeclarations"]
+    assert declaration["UTTypeTagSpecification"]["public.filename-extension"] == [RECORDING_SUFFIX[1:]]
+
+
+def test_entitlements_are_exactly_the_needed_ones(tmp_path: Path) -> None:
+    write(tmp_path, {"QtCore.framework/QtCore": binary(), "_cffi_backend.cpython-313-darwin.so": binary()})
+    assert list(checks.entitlement_problems(tmp_path)) == []
+    granted = {"com.apple.security.cs.allow-unsigned-executable-memory": True, "get-task-allow": True}
+    write(tmp_path, {"other.plist": plistlib.dumps(granted)})
+    assert list(checks.entitlement_problems(tmp_path, tmp_path / "other.plist")) == [
+        "QtCore needs the entitlement com.apple.security.cs.allow-jit",
+        "nothing needs the entitlement get-task-allow",
+    ]
+
+
+@pytest.mark.parametrize("missing", ["", "truststore/_macos.py", "ctypes/macholib/dyld", "_ssl"])
+def test_parts_of_the_certificate_store_are_checked(tmp_path: Path, missing: str) -> None:
+    with zipfile.ZipFile(tmp_path / "python.zip", "w") as archive:
+        for name in set(checks.STORE_MODULES) - {missing}:
+            archive.writestr(f"{name}.pyc", "")
+    write(tmp_path, dict.fromkeys(set(checks.STORE_PACKAGES) - {missing}, b""))
+    write(tmp_path, {f"lib-dynload/{name}.so": b"" for name in set(checks.STORE_EXTENSIONS) - {missing}})
+    found = checks.certificate_store_problems(tmp_path / "python.zip", tmp_path)
+    assert [line.split()[0] for line in found] == missing.split()
+
+
+def test_system_libraries_are_found_in_the_linker_cache(monkeypatch: pytest.MonkeyPatch) -> None:
+    cached = {"/System/Library/Frameworks/Security.framework/Security"}
+    monkeypatch.setattr(_ctypes, "_dyld_shared_cache_contains_path", cached.__contains__, raising=False)
+    dyld_find = runpy.run_path(str(app.HERE / "library" / "ctypes" / "macholib" / "dyld.py"))["dyld_find"]
+    assert {dyld_find("Security.framework/Security")} == cached
+    with pytest.raises(ValueError, match="was not found"):  # `find_library` then tries the next name.
+        dyld_find("libSecurity.dylib")
+
+
+class AppleTools:
+    """Records the commands that signing runs. `ditto` creates a small bundle."""
+
+    def __init__(self) -> None:
+        self.commands: list[tuple[str, ...]] = []
+        self.verdict = "Accepted"
+
+    def run(self, *argv: str | Path) -> str:
+        self.commands.append(tuple(map(str, argv)))
+        if argv[0] == "ditto":
+            names = ("MacOS/nasclustergui", "Resources/Qt.framework/Versions/A/Qt", "Resources/a.so")
+            write(Path(argv[2], f"{app.APP}.app", "Contents"), dict.fromkeys(names, binary()))
+        return json.dumps({"status": self.verdict, "id": "7"}) if "notarytool" in argv else ""
+
+
+@pytest.fixture
+def apple(monkeypatch: pytest.MonkeyPatch) -> AppleTools:
+    tools = AppleTools()
+    monkeypatch.setattr(developer_id, "_run", tools.run)
+    for name in ("MACOS_CERTIFICATE", "APPLE_ID", "APPLE_TEAM", "APPLE_PASSWORD"):
+        monkeypatch.setenv(name, "AAAA")
+    return tools
+
+
+def test_code_is_signed_from_the_inside_out_with_entitlements(apple: AppleTools) -> None:
+    developer_id.sign_image(Path("a.dmg"))
+    signings = {Path(command[-1]).name: command for command in apple.commands if "--sign" in command}
+    assert list(signings) == ["Qt", "a.so", "Qt.framework", f"{app.APP}.app", "a.dmg"]
+    assert [name for name, command in signings.items() if "runtime" not in command] == ["a.dmg"]
+    assert [name for name, command in signings.items() if str(checks.ENTITLEMENTS) in command] == [f"{app.APP}.app"]
+    assert [command[1] for command in apple.commands[-3:]] == ["delete-keychain", "notarytool", "stapler"]
+
+
+def test_image_that_apple_rejects_fails_the_signing(apple: AppleTools) -> None:
+    apple.verdict = "Invalid"
+    with pytest.raises(SystemExit, match="Apple did not accept"):
+        developer_id.sign_image(Path("a.dmg"))
+
+
+def test_nothing_is_signed_without_a_certificate(apple: AppleTools, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MACOS_CERTIFICATE", "")
+    developer_id.sign_image(Path("a.dmg"))
+    assert apple.commands == []
 
 
 def test_our_python_path_is_no_longer_than_the_original() -> None:
