@@ -174,6 +174,7 @@ def parts() -> Iterator[Part]:
             tier=Tier.DEFAULT,
             arguments_in_all=("--all",),
         )
+    yield Part("release", PYTEST, ("tests/release",), cpu_bound=True, tier=Tier.ALL)
     yield Part("tour", (sys.executable, "-m", "tests.tour.main", "--where-possible"), tier=Tier.DEFAULT)
     for path in sorted((ROOT / "tests" / "lab").glob("test_*.py"), key=_rank):
         name = path.stem.removeprefix("test_")

@@ -1,0 +1,7 @@
+"""Checks before a release: installation with pipx, the workflow, signing and the bill of materials."""
+
+import sys
+
+from tests.tools.runner import ROOT
+
+sys.path.append(str(ROOT / "packaging"))
