@@ -1,18 +1,59 @@
-# Builds the packages, then installs, starts and removes the same files on the systems they are for.
-# Windows and macOS packages are signed where the repository has the secrets for it, else they stay unsigned.
+# Runs the tests on Windows and macOS, builds the packages, and installs, starts and removes them on their systems.
+# On a tag, it signs them where the repository has the secrets, and publishes them. See docs/packaging.md.
 name: packages
 
 on:
   push:
     tags: ["v*"]
   pull_request:
-    paths: ["packaging/**", ".github/workflows/packages.yml", "requirements.lock", "pyproject.toml"]
   workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 180
+    env:
+      PYTHONUTF8: "1"
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.13" # as in the packages
+      - name: Install a Linux with OpenSSH, as the node of the round trip
+        if: runner.os == 'Windows'
+        uses: Vampire/setup-wsl@v6
+        with:
+          distribution: Ubuntu-24.04
+          wsl-version: 1
+          set-as-default: "true"
+          additional-packages: openssh-server
+      - id: install
+        run: python -m pip install --require-hashes --only-binary ":all:" -r requirements.lock
+      - name: SSH round trip
+        run: python -m pytest tests/unit/remote/ssh/test_round_trip.py --junit-xml=tests/output/junit/ssh.xml
+      - name: Unit tests
+        if: ${{ !cancelled() && steps.install.outcome == 'success' }}
+        env:
+          CI: "" # skips the tests of programs that these systems lack, such as etcd
+        run: python -m pytest -q -m "not long" "@tests/portable.txt" --junit-xml=tests/output/junit/unit.xml
+      - name: GUI tests
+        if: ${{ !cancelled() && steps.install.outcome == 'success' }}
+        env:
+          CI: ""
+        run: python -m pytest -q -m "not long and not x11" tests/gui --junit-xml=tests/output/junit/gui.xml
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: test-output-${{ matrix.runner }}
+          path: tests/output
+
   build:
     runs-on: ubuntu-latest
     container: debian:12
@@ -23,19 +64,35 @@ jobs:
           - system: linux
             packages: python3-dev binutils rpm
           - system: windows
-            packages: nsis wixl msitools gcc-mingw-w64-x86-64 librsvg2-bin
+            packages: nsis wixl msitools gcc-mingw-w64-x86-64 librsvg2-bin osslsigncode
           - system: macos
             packages: xorriso librsvg2-bin
     steps:
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends git ca-certificates python3-venv ${{ matrix.packages }}
+          apt-get install -y --no-install-recommends git curl ca-certificates python3-venv ${{ matrix.packages }}
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Check that the tag names this version
+        if: github.ref_type == 'tag'
+        run: packaging/release notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - run: packaging/build ${{ matrix.system }}
+        env:
+          WINDOWS_CERTIFICATE: ${{ github.ref_type == 'tag' && matrix.system == 'windows' && secrets.WINDOWS_CERTIFICATE || '' }}
+          WINDOWS_CERTIFICATE_PASSWORD: ${{ github.ref_type == 'tag' && matrix.system == 'windows' && secrets.WINDOWS_CERTIFICATE_PASSWORD || '' }}
+          WINDOWS_TIMESTAMP_URL: http://timestamp.digicert.com
+      - run: packaging/release wheel
+        if: matrix.system == 'linux'
+      - uses: anchore/sbom-action/download-syft@v0
+        id: syft
+        with:
+          syft-version: v1.44.0
+      - run: PATH="${SYFT%/*}:$PATH" packaging/release sbom ${{ matrix.system }}
+        env:
+          SYFT: ${{ steps.syft.outputs.cmd }}
       - uses: actions/upload-artifact@v4
         with:
-          name: unsigned-${{ matrix.system }}
+          name: built-${{ matrix.system }}
           path: dist/nasclustergui*
           if-no-files-found: error
 
@@ -62,7 +119,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v4
         with:
-          name: unsigned-linux
+          name: built-linux
       - run: ${{ matrix.install }}
       - run: nasclustergui --version
       - run: xvfb-run -a nasclustergui --smoke --shot packaged.png
@@ -70,11 +127,11 @@ jobs:
       - run: test ! -e /usr/lib/nasclustergui
       - name: The portable file runs, installs and removes itself
         run: |
-          chmod +x nasclustergui-*.run
-          xvfb-run -a ./nasclustergui-*.run --smoke --shot portable.png
-          ./nasclustergui-*.run --install
+          install nasclustergui-*.run portable.run
+          xvfb-run -a ./portable.run --smoke --shot portable.png
+          ./portable.run --install
           /usr/local/bin/nasclustergui --version
-          ./nasclustergui-*.run --uninstall
+          ./portable.run --uninstall
           test ! -e /usr/local/lib/nasclustergui
       - uses: actions/upload-artifact@v4
         with:
@@ -84,28 +141,13 @@ jobs:
   windows:
     needs: build
     runs-on: windows-latest
-    env:
-      CERTIFICATE: ${{ secrets.WINDOWS_CERTIFICATE }} # a .pfx file in base64
-      PASSWORD: ${{ secrets.WINDOWS_CERTIFICATE_PASSWORD }}
     defaults:
       run:
         shell: pwsh
     steps:
       - uses: actions/download-artifact@v4
         with:
-          name: unsigned-windows
-      - name: Sign
-        if: env.CERTIFICATE != ''
-        run: |
-          $file = Join-Path $env:RUNNER_TEMP "certificate.pfx"
-          [IO.File]::WriteAllBytes($file, [Convert]::FromBase64String($env:CERTIFICATE))
-          $kits = "${env:ProgramFiles(x86)}\Windows Kits\10\bin\*\x64\signtool.exe"
-          $signtool = (Get-ChildItem $kits | Sort-Object FullName | Select-Object -Last 1).FullName
-          foreach ($package in Get-ChildItem nasclustergui*) {
-            & $signtool sign /f $file /p $env:PASSWORD /fd sha256 /tr http://timestamp.digicert.com /td sha256 $package
-            if ($LASTEXITCODE) { exit $LASTEXITCODE }
-          }
-          Remove-Item $file
+          name: built-windows
       - name: Install, start and remove the setup for one user
         run: |
           $folder = "$env:LOCALAPPDATA\Programs\NAS Cluster GUI"
@@ -129,10 +171,8 @@ jobs:
           if (Test-Path "$folder\nasclustergui.exe") { exit 1 }
       - uses: actions/upload-artifact@v4
         with:
-          name: windows
-          path: |
-            nasclustergui*
-            *.png
+          name: pictures-windows
+          path: "*.png"
 
   macos:
     needs: build
@@ -143,54 +183,65 @@ jobs:
           - { runner: macos-latest, machine: arm64 }
           - { runner: macos-15-intel, machine: x86_64 }
     runs-on: ${{ matrix.runner }}
-    env:
-      CERTIFICATE: ${{ secrets.MACOS_CERTIFICATE }} # a .p12 file in base64: “Developer ID Application”
-      PASSWORD: ${{ secrets.MACOS_CERTIFICATE_PASSWORD }}
-      APPLE_ID: ${{ secrets.APPLE_ID }}
-      APPLE_PASSWORD: ${{ secrets.APPLE_PASSWORD }} # one for this program alone, not the account's
-      TEAM: ${{ secrets.APPLE_TEAM }}
     steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.13"
       - uses: actions/download-artifact@v4
         with:
-          name: unsigned-macos
+          name: built-macos
+          path: dist
+      - name: Sign and notarise
+        if: github.ref_type == 'tag'
+        env:
+          MACOS_CERTIFICATE: ${{ secrets.MACOS_CERTIFICATE }}
+          MACOS_CERTIFICATE_PASSWORD: ${{ secrets.MACOS_CERTIFICATE_PASSWORD }}
+          APPLE_ID: ${{ secrets.APPLE_ID }}
+          APPLE_PASSWORD: ${{ secrets.APPLE_PASSWORD }}
+          APPLE_TEAM: ${{ secrets.APPLE_TEAM }}
+        run: packaging/macos/sign dist/*-${{ matrix.machine }}.dmg
       - name: Install and start
         run: |
-          hdiutil attach -mountpoint "$RUNNER_TEMP/dmg" ./*"${{ matrix.machine }}"*.dmg
+          app="$RUNNER_TEMP/NAS Cluster GUI.app"
+          hdiutil attach -mountpoint "$RUNNER_TEMP/dmg" dist/*-${{ matrix.machine }}.dmg
           cp -R "$RUNNER_TEMP/dmg/NAS Cluster GUI.app" "$RUNNER_TEMP"
           hdiutil detach "$RUNNER_TEMP/dmg"
-          codesign --verify --deep --strict "$RUNNER_TEMP/NAS Cluster GUI.app"
-      - name: Sign
-        if: env.CERTIFICATE != ''
-        run: |
-          cd "$RUNNER_TEMP"
-          printf '%s' "$CERTIFICATE" | base64 --decode >certificate.p12
-          key=$(openssl rand -hex 20)
-          security create-keychain -p "$key" signing.keychain
-          security unlock-keychain -p "$key" signing.keychain
-          security import certificate.p12 -k signing.keychain -P "$PASSWORD" -T /usr/bin/codesign
-          security set-key-partition-list -S apple-tool:,apple: -s -k "$key" signing.keychain
-          security list-keychains -d user -s signing.keychain login.keychain
-          rm certificate.p12
-          sign() { xargs -0 codesign --force --timestamp --options runtime --sign "Developer ID Application"; }
-          # from the inside out; what lies in Resources isn't signed along with the program
-          find "NAS Cluster GUI.app" -type f \( -name "*.so" -o -name "*.dylib" \) -print0 | sign
-          find "NAS Cluster GUI.app" -name "*.framework" -print0 | sign
-          printf '%s\0' "NAS Cluster GUI.app" | sign
-          image=$(ls "$GITHUB_WORKSPACE"/*"${{ matrix.machine }}"*.dmg)
-          hdiutil create -ov -format UDZO -volname "NAS Cluster GUI" -srcfolder "NAS Cluster GUI.app" "$image"
-      - name: Let Apple check what was signed
-        if: env.CERTIFICATE != '' && env.APPLE_ID != ''
-        run: |
-          image=$(ls ./*"${{ matrix.machine }}"*.dmg)
-          xcrun notarytool submit --wait --apple-id "$APPLE_ID" --team-id "$TEAM" --password "$APPLE_PASSWORD" "$image"
-          xcrun stapler staple "$image"
-      - run: |
-          program="$RUNNER_TEMP/NAS Cluster GUI.app/Contents/MacOS/nasclustergui"
-          "$program" --version
-          "$program" --smoke --shot window.png
+          codesign --verify --deep --strict "$app"
+          "$app/Contents/MacOS/nasclustergui" --version
+          "$app/Contents/MacOS/nasclustergui" --demo --smoke --shot window.png
       - uses: actions/upload-artifact@v4
         with:
-          name: macos-${{ matrix.machine }}
-          path: |
-            *${{ matrix.machine }}*.dmg
-            *.png
+          name: pictures-macos-${{ matrix.machine }}
+          path: window.png
+      - uses: actions/upload-artifact@v4
+        with:
+          name: image-${{ matrix.machine }}
+          path: dist/*-${{ matrix.machine }}.dmg
+          if-no-files-found: error
+
+  publish:
+    if: github.ref_type == 'tag'
+    needs: [tests, linux, windows, macos]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: built-*
+          merge-multiple: true
+          path: dist
+      - name: Discard the disk images from before their signing
+        run: rm dist/*.dmg
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: image-*
+          merge-multiple: true
+          path: dist
+      - run: packaging/release checksums
+      - run: packaging/release notes "$GITHUB_REF_NAME" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" >notes.md
+      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "NAS Cluster GUI ${GITHUB_REF_NAME#v}" --notes-file notes.md dist/*
+        env:
+          GH_TOKEN: ${{ github.token }}

@@ -17,15 +17,21 @@ def runtime_requirements(lock: str, project: str, overrides: str = "") -> str:
     Entries in `overrides` replace those of the same packages.
     """
     entries = _entries(lock)
-    replacements = {_name(entry): entry for entry in _entries(overrides)}
-    wanted = {_name(dependency) for dependency in tomllib.loads(project)["project"]["dependencies"]}
-    if missing := wanted - {_name(entry) for entry in entries}:
+    replacements = {package_name(entry): entry for entry in _entries(overrides)}
+    wanted = direct_dependencies(project)
+    if missing := wanted - {package_name(entry) for entry in entries}:
         raise ValueError(f"requirements.lock lacks {', '.join(sorted(missing))}: renew it, see CONTRIBUTING.md")
     previous_count = -1
     while previous_count != len(wanted):
         previous_count = len(wanted)
-        wanted |= {_name(entry) for entry in entries if _required_by(entry) & wanted} - UNUSED
-    return "\n".join(replacements.get(_name(entry), entry) for entry in entries if _name(entry) in wanted) + "\n"
+        wanted |= {package_name(entry) for entry in entries if _required_by(entry) & wanted} - UNUSED
+    kept = (replacements.get(package_name(entry), entry) for entry in entries if package_name(entry) in wanted)
+    return "\n".join(kept) + "\n"
+
+
+def direct_dependencies(project: str) -> set[str]:
+    """Return the names of the packages that the text of a pyproject.toml requires."""
+    return {package_name(dependency) for dependency in tomllib.loads(project)["project"]["dependencies"]}
 
 
 def _entries(lock: str) -> list[str]:
@@ -34,9 +40,10 @@ def _entries(lock: str) -> list[str]:
 
 def _required_by(entry: str) -> set[str]:
     """Return the packages listed after "# via"."""
-    return {_name(line) for line in re.findall(r"^ +#(?: via)? +([\w.-]+)", entry, re.MULTILINE)}
+    return {package_name(line) for line in re.findall(r"^ +#(?: via)? +([\w.-]+)", entry, re.MULTILINE)}
 
 
-def _name(text: str) -> str:
+def package_name(text: str) -> str:
+    """Return the normalised name with which a requirement begins."""
     match = _NAME.match(text)
     return re.sub(r"[-_.]+", "-", match[0]).lower() if match else ""

@@ -87,10 +87,14 @@ def install_application(target: Path, platform: str, overrides: str = "") -> Non
     lock, project = ((ROOT / name).read_text() for name in ("requirements.lock", "pyproject.toml"))
     pins.write_text(runtime_requirements(lock, project, overrides))
     install(pins, target, platform)
-    wheels = empty_dir(BUILD / "wheel")
-    run(tool_dir(HERE / "tools.txt") / "hatchling", "build", "-t", "wheel", "-d", wheels, cwd=ROOT)
-    with zipfile.ZipFile(next(wheels.iterdir())) as wheel:
+    with zipfile.ZipFile(build_wheel(empty_dir(BUILD / "wheel"))) as wheel:
         wheel.extractall(target)
+
+
+def build_wheel(folder: Path) -> Path:
+    """Build the application's wheel into a directory, and return its path."""
+    run(tool_dir(HERE / "tools.txt") / "hatchling", "build", "-t", "wheel", "-d", folder, cwd=ROOT)
+    return folder / f"nasclustergui-{version()}-py3-none-any.whl"
 
 
 def python_files(platform: str) -> Path:
