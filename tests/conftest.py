@@ -53,7 +53,10 @@ def _own_home(_homes: Iterator[Path], monkeypatch: pytest.MonkeyPatch) -> None:
     home.mkdir(0o700)
     for name, folder in (("XDG_CONFIG_HOME", "config"), ("XDG_DATA_HOME", "data"), ("XDG_STATE_HOME", "state")):
         monkeypatch.setenv(name, str(home / folder))
-    monkeypatch.setenv("HOME", str(home))
+    for name, folder in (("WIN_PD_OVERRIDE_APPDATA", "config"), ("WIN_PD_OVERRIDE_LOCAL_APPDATA", "data")):
+        monkeypatch.setenv(name, str(home / folder))
+    for name in ("HOME", "USERPROFILE"):
+        monkeypatch.setenv(name, str(home))
     monkeypatch.setenv("LANGUAGE", "en")
     monkeypatch.setenv("PYTHON_KEYRING_BACKEND", "keyring.backends.null.Keyring")
     monkeypatch.delenv("SSH_AUTH_SOCK", raising=False)

@@ -6,9 +6,8 @@ import contextlib
 import os
 import stat
 import sys
-import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import BinaryIO
 
@@ -20,12 +19,23 @@ from nasclustergui.core.units import format_size
 if sys.platform == "win32":
     import msvcrt
 
+    from nasclustergui.local import windows
+
+    _create_private_file = windows.create_private_file
+    _create_private_directory = windows.create_private_directory
+
     def _lock(handle: int, acquire: bool) -> None:
         os.lseek(handle, 0, os.SEEK_SET)
         msvcrt.locking(handle, msvcrt.LK_NBLCK if acquire else msvcrt.LK_UNLCK, 1)
 
 else:
     import fcntl
+
+    def _create_private_file(path: Path) -> int:
+        return os.open(path, os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o600)
+
+    def _create_private_directory(path: Path) -> None:
+        path.mkdir(mode=0o700)
 
     def _lock(handle: int, acquire: bool) -> None:
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB if acquire else fcntl.LOCK_UN)
@@ -34,30 +44,71 @@ else:
 LOCK_TIMEOUT_SECONDS = 5.0
 DEFAULT_MAX_FILE_BYTES = 2**20  # In bytes, for files that the user selects.
 _BLOCK_SIZE = 2**20
+_IN_USE_PAUSES = (0.01, 0.02, 0.05, 0.1, 0.2, 0.4, 0.6, 0.6)  # In seconds, 2 in total.
+_IN_USE_WINDOWS_ERRORS = (5, 32, 33)  # access denied, sharing violation, lock violation
 
 
 def make_private_dir(folder: Path) -> None:
     """Create the directory, accessible only to its owner, and its parents. Raises OSError."""
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if folder.is_dir():
+        return
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    try:
+        _create_private_directory(folder)
+    except FileExistsError:
+        if not folder.is_dir():
+            raise
+
+
+def create_private_file(path: Path) -> BinaryIO:
+    """Create and open a file that only its owner can access. Raises OSError, including FileExistsError."""
+    return os.fdopen(_create_private_file(path), "wb")
+
+
+def temporary_sibling(path: Path, suffix: str) -> Path:
+    """Return a random name for a hidden file in the same directory."""
+    return path.parent / f".{path.name}.{os.urandom(6).hex()}{suffix}"
+
+
+def replace_file(source: Path, target: Path) -> None:
+    """Atomically put a file in the place of another. Raises OSError."""
+    retry_while_in_use(lambda: os.replace(source, target))
+
+
+def retry_while_in_use(operation: Callable[[], object]) -> None:
+    """Rename or delete a file, retrying briefly while Windows refuses because another program has it open.
+
+    Virus scanners and search indexers open every file that has just been written.
+    """
+    for pause in _IN_USE_PAUSES:
+        try:
+            operation()
+        except OSError as error:
+            if getattr(error, "winerror", None) not in _IN_USE_WINDOWS_ERRORS:
+                raise
+            time.sleep(pause)
+        else:
+            return
+    operation()
 
 
 def write_private(path: Path, text: str | bytes) -> None:
-    """Atomically replace a file with bytes or UTF-8 text, and mode 600. Raises OSError.
+    """Atomically replace a file with bytes or UTF-8 text that only its owner can access. Raises OSError.
 
     Symbolic links are followed, so that a profile kept elsewhere stays there.
     """
     target = Path(os.path.realpath(path))
     make_private_dir(target.parent)
-    handle, name = tempfile.mkstemp(dir=target.parent, prefix=f".{target.name}.", suffix=".new")
+    temporary = temporary_sibling(target, ".new")
     try:
-        with os.fdopen(handle, "wb") as file:
+        with create_private_file(temporary) as file:
             file.write(text.encode() if isinstance(text, str) else text)
             file.flush()
             os.fsync(file.fileno())
-        os.replace(name, target)
+        replace_file(temporary, target)
     except BaseException:
         with contextlib.suppress(OSError):
-            os.unlink(name)
+            retry_while_in_use(temporary.unlink)
         raise
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import tempfile
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -13,6 +12,7 @@ from typing import BinaryIO, TypeVar
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.local.files import create_private_file, replace_file, retry_while_in_use, temporary_sibling
 
 T = TypeVar("T")
 
@@ -34,20 +34,19 @@ def check_new_path(path: Path) -> None:
 
 
 def write_verified(path: Path, write: Callable[[BinaryIO], object], verify: Callable[[Path], T]) -> T:
-    """Write a temporary file with mode 600, verify it and give it its name. Returns the result of `verify`.
+    """Write a private temporary file, verify it and give it its name. Returns the result of `verify`.
 
     Raises InvalidInput, NasError or the errors of the two functions, after deleting the partial file.
     """
     check_new_path(path)
-    name = ""
+    temporary = temporary_sibling(path, ".part")
     try:
-        handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.", suffix=".part")
-        with os.fdopen(handle, "wb") as file:
+        with create_private_file(temporary) as file:
             write(file)
             file.flush()
             os.fsync(file.fileno())
-        result = verify(Path(name))
-        _publish(name, path)
+        result = verify(temporary)
+        _publish(temporary, path)
         return result
     except FileExistsError as error:
         raise _exists_error(path) from error
@@ -56,19 +55,19 @@ def write_verified(path: Path, write: Callable[[BinaryIO], object], verify: Call
         raise NasError(text, hint=_("Check the free space and the permissions of the directory.")) from error
     finally:
         with suppress(OSError):
-            os.unlink(name)
+            retry_while_in_use(temporary.unlink)
 
 
-def _publish(temporary: str, path: Path) -> None:
+def _publish(temporary: Path, path: Path) -> None:
     """Give the file its name. Unlike a plain rename, this never replaces a file that has appeared in the meantime."""
     try:
         os.link(temporary, path)
     except OSError:  # exFAT and many network shares have no hard links.
-        path.touch(mode=0o600, exist_ok=False)
+        create_private_file(path).close()
         try:
-            os.replace(temporary, path)
+            replace_file(temporary, path)
         except OSError:
-            path.unlink()
+            retry_while_in_use(path.unlink)
             raise
 
 

@@ -16,6 +16,7 @@ from nasclustergui.core.bugs import version_info
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.local.files import replace_file
 from nasclustergui.recording import LOGS_STREAM
 from nasclustergui.recording.anonymize import Anonymizer
 from nasclustergui.recording.answers import dump_masked
@@ -129,7 +130,7 @@ class BundleDraft:
         with translate_write_errors(target):
             temporary.unlink(missing_ok=True)
             write_extract(spec, [self.file], temporary, extra_metadata={}).close()
-            temporary.replace(target)
+            replace_file(temporary, target)
             if anonymizer:
                 anonymizer.replacements |= hide_smb_names.replacements
             return target.stat().st_size

@@ -28,7 +28,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.json_limits import LimitExceeded
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.units import format_count
-from nasclustergui.local.files import file_too_large_error, open_regular_file
+from nasclustergui.local.files import create_private_file, file_too_large_error, open_regular_file
 from nasclustergui.recording import limits
 
 FORMAT = 1  # PRAGMA user_version
@@ -162,7 +162,7 @@ class RecordingFile:
     @classmethod
     def create(cls, path: Path, metadata: Mapping[str, Any]) -> RecordingFile:
         """Create a file that only its owner can read. Raises OSError, including FileExistsError."""
-        path.touch(0o600, exist_ok=False)
+        create_private_file(path).close()
         try:
             with closing(sqlite3.connect(path)) as db, db:
                 db.executescript(_TABLES)

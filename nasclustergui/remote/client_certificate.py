@@ -16,7 +16,7 @@ def load_client_certificate(context: ssl.SSLContext, certificate: bytes, key: by
     encrypted_key = serialization.load_pem_private_key(key, password=None).private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(password)
     )
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:  # A virus scanner may have it open.
         path = Path(folder, "client.pem")
         path.write_bytes(certificate + b"\n" + encrypted_key)
         context.load_cert_chain(path, password=password)

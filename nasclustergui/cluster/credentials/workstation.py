@@ -18,7 +18,7 @@ from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.local import certificates
 from nasclustergui.local.authority import StoredAuthority, save_pem, with_client_files
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.local.files import read_file, save_text
+from nasclustergui.local.files import read_file, retry_while_in_use, save_text
 from nasclustergui.local.paths import CREDENTIAL_REPLACEMENT_NAME, credential_replacement_file, local_certificate_dir
 from nasclustergui.local.toml_files import file_error
 
@@ -136,7 +136,7 @@ class Replacement:
     @staticmethod
     def _change(path: Path, operation: Callable[[], object]) -> None:
         try:
-            operation()
+            retry_while_in_use(operation)
         except OSError as error:
             raise file_error(_("{file} cannot be written: {reason}."), path, error) from error
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.local.files import FileRefused, read_limited
+from nasclustergui.local.files import FileRefused, make_private_dir, read_limited
 from nasclustergui.local.paths import config_dir
 from nasclustergui.local.toml_files import read_text, write_text
 
@@ -205,7 +205,7 @@ class HostKeys:
             return
         line = f"{error.host} {error.key_type} {error.key_base64}\n"
         try:
-            self.writable_file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+            make_private_dir(self.writable_file.parent)
             with self._lock, self.writable_file.open("a+b") as file:
                 os.chmod(self.writable_file, 0o600)
                 file.seek(0, os.SEEK_END)
