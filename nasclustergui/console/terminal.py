@@ -43,15 +43,27 @@ def guard_output() -> Iterator[None]:
 
 
 def configure_streams() -> None:
-    r"""Print unencodable characters as \\x… escapes, since file names and terminals need not use UTF-8."""
+    r"""Print unencodable characters as \\x… escapes, since file names and terminals need not use UTF-8.
+
+    Lines end with a line feed on Windows too, because redirected scripts and configuration files are for Linux nodes.
+    """
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
-            stream.reconfigure(errors="backslashreplace")
+            stream.reconfigure(errors="backslashreplace", newline="\n")
 
 
 def is_interactive() -> bool:
     """Return whether the user can be prompted, which needs a terminal for both input and error output."""
-    return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty()
+    return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty() and not _reads_null_device()
+
+
+def _reads_null_device() -> bool:
+    """Windows counts it as a terminal, so a scheduled task would wait forever for a password."""
+    if sys.platform == "win32" and sys.stdin is sys.__stdin__:
+        from nasclustergui.local.windows import is_console
+
+        return not is_console(sys.stdin.fileno())
+    return False
 
 
 def print_line(text: str = "", *, keep_nbsp: bool = False) -> None:
