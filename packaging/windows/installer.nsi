@@ -7,6 +7,8 @@ Target amd64-unicode
 
 !define APP "NAS Cluster GUI"
 !define UNINSTALL "Software\Microsoft\Windows\CurrentVersion\Uninstall\nasclustergui"
+!define EXTENSION "Software\Classes\.nasrec"
+!define PROGID "nasclustergui.recording"
 Name "${APP}"
 OutFile "${OUT}"
 BrandingText "${APP} ${VERSION}"
@@ -41,6 +43,7 @@ VIAddVersionKey LegalCopyright "MIT License"
 !macroend
 !insertmacro Text Program "Program" "Programm"
 !insertmacro Text Terminal "Command “nasclustergui” in terminals" "Befehl „nasclustergui“ in Terminals"
+!insertmacro Text Recording "Cluster recording" "Cluster-Aufzeichnung"
 !insertmacro Text Desktop "Icon on the desktop" "Symbol auf dem Desktop"
 !insertmacro Text Running "${APP} is running. Close it, then try again." \
   "${APP} läuft noch. Schließen Sie das Programm und versuchen Sie es erneut."
@@ -82,6 +85,10 @@ VIAddVersionKey LegalCopyright "MIT License"
   ExecWait '"$PLUGINSDIR\path.exe" ${WHAT} "$INSTDIR"'
 !macroend
 
+!macro RefreshFileTypes
+  System::Call "shell32::SHChangeNotify(i 0x08000000, i 0, p 0, p 0)" ; SHCNE_ASSOCCHANGED
+!macroend
+
 Section "$(Program)"
   SectionIn RO
   ${If} ${FileExists} "$INSTDIR\uninstall.exe" ; an earlier version: its modules would mix with the new ones
@@ -99,6 +106,11 @@ Section "$(Program)"
   File /r "${PAYLOAD}/*"
   WriteUninstaller "$INSTDIR\uninstall.exe"
   CreateShortcut "$SMPROGRAMS\${APP}.lnk" "$INSTDIR\${APP}.exe"
+  WriteRegStr HKCU "${EXTENSION}" "" "${PROGID}"
+  WriteRegStr HKCU "Software\Classes\${PROGID}" "" "$(Recording)"
+  WriteRegStr HKCU "Software\Classes\${PROGID}\DefaultIcon" "" "$INSTDIR\${APP}.exe,0"
+  WriteRegStr HKCU "Software\Classes\${PROGID}\shell\open\command" "" '"$INSTDIR\${APP}.exe" "%1"'
+  !insertmacro RefreshFileTypes
   WriteRegStr HKCU "${UNINSTALL}" DisplayName "${APP}"
   WriteRegStr HKCU "${UNINSTALL}" DisplayVersion "${VERSION}"
   WriteRegStr HKCU "${UNINSTALL}" DisplayIcon "$INSTDIR\${APP}.exe"
@@ -129,6 +141,12 @@ Section Uninstall
   Delete "$SMPROGRAMS\${APP}.lnk"
   Delete "$DESKTOP\${APP}.lnk"
   DeleteRegKey HKCU "${UNINSTALL}"
+  DeleteRegKey HKCU "Software\Classes\${PROGID}"
+  ReadRegStr $0 HKCU "${EXTENSION}" ""
+  ${If} $0 == "${PROGID}" ; unless another program has taken it over
+    DeleteRegKey HKCU "${EXTENSION}"
+  ${EndIf}
+  !insertmacro RefreshFileTypes
   ${If} ${Cmd} `MessageBox MB_YESNO|MB_DEFBUTTON2|MB_ICONQUESTION "$(Keep)" /SD IDNO IDYES`
     RMDir /r "$APPDATA\nasclustergui"
     RMDir /r "$LOCALAPPDATA\nasclustergui"

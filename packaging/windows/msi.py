@@ -9,6 +9,7 @@ from xml.etree.ElementTree import Element, SubElement, indent, tostring
 APP = "NAS Cluster GUI"
 # Must never change: Windows uses it to find and replace an earlier version.
 UPGRADE_CODE = "5D0C1A3E-93B3-4F0B-8E43-4C1B8E0A6F21"
+PROGID = "nasclustergui.recording"  # as in installer.nsi
 
 
 def _stable_id(text: str) -> str:
@@ -37,6 +38,7 @@ def wix_source(payload: Path, version: str, icon: str) -> str:
     folder = SubElement(programs, "Directory", Id="INSTALLDIR", Name=APP)
     _add_files(folder, feature, payload, payload)
     _add_shortcut_and_path(folder, feature, target)
+    _add_file_type(folder, feature)
     product.append(feature)
     indent(wix)
     return tostring(wix, encoding="unicode")
@@ -83,6 +85,21 @@ def _add_shortcut_and_path(folder: Element, feature: Element, target: Element) -
     _add_key_path(shortcut, "StartMenu")
     path = _add_component(folder, feature, SEARCH_PATH)
     _add_key_path(path, "Path")
+
+
+def _add_file_type(folder: Element, feature: Element) -> None:
+    """Add the component that makes a double click on a recording play it."""
+    program = f"[INSTALLDIR]{APP}.exe"
+    default_values = {
+        ".nasrec": PROGID,
+        PROGID: "Cluster recording",
+        f"{PROGID}\\DefaultIcon": f"{program},0",
+        f"{PROGID}\\shell\\open\\command": f'"{program}" "%1"',
+    }
+    component = _add_component(folder, feature, _stable_id("file type"))
+    _add_key_path(component, "FileType")
+    for key, value in default_values.items():
+        SubElement(component, "RegistryValue", Root="HKLM", Key=f"Software\\Classes\\{key}", Type="string", Value=value)
 
 
 def _add_key_path(component: Element, name: str) -> None:

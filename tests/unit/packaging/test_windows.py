@@ -119,7 +119,7 @@ def test_msi_contains_every_file_with_stable_ids(tmp_path: Path) -> None:
     assert sources == {"payload/a.exe", "payload/library/b & c.py", "payload/library/more/d.py"}
     components = {each.get("Id") for each in tree.iter(f"{WIX}Component")}
     assert components == {each.get("Id") for each in tree.iter(f"{WIX}ComponentRef")}
-    assert len({each.get("Guid") for each in tree.iter(f"{WIX}Component")}) == len(components) == len(sources) + 2
+    assert len({each.get("Guid") for each in tree.iter(f"{WIX}Component")}) == len(components) == len(sources) + 3
     # the ids must be stable, because Windows compares them between versions
     assert msi.wix_source(root, "0.1.0", "app.ico") == text
     assert any(f"c{msi.SEARCH_PATH}" in query for query in msi.path_queries())
