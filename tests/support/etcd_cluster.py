@@ -9,6 +9,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import sys
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -24,10 +25,10 @@ NO_NODES: Any = SimpleNamespace()  # for an EtcdManager that needs no nodes
 
 
 def require_etcd() -> None:
-    """Skip the test if etcd or openssl is missing, or fail it in CI."""
+    """Skip the test if etcd or openssl is missing, or fail it in CI on Linux."""
     if ETCD and shutil.which("openssl"):
         return
-    if os.environ.get("CI"):
+    if os.environ.get("CI") and sys.platform == "linux":
         pytest.fail("etcd and openssl must be installed in CI")
     pytest.skip("etcd or openssl is not installed")
 

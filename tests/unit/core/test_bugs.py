@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import threading
 from pathlib import Path
 
@@ -12,6 +11,7 @@ from nasclustergui.core import bugs
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.local.bug_log import MAX_FILE_BYTES, BugLog
+from tests.support.platforms import is_private
 
 
 def caught(text: str, depth: int = 0) -> Exception:
@@ -49,7 +49,7 @@ def test_log_is_private_and_size_limited(tmp_path: Path) -> None:
     log.write(caught("file \udcff\N{SNOWMAN}"))
     text = log.path.read_text("utf-8")
     assert log.path.stat().st_size <= MAX_FILE_BYTES
-    assert log.path.stat().st_mode & 0o077 == 0
+    assert is_private(log.path)
     assert text.startswith("==== ")
     assert text.endswith("RuntimeError: file \\udcff\N{SNOWMAN}\n\n")
 
@@ -73,9 +73,10 @@ def test_concurrent_writers(tmp_path: Path) -> None:
     assert all(f"number {n}\n" in text for n in range(8))
 
 
-@pytest.mark.skipif(os.geteuid() == 0 and not Path("/proc/version").exists(), reason="needs /proc")
-def test_unwritable_directory_is_ignored() -> None:
-    BugLog(Path("/proc/version/bugs.log")).write(caught("lost"))
+def test_unwritable_directory_is_ignored(tmp_path: Path) -> None:
+    (tmp_path / "file").touch()
+    BugLog(tmp_path / "file" / "bugs.log").write(caught("lost"))
+    assert (tmp_path / "file").read_text() == ""
 
 
 def test_uncaught_exceptions_are_logged_and_shown(monkeypatch: pytest.MonkeyPatch) -> None:

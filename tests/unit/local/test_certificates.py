@@ -17,6 +17,9 @@ from nasclustergui.local.certificates import (
     parse_certificate,
     public_key,
 )
+from tests.support.platforms import needs_posix
+
+pytestmark = needs_posix("the openssl command")
 
 DAY = 86400.0
 HOSTS = ("10.77.0.14", "127.0.0.1", "node4", "localhost")

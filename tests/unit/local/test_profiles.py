@@ -18,6 +18,7 @@ from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Pr
 from nasclustergui.local import profiles as inventory
 from nasclustergui.local.profile_toml import format_profile, parse_profile, profile_from
 from nasclustergui.local.toml_files import format_toml, parse_toml
+from tests.support.platforms import is_private, needs_linux, needs_posix
 
 EXAMPLE = """\
 name = "lab"
@@ -119,6 +120,7 @@ def test_unparsable_files(file: Path, content: bytes, said: str) -> None:
         inventory.load_profile(file)
 
 
+@needs_linux("/proc")
 def test_unreadable_files(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe.toml")
     for path, said in (
@@ -314,8 +316,8 @@ def test_saved_profile_is_private_and_complete(tmp_path: Path) -> None:
     folder = tmp_path / "clusters"
     path = inventory.save_profile(replace(ONE_NODE, name="My NAS; rm -rf /"), folder=folder)
     assert path.name == "my-nas-rm-rf.toml"
-    assert path.stat().st_mode & 0o777 == 0o600
-    assert folder.stat().st_mode & 0o777 == 0o700
+    assert is_private(path)
+    assert is_private(folder)
     assert inventory.save_profile(replace(ONE_NODE, name="my nas rm rf"), folder=folder).name == "my-nas-rm-rf-2.toml"
     assert inventory.save_profile(replace(ONE_NODE, name="名前"), folder=folder).name == "cluster.toml"
     assert inventory.save_profile(replace(ONE_NODE, location="Berlin"), path) == path
@@ -323,6 +325,7 @@ def test_saved_profile_is_private_and_complete(tmp_path: Path) -> None:
     assert len(list(folder.iterdir())) == 3  # No temporary files remain.
 
 
+@needs_posix("symbolic links without privileges")
 def test_saving_follows_symlink(tmp_path: Path) -> None:
     (tmp_path / "link.toml").symlink_to(tmp_path / "real.toml")
     inventory.save_profile(ONE_NODE, tmp_path / "link.toml")

@@ -9,6 +9,7 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.local.files import FileRefused, read_file, read_limited
+from tests.support.platforms import needs_posix
 
 
 def test_size_limit_is_exact(tmp_path: Path) -> None:
@@ -20,6 +21,7 @@ def test_size_limit_is_exact(tmp_path: Path) -> None:
         read_file(path)
 
 
+@needs_posix("FIFOs and /dev")
 def test_directories_devices_and_empty_pipes_are_rejected(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
     for path, cause in ((tmp_path, "Is a directory"), ("/dev/zero", "device"), (tmp_path / "pipe", "empty pipe")):
@@ -31,6 +33,7 @@ def test_directories_devices_and_empty_pipes_are_rejected(tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("length", [100, 101])
+@needs_posix("FIFOs and /dev")
 def test_process_substitution_has_same_limit(length: int) -> None:
     reader, writer = os.pipe()
     os.write(writer, b"x" * length)

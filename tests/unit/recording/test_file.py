@@ -18,6 +18,7 @@ from nasclustergui.recording.file import FORMAT, InvalidRecording, RecordedAnswe
 from nasclustergui.recording.find import open_recording
 from nasclustergui.recording.playback import Playback, PlaybackClock
 from nasclustergui.recording.playback_nodes import PlaybackNodes, PlaybackSampler
+from tests.support.platforms import is_private
 
 ABOUT = {"profile": format_profile(Profile("lab", (NodeProfile("nas1", "10.0.0.1"),)))}
 
@@ -64,7 +65,7 @@ def test_answers_and_streams_round_trip(path: Path) -> None:
         assert file.answer_at("nas1", "df", 99.0) is None
         assert [piece.at for piece in file.read_stream("metrics nas1", 11.0, 14.0)] == [12.0, 13.0, 14.0]
         assert file.time_span() == (10.0, 109.0)
-    assert path.stat().st_mode & 0o777 == 0o600
+    assert is_private(path)
 
 
 @pytest.mark.parametrize("content", [b"", b"# a text\n", b"SQLite format 3\0" + bytes(84)])

@@ -18,6 +18,7 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.recording import retention
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.retention import DailyFiles, cluster_recordings
+from tests.support.platforms import is_private
 
 PROFILE = Profile("Büro 1/2", (NodeProfile("nas1", "10.0.0.1"),))
 DAY = 86400.0
@@ -56,8 +57,8 @@ def test_one_private_file_per_day(keeper: DailyFiles) -> None:
     assert write(keeper, NOON + DAY / 2 + 1) != first
     assert names() == ["2026-12-20.nasrec", "2026-12-21.nasrec"]
     if os.name == "posix":
-        assert first.stat().st_mode & 0o777 == 0o600
-        assert first.parent.stat().st_mode & 0o777 == 0o700
+        assert is_private(first)
+        assert is_private(first.parent)
 
 
 def test_oldest_days_are_deleted(keeper: DailyFiles) -> None:

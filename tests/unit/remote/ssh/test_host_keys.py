@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, InvalidInput
 from nasclustergui.remote.ssh.host_keys import HostKeys, fingerprint, host_token, parse_known_hosts
+from tests.support.platforms import is_private
 
 KEY = b"\0\0\0\x0bssh-ed25519 one"
 OTHER = b"\0\0\0\x0bssh-ed25519 two"
@@ -109,7 +110,7 @@ def test_accept(tmp_path: Path) -> None:
     known.accept(caught.value)
     known.check("n", "nas1", 2222, "ssh-ed25519", KEY)
     known.check("n", "elsewhere", 22, "ssh-ed25519", KEY)
-    assert known.writable_file.stat().st_mode & 0o777 == 0o600
+    assert is_private(known.writable_file)
     assert (tmp_path / "known_hosts").read_text() == ""
 
 

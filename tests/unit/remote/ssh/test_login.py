@@ -27,6 +27,7 @@ from nasclustergui.core.profile import NodeProfile
 from nasclustergui.remote.ssh import connect as ssh_connect
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
+from tests.support.platforms import is_private, needs_posix
 from tests.support.ssh_server import HOST_KEYS, FakeCredentials, FakeSshd, profile_of, wait_for
 
 ClusterFactory = Callable[..., tuple[SshNodes, FakeCredentials]]
@@ -170,6 +171,7 @@ class TestKeys:
         nodes, _person = cluster(sshd.node(identity_files=(str(tmp_path / "none"),)), known=sshd.known_hosts())
         assert "does not exist" in str(error_of(nodes))
 
+    @needs_posix("an ssh-agent on a socket")
     def test_agent_makes_passphrase_unnecessary(
         self,
         servers: Callable[..., FakeSshd],
@@ -261,7 +263,7 @@ class TestHostKeys:
         nodes.accept_host_key(error)
         assert nodes["nas-1"].run(Command(("echo",))).status == 0
         assert (tmp_path / "known").read_text() == sshd.known_hosts()
-        assert (tmp_path / "known").stat().st_mode & 0o777 == 0o600
+        assert is_private(tmp_path / "known")
 
     def test_changed_key_is_refused(
         self, servers: Callable[..., FakeSshd], cluster: ClusterFactory, tmp_path: Path

@@ -12,6 +12,7 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
+import psutil
 import pytest
 
 from nasclustergui.core.command import Command
@@ -22,6 +23,7 @@ from nasclustergui.remote.ssh import connect as ssh_connect
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.proxy_command import ProxyCommand
+from tests.support.platforms import IS_WINDOWS, needs_posix
 from tests.support.ssh_server import HOST_KEYS, FakeCredentials, FakeSshd, profile_of, wait_for
 
 # Emulates `nc HOST PORT`. Like many versions of nc, it keeps running after EOF on its input.
@@ -50,7 +52,8 @@ class ProxiedCluster:
 
     @property
     def nc(self) -> str:
-        return shlex.join([sys.executable, "-S", str(self.folder / "nc.py")]) + f" %h %p {self.pids}"
+        join = subprocess.list2cmdline if IS_WINDOWS else shlex.join
+        return join([sys.executable, "-S", str(self.folder / "nc.py"), "%h", "%p", str(self.pids)])
 
     def nodes(self, command: str, more: str = "") -> SshNodes:
         config = self.folder / "config"
@@ -66,7 +69,7 @@ class ProxiedCluster:
     def running_pids(self) -> list[int]:
         """Return the started processes that still exist, including zombies."""
         pids = self.pids.read_text().split() if self.pids.exists() else []
-        return [int(pid) for pid in pids if Path(f"/proc/{pid}").exists()]
+        return [int(pid) for pid in pids if psutil.pid_exists(int(pid))]
 
 
 @pytest.fixture
@@ -149,6 +152,7 @@ class TestFailure:
         assert "exit status" in error.details
 
     @pytest.mark.skipif(not shutil.which("ssh"), reason="needs OpenSSH")
+    @needs_posix("a POSIX shell")
     def test_changed_host_key_in_proxy_is_reported(self, way: ProxiedCluster) -> None:
         known = way.folder / "of-ssh"
         place = f"[127.0.0.1]:{way.sshd.port}"
@@ -160,10 +164,12 @@ class TestFailure:
         assert f"the host key of {place} has changed" in str(error)
         assert f"remove line 1 from {known} and reconnect" in error.hint
 
+    @needs_posix("a POSIX shell")
     def test_missing_shell_is_reported(self, way: ProxiedCluster, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setenv("SHELL", "/no/such/shell")
         assert "cannot be started" in str(error_of(way.nodes("true")))
 
+    @needs_posix("a POSIX shell")
     def test_hanging_program_is_killed(self, way: ProxiedCluster, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(ssh_connect, "HANDSHAKE_TIMEOUT", 0.2)
         monkeypatch.setattr(ssh_connect, "TCP_TIMEOUT", 0.2)
@@ -173,6 +179,7 @@ class TestFailure:
         wait_for(lambda: way.pids.exists() and not way.running_pids())
 
 
+@needs_posix("a POSIX shell")
 def test_programs_end_with_application(tmp_path: Path) -> None:
     """Including programs that ignore EOF or SIGHUP."""
     script = (
@@ -186,7 +193,7 @@ def test_programs_end_with_application(tmp_path: Path) -> None:
     )
     pids = found.stdout.split()
     assert len(pids) == 2
-    assert [pid for pid in pids if Path(f"/proc/{pid}").exists()] == []
+    assert [pid for pid in pids if psutil.pid_exists(int(pid))] == []
 
 
 @pytest.mark.parametrize("piped", [False, True])
