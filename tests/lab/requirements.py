@@ -2,7 +2,9 @@
 
 import functools
 import os
+import shutil
 import sys
+from collections.abc import Iterable
 
 import pytest
 
@@ -41,6 +43,12 @@ def require_lab() -> None:
 def require_programs(programs: CondaPrograms) -> None:
     """Skip the calling test if the programs cannot be installed, or fail it in CI."""
     _skip_for(programs.unavailable_reason())
+
+
+def require_commands(names: Iterable[str]) -> None:
+    """Skip the calling test if a command is missing, or fail it in CI."""
+    missing = [name for name in names if not shutil.which(name)]
+    _skip_for(f"not installed: {', '.join(missing)}" if missing else "")
 
 
 def _skip_for(reason: str) -> None:

@@ -74,7 +74,7 @@ def cache_path(kind: str, contents: Sequence[str]) -> Path:
 
 def ensure_root(system: NodeOS) -> Path:
     """Build the root file system unless it is cached."""
-    return build_once(root_path(system), partial(_bootstrap, system))
+    return build_once(root_path(system), partial(bootstrap, PACKAGES[system]))
 
 
 def build_once(directory: Path, build: Callable[[Path, int], None]) -> Path:
@@ -95,8 +95,8 @@ def build_once(directory: Path, build: Callable[[Path, int], None]) -> Path:
     return directory
 
 
-def _bootstrap(system: NodeOS, target: Path, lock: int) -> None:
-    """Install Debian 13 into `target`."""
+def bootstrap(packages: Sequence[str], target: Path, lock: int) -> None:
+    """Install Debian 13 with these packages into `target`."""
     if shutil.which("mmdebstrap") is None:
         raise LabError("Debian 13 nodes need mmdebstrap: apt-get install mmdebstrap")
     argv = [
@@ -105,7 +105,7 @@ def _bootstrap(system: NodeOS, target: Path, lock: int) -> None:
         "mmdebstrap",
         "--mode=root",
         "--variant=important",
-        f"--include={','.join(PACKAGES[system])}",
+        f"--include={','.join(packages)}",
         f"--keyring={KEYRING}",
         "--dpkgopt=force-unsafe-io",
         "--dpkgopt=path-exclude=/usr/share/locale/*",

@@ -1,7 +1,7 @@
 """Check that the libraries of the Windows build are complete.
 
-Run `python -m tests.tools.installer_check [--all]`. It exits with 77 if it cannot run here. --all builds the installers
-for Windows and macOS instead, which checks them too.
+Run `python -m tests.tools.installer_check [--all]`. It exits with 77 if it cannot run here. --all also builds the
+images for macOS, which checks them. tests/windows builds and runs the installers for Windows.
 """
 
 from __future__ import annotations
@@ -13,7 +13,12 @@ import sys
 from tests.tools.runner import ROOT, SKIPPED
 
 BUILD = ROOT / "packaging" / "build"
-CROSS_BUILD_TOOLS = ("makensis", "wixl", "msibuild", "x86_64-w64-mingw32-gcc", "rsvg-convert", "xorrisofs")
+CROSS_BUILD_TOOLS = ("rsvg-convert", "xorrisofs")
+
+
+def build_command(*arguments: str) -> tuple[str, ...]:
+    """Return the command for a cross-build. It waits for any other, because they share files in build/."""
+    return ("flock", str(BUILD.parent), str(BUILD), *arguments)
 
 
 def main(words: list[str]) -> int:
@@ -21,8 +26,8 @@ def main(words: list[str]) -> int:
     if sys.platform != "linux" or missing:
         print(f"Skipped: this needs Linux with {', '.join(missing) or 'Python'}.")
         return SKIPPED
-    builds = [("windows", "--fast"), ("macos",)] if words else [("windows", "--check")]
-    statuses = [subprocess.run((BUILD, *arguments), check=False).returncode for arguments in builds]
+    builds = [("windows", "--check"), ("macos",)] if words else [("windows", "--check")]
+    statuses = [subprocess.run(build_command(*arguments), check=False).returncode for arguments in builds]
     return int(any(statuses))
 
 

@@ -45,6 +45,7 @@ TESTS_FAILED = 1  # pytest's exit status if it ran to the end
 NO_TESTS = 5  # pytest's exit status if no test was selected
 STOP_TIMEOUT = 60.0  # seconds that a stopped part gets to remove its labs
 FAULT_CAMPAIGN_LIMIT = 4 * 3600.0  # seconds; the long campaign alone takes an hour
+WINDOWS_LIMIT = 3 * 3600.0  # seconds, for the installers, the cluster and the unit tests under Wine
 MIN_PARALLEL = 5  # parts that always run in parallel, regardless of load
 MAX_CPU_BOUND = 2  # how many of them may be CPU-bound; these use the time that the labs spend waiting
 MAX_PARALLEL = 8  # parts that run in parallel while the machine is idle enough
@@ -106,7 +107,7 @@ class Part:
 
     @property
     def uses_lab(self) -> bool:
-        return self.name == "tour" or self.name.startswith("lab/")
+        return self.name in ("tour", "windows") or self.name.startswith("lab/")
 
     @property
     def report(self) -> Path:
@@ -175,6 +176,7 @@ def parts() -> Iterator[Part]:
             arguments_in_all=("--all",),
         )
     yield Part("release", PYTEST, ("tests/release",), cpu_bound=True, tier=Tier.ALL)
+    yield Part("windows", PYTEST, ("tests/windows",), cpu_bound=True, limit=WINDOWS_LIMIT, tier=Tier.ALL)
     yield Part("tour", (sys.executable, "-m", "tests.tour.main", "--where-possible"), tier=Tier.DEFAULT)
     for path in sorted((ROOT / "tests" / "lab").glob("test_*.py"), key=_rank):
         name = path.stem.removeprefix("test_")

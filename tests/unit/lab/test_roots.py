@@ -21,7 +21,7 @@ def test_a_failed_build_is_discarded_and_concurrent_callers_share_the_next(
 ) -> None:
     builds: list[Path] = []
 
-    def bootstrap(_system: NodeOS, target: Path, _lock: int) -> None:
+    def bootstrap(_packages: object, target: Path, _lock: int) -> None:
         builds.append(target)
         target.mkdir()
         (target / f"build{len(builds)}").touch()
@@ -29,7 +29,7 @@ def test_a_failed_build_is_discarded_and_concurrent_callers_share_the_next(
             raise LabError("no mirror")
 
     monkeypatch.setattr(roots, "CACHE", tmp_path)
-    monkeypatch.setattr(roots, "_bootstrap", bootstrap)
+    monkeypatch.setattr(roots, "bootstrap", bootstrap)
     with pytest.raises(LabError, match="no mirror"):
         roots.ensure_root(NodeOS.DEBIAN13)
     with ThreadPoolExecutor(4) as pool:

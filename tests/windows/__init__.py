@@ -1,0 +1,1 @@
+"""The Windows build, installed and run under Wine."""
