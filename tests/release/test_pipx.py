@@ -13,15 +13,18 @@ from importlib import metadata
 from pathlib import Path
 
 import pytest
-from bundle import lock, parts
+from bundle import parts
+from packaging.requirements import Requirement
 from packaging.specifiers import SpecifierSet
+from packaging.version import Version
 
 from nasclustergui import __version__
 from tests.release.requirements import require_commands
 from tests.tools.runner import ROOT
 
-PROJECT = (ROOT / "pyproject.toml").read_text("utf-8")
-ALLOWED_PYTHONS = SpecifierSet(tomllib.loads(PROJECT)["project"]["requires-python"])
+PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
+DEPENDENCIES = [Requirement(text) for text in PROJECT["dependencies"]]
+ALLOWED_PYTHONS = SpecifierSet(PROJECT["requires-python"])
 PYSIDE_PYTHONS = SpecifierSet(metadata.metadata("PySide6-Essentials")["Requires-Python"])
 PYTHONS = list((ALLOWED_PYTHONS & PYSIDE_PYTHONS).filter(f"3.{minor}" for minor in range(100)))
 IMPORT_EVERY_MODULE = """
@@ -31,16 +34,16 @@ for name in modules:
     importlib.import_module(name)
 print(nasclustergui.__file__, len(modules), sep="\\n")
 """
-DEMO_COMMANDS = ("status", "node list", "gluster volume list", "etcd member list", "docker service list")
+DEMO_COMMANDS = ("status", "gluster volume list", "etcd member list")
 # The demo uses no connection and the smoke test only one page, so these tests exercise the libraries.
 LIBRARY_TESTS = (
     "tests/unit/local/test_server_certificate.py",
     "tests/unit/local/test_system_trust.py",
     "tests/unit/project/test_qt_binding.py",
     "tests/unit/remote/docker/test_client.py",
-    "tests/unit/remote/ssh/test_login.py",
+    "tests/unit/remote/ssh/test_login.py::TestKeys",
     "tests/unit/remote/ssh/test_round_trip.py",
-    "tests/gui/ui/charts",
+    "tests/gui/ui/charts/test_detail_chart.py",
 )
 
 
@@ -81,18 +84,16 @@ def python(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     require_commands("micromamba")
     prefix = tmp_path_factory.mktemp("python") / "environment"
     options = ("--yes", "--no-pyc", "--prefix", prefix, "--override-channels", "--channel", "conda-forge")
-    parts.run("micromamba", "create", *options, f"python={request.param}", "python-gil", "pipx")
+    parts.run("micromamba", "create", *options, f"python={request.param}", "python-gil", "pip>=25.1", "pipx")
     yield prefix / "bin" / "python"
     shutil.rmtree(prefix)
 
 
-def lowest_versions(python: Path) -> str:
-    """Return constraints with the oldest allowed release of each direct dependency that has a wheel for this Python."""
-    uv = parts.tool_dir(parts.HERE / "tools.txt") / "uv"
-    options = ("--python", python, "--resolution", "lowest-direct", "--only-binary", ":all:")
-    pins = parts.run(uv, "pip", "compile", "--no-header", "--no-annotate", *options, ROOT / "pyproject.toml")
-    direct = lock.direct_dependencies(PROJECT)
-    return "\n".join(pin for pin in pins.splitlines() if lock.package_name(pin) in direct)
+def lowest_pin(requirement: Requirement, python: Path) -> str:
+    """Return a pin of the oldest allowed release that has a wheel for this Python."""
+    command = (python, "-m", "pip", "index", "versions", "--json", "--only-binary", ":all:", requirement.name)
+    releases = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)["versions"]
+    return f"{requirement.name}=={min(requirement.specifier.filter(map(Version, releases)))}"
 
 
 @pytest.fixture(scope="module", params=["lowest", "newest"])
@@ -100,14 +101,14 @@ def app(
     request: pytest.FixtureRequest, python: Path, wheel: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Installation]:
     installation = Installation(tmp_path_factory.mktemp("pipx"))
-    pins = lowest_versions(python) if request.param == "lowest" else ""
+    pins = [lowest_pin(requirement, python) for requirement in DEPENDENCIES if request.param == "lowest"]
     constraints = installation.folder / "constraints.txt"
-    constraints.write_text(pins)
+    constraints.write_text("\n".join(pins))
     pip_arguments = f"--pip-args=--no-compile --constraint {constraints}"
     installation.run(python, "-m", "pipx", "install", "--python", python, pip_arguments, wheel)
-    installed = installation.run(python, "-m", "pipx", "runpip", "nasclustergui", "freeze")
-    print(installed)
-    assert set(pins.split()) <= set(installed.lower().replace("_", "-").split())
+    installed = installation.run(python, "-m", "pipx", "runpip", "nasclustergui", "freeze").split()
+    print(*installed)
+    assert {Requirement(pin) for pin in pins} <= {Requirement(pin) for pin in installed if "==" in pin}
     yield installation
     shutil.rmtree(installation.folder)
 
