@@ -14,7 +14,7 @@ from macos import checks, closure, macho
 HERE = Path(__file__).resolve().parent
 APP = "NAS Cluster GUI"
 RECORDING_TYPE = "org.nasclustergui.recording"
-MIN_MACOS = "13.0"  # the oldest macOS that Qt runs on
+MIN_MACOS = "15.0"  # what the libraries of PySide6 are built for, although its wheel is tagged for 13
 PROCESSORS = {"arm64": ("aarch64", macho.ARM64), "x86_64": ("x86_64", macho.X86_64)}
 LIBPYTHON = f"libpython{parts.PYTHON}.dylib"
 # The linker copies libpython's install name into the launcher, so it must point into the bundle.
