@@ -45,24 +45,19 @@ from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState
-from nasclustergui.core.errors import LockHeld, NasError
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.job import Job, JobState
+from nasclustergui.core.job import Job
 from nasclustergui.core.objects import parse_open_row_action_id
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService
 from nasclustergui.core.store_kind import cluster_store_kind
-from nasclustergui.core.undo import undo_plan
-from nasclustergui.core.units import exact_time, format_percent, short_time
+from nasclustergui.core.units import exact_time, format_percent
 from nasclustergui.local.files import write_private
-from nasclustergui.machines.health import connection_refusal_title
 from nasclustergui.registry import page_modules, subsystems
-from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error
 from nasclustergui.ui.dialogs.submission import SubmittedForm, claim_form
 from nasclustergui.ui.jobs.dock import JobsDock
 from nasclustergui.ui.jobs.runner import JobRunner
@@ -77,7 +72,9 @@ from nasclustergui.window.desktop_notifications import DesktopNotifier
 from nasclustergui.window.live_actions import needs_live_cluster
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.plan_refresher import PlanRefresher
+from nasclustergui.window.plan_toasts import PlanToasts
 from nasclustergui.window.polling_status import ClusterLockWatcher, PollingRate
+from nasclustergui.window.summaries import connection_summary, profile_summary, staleness_notes
 
 
 class Workspace(QObject):
@@ -130,9 +127,12 @@ class Workspace(QObject):
         self.plan_refresher.abandoned.connect(self._return_to_waiting_form)
         self._waiting_form: SubmittedForm | None = None  # The form of the plan that is being refreshed
         self.dock = JobsDock(jobs)
+        self._plan_toasts = PlanToasts(
+            window, propose=self.propose, run_action=self.run_action, show_jobs=self.dock.show_on_request
+        )
         self.object_links = ObjectLinks(window, jobs)
         self._row_opener = RowOpener(self)
-        window.set_cluster(session.profile, _profile_summary(session))
+        window.set_cluster(session.profile, profile_summary(session.profile))
         # a subsystem's page module may define `make`, which creates its page, and `FLOW`, its class for `flows`
         subsystem_views = {subsystem.id: view for subsystem, view in page_modules(session.profile)}
         self.services: dict[str, ServicePage] = {
@@ -222,11 +222,7 @@ class Workspace(QObject):
         for flow in self.flows:
             flow.plan_ready.connect(self.propose)
             flow.toast_requested.connect(window.toasts.show)
-            flow.follow_up_suggested.connect(
-                lambda text, link_text, action: window.toasts.show(
-                    DisplayState.INFO, text, self._toast_link(link_text, action)
-                )
-            )
+            flow.follow_up_suggested.connect(self._plan_toasts.suggest)
             flow.leftovers_changed.connect(controller.set_leftovers)
             controller.plan_ended.connect(flow.on_plan_ended)
         window.status_bar.lock_clicked.connect(self._show_lock)
@@ -318,7 +314,7 @@ class Workspace(QObject):
         self.lock_watcher.refresh()
         self._update_unused_services(state)
         self._show_freshness(state)
-        self.main_window.sidebar.set_connection(*_connection_summary(state))
+        self.main_window.sidebar.set_connection(*connection_summary(state))
 
     def _update_unused_services(self, state: ClusterState) -> None:
         """Hide the services that were never found on a node. One that cannot be read may well be there."""
@@ -384,7 +380,7 @@ class Workspace(QObject):
             status.set_freshness(DisplayState.BUSY, _("Connecting"), _("waiting for {names}").format(names=waiting))
         elif read_at is None or error is not None or self.polling.is_stale(read_at):
             status.set_stale(read_at, str(error or ""))
-        elif notes := _staleness_notes(state):
+        elif notes := staleness_notes(state):
             status.set_freshness(DisplayState.STALE, _("Partly stale"), " · ".join(notes))
         else:
             status.set_live(read_at, self.polling.interval_seconds)
@@ -438,10 +434,6 @@ class Workspace(QObject):
 
     def _report_missing(self, name: str) -> None:
         self.main_window.toasts.show(DisplayState.INFO, _("{name} no longer exists.").format(name=name))
-
-    def _toast_link(self, link_text: str, action: str) -> tuple[str, Callable[[], object]]:
-        """Return the label and callback of a toast's link."""
-        return link_text, lambda: self.run_action(action)
 
     def _reconnect(self, node: str) -> None:
         self.reconnect_requested.emit(node)
@@ -553,92 +545,5 @@ class Workspace(QObject):
         self.service_discovery.refresh_now()
         if isinstance(error, PlanChanged) and self.plan_dialog is None:
             self.show_plan(error.plan, error.changes)
-        elif isinstance(error, PlanChanged):
-            self.main_window.toasts.show(
-                DisplayState.WARNING, str(error), (_("Show"), lambda: self.propose(error.plan))
-            )
-        elif isinstance(error, LockHeld):  # someone else took the lock between the dialog and the job
-            self.main_window.toasts.show(
-                DisplayState.WAITING, str(error), (_("Wait and run…"), lambda: self.propose(plan))
-            )
-        elif error is not None:
-            remedy = next(filter(None, (subsystem.error_action(error) for subsystem in subsystems())), None)
-            if isinstance(error, NasError) and error.missing_packages is not None:
-                remedy = error.missing_packages.action
-            if remedy is not None:
-                self.main_window.toasts.show(
-                    DisplayState.CRITICAL, str(error), self._toast_link(remedy.label, remedy.command)
-                )
-            else:
-                details = lambda: ErrorDialog(error, self.main_window).open()  # noqa: E731
-                self.main_window.toasts.show(
-                    DisplayState.CRITICAL, describe_error(error).title, (_("Details"), details)
-                )
-        elif job.state is JobState.CANCELLED:
-            self.main_window.toasts.show(DisplayState.INFO, _("Cancelled: {title}").format(title=plan.title))
         else:
-            self._report_done(job, plan)
-
-    def _report_done(self, job: Job, plan: Plan) -> None:
-        """Report a finished plan, with links to the next step and to its undo."""
-        reverse_plan = undo_plan(plan)
-        undo = [(_("Undo…"), partial(self.propose, reverse_plan))] if reverse_plan is not None else []
-        follow_up = next(filter(None, (subsystem.next_action(plan) for subsystem in subsystems())), None)
-        if follow_up is not None:
-            text, action = follow_up
-            self.main_window.toasts.show(DisplayState.OK, text, self._toast_link(action.label, action.command), *undo)
-        else:
-            text = job.result_text or _("Done: {title}").format(title=plan.title)
-            self.main_window.toasts.show(DisplayState.OK, text, (_("Show"), self.dock.show_on_request), *undo)
-
-
-def _profile_summary(session: Session) -> str:
-    n = len(session.profile.nodes)
-    parts = [ngettext("{n} node", "{n} nodes", n).format(n=n), session.profile.location]
-    if session.profile.is_recording:
-        parts.append(_("recording"))
-    elif session.profile.read_only:
-        parts.append(_("read-only"))
-    return " · ".join(filter(None, parts))
-
-
-def _staleness_notes(state: ClusterState) -> list[str]:
-    """Return short descriptions of what is not up to date."""
-    notes = []
-    refused = [node for node in state.nodes.nodes if node.connection_state is LinkState.LOGIN_REFUSED]
-    offline = [
-        node.name
-        for node in state.nodes.nodes
-        if not node.online and node.connection_state is not LinkState.LOGIN_REFUSED
-    ]
-    if offline:
-        text = ngettext("{names} is not responding", "{names} are not responding", len(offline))
-        notes.append(text.format(names=", ".join(offline)))
-    refused_groups = (
-        [node for node in refused if node.host_key_untrusted],
-        [node for node in refused if not node.host_key_untrusted],
-    )
-    notes += [connection_refusal_title(group) for group in refused_groups if group]
-    for subsystem, subsystem_state in state.subsystem_states:
-        if subsystem.id in state.read_errors:
-            at = short_time(state.read_at.get(subsystem.id))
-            notes.append(_("{service} as of {time}").format(service=subsystem.name, time=at))
-        elif stale_text := subsystem.stale_parts_text(subsystem_state):
-            notes.append(stale_text)
-    for subsystem in state.never_read_subsystems:
-        if subsystem.id in state.read_errors:
-            notes.append(_("{service} status is unavailable").format(service=subsystem.name))
-    return notes
-
-
-def _connection_summary(state: ClusterState) -> tuple[str, str]:
-    """Return the sidebar's summary, such as "SSH 6 of 7 · SERVICE 3 of 3", and a warning state if incomplete."""
-    nodes = state.nodes.nodes
-    online = sum(node.online for node in nodes)
-    statuses = [(_("SSH {online} of {nodes}").format(online=online, nodes=len(nodes)), online == len(nodes))]
-    statuses += (
-        subsystem.sidebar_status(subsystem_state, state.read_errors.get(subsystem.id))
-        for subsystem, subsystem_state in state.subsystem_states
-    )
-    text = " · ".join(text for text, _is_complete in statuses if text)
-    return text, "" if all(is_complete for _text, is_complete in statuses) else "warn"
+            self._plan_toasts.show_outcome(job, plan, error)

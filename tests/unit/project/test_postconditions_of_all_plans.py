@@ -24,8 +24,8 @@ AREAS = sorted(module.name for module in pkgutil.iter_modules(tests.plans.__path
 PACKAGES_WITHOUT_OWN_PLANS = ("core", "console", "ui", "window", "execution")
 ADD_NO_STEPS = {
     ("cluster/protection/buckets.py", "with_target_warnings"),
-    ("session/volume_users.py", "with_affected_backups"),
-    ("session/volume_users.py", "with_affected_shares"),
+    ("session/affected_services.py", "with_affected_backups"),
+    ("session/affected_services.py", "with_affected_shares"),
 }
 FRONT_ENDS = {"cli", "dialogs", "page"}  # These only select among the plan functions.
 

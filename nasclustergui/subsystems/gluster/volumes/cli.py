@@ -16,9 +16,9 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.units import DASH, format_count, format_size
+from nasclustergui.session.affected_services import with_affected_shares
 from nasclustergui.session.drains import reject_drained_nodes
 from nasclustergui.session.session import Session
-from nasclustergui.session.volume_users import with_affected_shares
 from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.brick_paths.model import (
     BrickPath,

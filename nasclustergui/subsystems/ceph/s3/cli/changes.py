@@ -13,8 +13,8 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.session.affected_services import with_affected_backups
 from nasclustergui.session.session import Session
-from nasclustergui.session.volume_users import with_affected_backups
 from nasclustergui.subsystems.ceph.cli.show import read_state
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import bucket_plans, rule_plans, user_plans

@@ -1,0 +1,79 @@
+"""The toasts that report how a plan ended, with links to what can be done next."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+from nasclustergui.core.errors import LockHeld, NasError
+from nasclustergui.core.events import Action
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job, JobState
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.plan_changes import PlanChanged
+from nasclustergui.core.undo import undo_plan
+from nasclustergui.registry import subsystems
+from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.window.main_window import MainWindow
+
+
+class PlanToasts:
+    """Shows the toasts in a window. Their links call `propose`, `run_action` or `show_jobs`."""
+
+    def __init__(
+        self,
+        window: MainWindow,
+        *,
+        propose: Callable[[Plan], object],
+        run_action: Callable[[str], object],
+        show_jobs: Callable[[], object],
+    ) -> None:
+        self._window = window
+        self._propose = propose
+        self._run_action = run_action
+        self._show_jobs = show_jobs
+
+    def show_outcome(self, job: Job, plan: Plan, error: Exception | None) -> None:
+        toasts = self._window.toasts
+        if isinstance(error, PlanChanged):
+            toasts.show(DisplayState.WARNING, str(error), (_("Show"), partial(self._propose, error.plan)))
+        elif isinstance(error, LockHeld):  # someone else took the lock between the dialog and the job
+            toasts.show(DisplayState.WAITING, str(error), (_("Wait and run…"), partial(self._propose, plan)))
+        elif error is not None:
+            self._show_failure(error)
+        elif job.state is JobState.CANCELLED:
+            toasts.show(DisplayState.INFO, _("Cancelled: {title}").format(title=plan.title))
+        else:
+            self._show_success(job, plan)
+
+    def suggest(self, text: str, link_text: str, action_id: str) -> None:
+        self._window.toasts.show(DisplayState.INFO, text, (link_text, partial(self._run_action, action_id)))
+
+    def _show_failure(self, error: Exception) -> None:
+        if remedy := _remedy(error):
+            self._window.toasts.show(DisplayState.CRITICAL, str(error), self._link(remedy))
+        else:
+            details = (_("Details"), lambda: ErrorDialog(error, self._window).open())
+            self._window.toasts.show(DisplayState.CRITICAL, describe_error(error).title, details)
+
+    def _show_success(self, job: Job, plan: Plan) -> None:
+        """Report a finished plan, with links to the next step and to its undo."""
+        reverse_plan = undo_plan(plan)
+        undo = [(_("Undo…"), partial(self._propose, reverse_plan))] if reverse_plan is not None else []
+        follow_up = next(filter(None, (subsystem.next_action(plan) for subsystem in subsystems())), None)
+        if follow_up is not None:
+            text, action = follow_up
+            self._window.toasts.show(DisplayState.OK, text, self._link(action), *undo)
+        else:
+            text = job.result_text or _("Done: {title}").format(title=plan.title)
+            self._window.toasts.show(DisplayState.OK, text, (_("Show"), self._show_jobs), *undo)
+
+    def _link(self, action: Action) -> tuple[str, Callable[[], object]]:
+        return action.label, partial(self._run_action, action.command)
+
+
+def _remedy(error: Exception) -> Action | None:
+    if isinstance(error, NasError) and error.missing_packages is not None:
+        return error.missing_packages.action
+    return next(filter(None, (subsystem.error_action(error) for subsystem in subsystems())), None)
