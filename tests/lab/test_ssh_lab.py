@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -189,6 +190,21 @@ def test_timed_out_commands_leave_no_session_behind(connect: Callable[..., SshNo
     for _number in range(15):  # More than MaxSessions.
         with pytest.raises(CommandTimeout):
             node.run(Command(("sleep", "4713"), timeout=0.15))
+    assert node.run(Command(("echo", "well"), timeout=20)).stdout == "well\n"
+
+
+def test_commands_abandoned_before_their_session_opens_leave_none_behind(
+    connect: Callable[..., SshNodes], two: Lab
+) -> None:
+    """This also happens when a user moves on to the next tab before the last one has been read."""
+    node = connect()["node1"]
+    node.run(Command(("true",)))
+    two.freeze(1)
+    for _number in range(15):  # More than MaxSessions.
+        with pytest.raises(CommandTimeout):
+            node.run(Command(("true",), timeout=0.02))
+    gc.collect()
+    two.thaw(1)
     assert node.run(Command(("echo", "well"), timeout=20)).stdout == "well\n"
 
 

@@ -159,7 +159,7 @@ class SshChannel(paramiko.Channel):
 
     def _set_remote_channel(self, number: int, window: int, packet: int) -> None:
         super()._set_remote_channel(number, window, packet)  # type: ignore[misc]
-        self.transport.open_remote_channels.add(number)
+        self.transport.note_channel_opened(self)
         self._opened = True
         self._wakeup.set()
         if self._abandoned:
@@ -293,6 +293,9 @@ class SshTransport(paramiko.Transport):
         self.disconnect_message = ""
         self.open_remote_channels: set[int] = set()
         self.on_end: Callable[[SshTransport], None] | None = None
+        # paramiko refers to channels only weakly. One that is abandoned before the server has opened it must stay alive
+        # to be closed then, or it would occupy one of the server's sessions until the connection ends.
+        self._opening_channels: dict[int, SshChannel] = {}
 
     @property
     def preferred_keys(self) -> tuple[str, ...]:
@@ -389,6 +392,7 @@ class SshTransport(paramiko.Transport):
             number = self._next_channel()
             channel = SshChannel(number, wakeup)
             self._channels.put(number, channel)
+            self._opening_channels[number] = channel
             self.channels_seen[number] = True
             channel._set_transport(self)
             channel._set_window(window, self.default_max_packet_size)
@@ -402,6 +406,11 @@ class SshTransport(paramiko.Transport):
         self.post(message)
         return channel
 
+    def note_channel_opened(self, channel: SshChannel) -> None:
+        """Record that the server has opened the channel. Called by the connection's thread."""
+        self.open_remote_channels.add(channel.remote_chanid)
+        self._opening_channels.pop(channel.chanid, None)
+
     def _parse_disconnect(self, message: Message) -> None:
         message.get_int()
         self.disconnect_message = message.get_text()
@@ -411,8 +420,7 @@ class SshTransport(paramiko.Transport):
         number = message.get_int()
         code = message.get_int()
         text = message.get_text()
-        channel = self._channels.get(number)
         with self.lock:
             self._channels.delete(number)
-        if isinstance(channel, SshChannel):
+        if channel := self._opening_channels.pop(number, None):
             channel.refuse(text, code == _FORBIDDEN)
