@@ -68,6 +68,8 @@ def read_pending_heals(pool: Pool, volume: Volume, job: Job) -> PendingHeals:
     )
     if None not in lists.values() or not any(lists.values()):
         return PendingHeals(lists)
+    if volume.type is VolumeType.DISPERSE:  # It cannot have split-brain, and GlusterFS refuses to list it.
+        return PendingHeals(lists)
     # with one list unknown, the other lists don't reveal which entries are in split-brain
     split_brain_info = pool.query(commands.volume_heal_info(volume.name, "split-brain"), heal.parse_heal_info, job)
     return PendingHeals(lists, frozenset(gfid or path for brick in split_brain_info for gfid, path in brick.files))

@@ -304,6 +304,16 @@ def test_offline_node_leaves_its_brick_unknown() -> None:
     assert read_pending_heals(pool_of(script), rep3(), Job("read"))["node4:/bricks/d1/rep3n"] is None
 
 
+def test_dispersed_volume_with_an_offline_node_is_not_asked_for_split_brain() -> None:
+    dispersed = volume(VolumeType.DISPERSE, (1, 2, 4), name="media")
+    split = refused("this command is supported for only volumes of replicate type.")
+
+    def script(node: str, words: tuple[str, ...]) -> Reply:
+        return Unreachable(node) if node == "node4" else heal_script(refused("failed"), split=split)(node, words)
+
+    assert list(read_pending_heals(pool_of(script), dispersed, Job("read")).values()) == [4, 4, None]
+
+
 def test_refused_heal_info_falls_back_to_counting_on_disks() -> None:
     script = heal_script(refused("rep3: Not able to fetch volfile from glusterd"))
     assert set(read_pending_heals(pool_of(script), rep3(), Job("read")).values()) == {4}
