@@ -130,10 +130,11 @@ def build_previous_release() -> Path:
 
 
 def check_upgrade(machine: Chroot, previous: Path, file: Path, port: int) -> None:
-    """Check that the new version reads and continues the profile, settings and audit log of the previous one."""
+    """Check that the new version reads and continues the profile, CA, settings and audit log of the previous one."""
 
     def app(*words: str) -> str:
-        return machine.run("nasclustergui", "--language", "en", *words, user=USER)
+        passphrase = "NASCLUSTERGUI_CA_PASSPHRASE=a long passphrase"
+        return machine.run("env", passphrase, "nasclustergui", "--language", "en", *words, user=USER)
 
     def listings() -> list[object]:
         return [json.loads(app(noun, "list", "--json")) for noun in ("profile", "audit")]
@@ -148,7 +149,7 @@ def check_upgrade(machine: Chroot, previous: Path, file: Path, port: int) -> Non
     (config / "settings.toml").write_text(settings)
     machine.run("chown", "-R", USER, HOME)
     assert app("--version") == f"nasclustergui {PREVIOUS_VERSION}\n"
-    app("--cluster", "x", "profile", "role", "a", "edge", "--yes")
+    app("--cluster", "x", "certificates", "create-ca", "--yes")  # a plan that needs no node
     listed = listings()
     assert all(listed), listed
     stored = {path: path.read_bytes() for path in home.rglob("*") if path.is_file()}
@@ -157,7 +158,7 @@ def check_upgrade(machine: Chroot, previous: Path, file: Path, port: int) -> Non
     assert app("--version") == f"nasclustergui {__version__}\n"
     assert listings() == listed
     assert {path: path.read_bytes() for path in stored} == stored
-    app("--cluster", "x", "profile", "role", "a", "worker", "--yes")
+    app("--cluster", "x", "certificates", "issue-workstation", "--yes")
     app("audit", "verify")
     audit_log = home / ".local" / "share" / "nasclustergui" / "audit.jsonl"
     assert audit_log.read_bytes().startswith(stored[audit_log])
