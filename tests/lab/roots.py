@@ -74,7 +74,8 @@ def cache_path(kind: str, contents: Sequence[str]) -> Path:
 
 def ensure_root(system: NodeOS) -> Path:
     """Build the root file system unless it is cached."""
-    return build_once(root_path(system), partial(bootstrap, PACKAGES[system]))
+    packages = PACKAGES.get(system, ())  # The host's own root needs no building.
+    return build_once(root_path(system), partial(bootstrap, packages))
 
 
 def build_once(directory: Path, build: Callable[[Path, int], None]) -> Path:
