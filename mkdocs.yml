@@ -68,6 +68,7 @@ nav:
           - user/client-access/clients.md
           - user/client-access/shares.md
           - user/client-access/share-users.md
+          - user/client-access/share-speed.md
           - user/client-access/domain.md
           - user/client-access/load-balancers.md
       - Containers:
@@ -172,6 +173,7 @@ nav:
           - de/client-access/clients.md
           - de/client-access/shares.md
           - de/client-access/share-users.md
+          - de/client-access/share-speed.md
           - de/client-access/domain.md
           - de/client-access/load-balancers.md
       - Container:
@@ -281,6 +283,7 @@ nav:
           - design/scaling.md
           - design/setup.md
           - design/rebuild.md
+          - design/share-speed.md
           - design/shares.md
           - design/ssh.md
           - design/terminal.md

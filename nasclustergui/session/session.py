@@ -46,6 +46,7 @@ from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDrive
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Manager, Subsystem
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystem.volume_options import VolumeOptions
 
 if TYPE_CHECKING:
     from nasclustergui.core.port_redirects import PortRedirect
@@ -61,6 +62,7 @@ SHORT_GRACE = 0.5  # Extra seconds for a slow node that its peers also report as
 LONG_GRACE = 3.0  # Extra seconds for any other slow node; enough for three lost packets.
 
 S = TypeVar("S")
+T = TypeVar("T")
 M = TypeVar("M", bound=Manager[Any])
 
 
@@ -200,11 +202,15 @@ class Session:
         )
 
     def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas:
+        return self._read_from_volume_owner(volume, lambda manager: manager.read_volume_quotas(volume, job))
+
+    def read_volume_options(self, volume: str, job: Job) -> VolumeOptions:
+        return self._read_from_volume_owner(volume, lambda manager: manager.read_volume_options(volume, job))
+
+    def _read_from_volume_owner(self, volume: str, read: Callable[[Manager[Any]], T | None]) -> T:
         for subsystem in configured_subsystems(self.profile):
-            if subsystem.has_state:
-                manager: Manager[Any] = self.require_manager(subsystem)
-                if quotas := manager.read_volume_quotas(volume, job):
-                    return quotas
+            if subsystem.has_state and (found := read(self.require_manager(subsystem))):
+                return found
         raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=volume))
 
     def request_refresh(self, subsystem: str) -> None:

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.keyvalue.store import KeyValueStore
     from nasclustergui.remote.ssh.nodes import SshNodes
     from nasclustergui.subsystem.quotas import VolumeQuotas
+    from nasclustergui.subsystem.volume_options import VolumeOptions
 
 S = TypeVar("S")
 
@@ -67,6 +68,9 @@ class Cluster(Protocol):
 
     def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas:
         """Read the quotas of a volume from the subsystem that has it. Raises NasError."""
+
+    def read_volume_options(self, volume: str, job: Job) -> VolumeOptions:
+        """Read the options of a volume from the subsystem that has it. Raises NasError."""
 
     def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
         """Return a store, by default the one with the data that all administrators share (see `core.store_kind`).
@@ -131,6 +135,10 @@ class Manager(BaseDriver, ABC, Generic[S]):
 
     def read_volume_quotas(self, volume: str, job: Job) -> VolumeQuotas | None:
         """Read the quotas of a volume, or return None if the service has no such volume."""
+        return None
+
+    def read_volume_options(self, volume: str, job: Job) -> VolumeOptions | None:
+        """Read the options of a volume, or return None if the service has no such volume."""
         return None
 
     def past_events(self, job: Job) -> tuple[Event, ...]:

@@ -27,6 +27,7 @@ OP_LOOKUP = 15
 OP_PUTROOTFH = 24
 ATTRIBUTES_BYTES = 84
 AUTH_SYS_ROOT = struct.pack(">7I", 1, 20, 0, 0, 0, 0, 0)
+UNCHECKED_WITH_MODE = struct.pack(">8I", 0, 1, 0o600, 0, 0, 0, 0, 0)  # How to create a file
 RESERVED_PORTS = range(900, 1024)
 NFS3ERR_JUKEBOX = 10008  # The server is in its grace period, which clients wait out.
 ERRNO_BY_STATUS = {69: errno.EDQUOT, 70: errno.ESTALE}  # The other usual ones have the same numbers.
@@ -157,19 +158,20 @@ def can_mount(deadline: Deadline, host: str, port: int, version: int, export: st
 
 def create_file(connection: socket.socket, deadline: Deadline, entry: bytes) -> bytes:
     """Create the file, in place of any leftover, and return its handle."""
-    unchecked_with_mode = struct.pack(">8I", 0, 1, 0o600, 0, 0, 0, 0, 0)
     try:
         with contextlib.suppress(FileNotFoundError):
             call(connection, deadline, NFS_PROGRAM, REMOVE, entry)
-        return opaque_at(call(connection, deadline, NFS_PROGRAM, CREATE, entry + unchecked_with_mode), 4)
+        return opaque_at(call(connection, deadline, NFS_PROGRAM, CREATE, entry + UNCHECKED_WITH_MODE), 4)
     except OSError as error:
         if error.errno in (errno.ENOENT, errno.ESTALE):  # Somebody has deleted the reserved directory.
             raise ProbeFailure(NOT_SET_UP) from None
         raise
 
 
-def read_file(connection: socket.socket, deadline: Deadline, handle: bytes) -> bytes:
-    result = call(connection, deadline, NFS_PROGRAM, READ, opaque(handle) + struct.pack(">QI", 0, ROUND_TRIP_BYTES))
+def read_file(
+    connection: socket.socket, deadline: Deadline, handle: bytes, offset: int = 0, length: int = ROUND_TRIP_BYTES
+) -> bytes:
+    result = call(connection, deadline, NFS_PROGRAM, READ, opaque(handle) + struct.pack(">QI", offset, length))
     (has_attributes,) = struct.unpack_from(">I", result)
     return opaque_at(result, 4 + has_attributes * ATTRIBUTES_BYTES + 8)
 

@@ -16,6 +16,9 @@ NEGOTIATE = 0
 DIALECT_2_1 = 0x0210
 DIALECTS = (0x0202, DIALECT_2_1, 0x0300, 0x0302)
 SIGNING_ENABLED = 1
+SIGNING_REQUIRED = 2
+CREDIT_BYTES = 65536
+CREDITS_REQUESTED = 16
 FLAG_ASYNC = 2
 FLAG_SIGNED = 8
 STATUS_PENDING = 0x103
@@ -33,16 +36,20 @@ class SmbConnection:
         self.session_id = 0
         self.session_key = b""
         self.tree_id = 0
+        self.server_requires_signing = False
 
-    def request(self, command: int, body: bytes) -> tuple[int, bytes]:
-        """Return the status and the body of the response. Raises ProbeFailure or OSError."""
+    def request(self, command: int, body: bytes, data_bytes: int = 1) -> tuple[int, bytes]:
+        """Return the status and the body of the response. Raises ProbeFailure or OSError.
+
+        `data_bytes` is the length of a read or write.
+        """
         flags = FLAG_SIGNED if self.session_key else 0
         identifiers = (self.message_id, 0, self.tree_id, self.session_id)
-        credit_charge = 0 if command == NEGOTIATE else 1
-        message = (
-            HEADER.pack(PROTOCOL_ID, HEADER.size, credit_charge, 0, command, 1, flags, 0, *identifiers, b"") + body
-        )
-        self.message_id += 1
+        credits = (data_bytes - 1) // CREDIT_BYTES + 1
+        credit_charge = 0 if command == NEGOTIATE else credits
+        options = (credit_charge, 0, command, CREDITS_REQUESTED, flags, 0)
+        message = HEADER.pack(PROTOCOL_ID, HEADER.size, *options, *identifiers, b"") + body
+        self.message_id += credits
         if self.session_key:
             import hmac
 
@@ -75,7 +82,11 @@ class SmbConnection:
     def negotiate(self, dialects: tuple[int, ...], padding: int = 0) -> int:
         """Offer the dialects and return the status of the response."""
         fixed = struct.pack("<HHHHI16sQ", 36, len(dialects), SIGNING_ENABLED, 0, 0, os.urandom(16), 0)
-        return self.request(NEGOTIATE, fixed + struct.pack(f"<{len(dialects)}H", *dialects) + bytes(padding))[0]
+        status, response = self.request(
+            NEGOTIATE, fixed + struct.pack(f"<{len(dialects)}H", *dialects) + bytes(padding)
+        )
+        self.server_requires_signing = bool(int.from_bytes(response[2:4], "little") & SIGNING_REQUIRED)
+        return status
 
 
 def negotiate(deadline: Deadline, host: str, port: int) -> None:

@@ -27,7 +27,7 @@ from probe_runner import (
     Deadline,
     ProbeFailure,
 )
-from probe_smb import DIALECT_2_1, HEADER, SIGNING_ENABLED, SmbConnection
+from probe_smb import CREDIT_BYTES, DIALECT_2_1, HEADER, SIGNING_ENABLED, SmbConnection
 
 SESSION_SETUP = 1
 LOGOFF = 2
@@ -37,7 +37,6 @@ CLOSE = 6
 FLUSH = 7
 READ = 8
 WRITE = 9
-CHUNK_BYTES = 65536  # What one credit allows.
 FILE_OPEN = 1
 FILE_OVERWRITE_IF = 5
 GENERIC_READ = 0x80000000
@@ -109,12 +108,12 @@ def answer_challenge(challenge: bytes, account: str, password_hash: bytes) -> tu
 
 
 class SmbClient(SmbConnection):
-    """Uses one file of one share."""
+    """Uses one share, and one file at a time."""
 
     file_id = b""
 
-    def call(self, step: str, command: int, body: bytes, expected: int = 0) -> bytes:
-        status, response = self.request(command, body)
+    def call(self, step: str, command: int, body: bytes, expected: int = 0, data_bytes: int = 1) -> bytes:
+        status, response = self.request(command, body, data_bytes)
         if status != expected:
             default = LOGIN if command == SESSION_SETUP else BAD_RESPONSE
             kind, name = FAILURES_BY_STATUS.get(status, (default, f"NT status {status:#010x}"))
@@ -142,28 +141,37 @@ class SmbClient(SmbConnection):
         path = utf16(f"\\\\{host}\\{share}")
         self.call("tree connect", TREE_CONNECT, struct.pack("<4H", 9, 0, HEADER.size + 8, len(path)) + path)
 
-    def open(self, name: str, access: int, disposition: int, options: int = 0) -> None:
+    def open(self, name: str, access: int, disposition: int, options: int = 0, oplock: int = 0) -> None:
         path = utf16(name)
         fields = (access, 0, SHARE_ALL, disposition, options, HEADER.size + 56, len(path), 0, 0)
-        self.file_id = self.call("open", CREATE, struct.pack("<H2xI16x5I2H2I", 57, 2, *fields) + path)[64:80]
+        self.file_id = self.call("open", CREATE, struct.pack("<HxBI16x5I2H2I", 57, oplock, 2, *fields) + path)[64:80]
 
-    def write(self, content: bytes) -> None:
-        for offset in range(0, len(content), CHUNK_BYTES):
-            chunk = content[offset : offset + CHUNK_BYTES]
-            fixed = struct.pack("<HHIQ16s16x", 49, HEADER.size + 48, len(chunk), offset, self.file_id)
-            self.call("write", WRITE, fixed + chunk)
+    def write_block(self, offset: int, block: bytes) -> None:
+        fixed = struct.pack("<HHIQ16s16x", 49, HEADER.size + 48, len(block), offset, self.file_id)
+        self.call("write", WRITE, fixed + block, data_bytes=len(block))
+
+    def flush(self) -> None:
         self.call("flush", FLUSH, struct.pack("<H6x16s", 24, self.file_id))
 
+    def write(self, content: bytes) -> None:
+        for offset in range(0, len(content), CREDIT_BYTES):
+            self.write_block(offset, content[offset : offset + CREDIT_BYTES])
+        self.flush()
+
+    def read_block(self, offset: int, length: int) -> bytes:
+        request = struct.pack("<H2xIQ16s17x", 49, length, offset, self.file_id)
+        response = self.call("read", READ, request, data_bytes=length)
+        start, count = struct.unpack_from("<BxI", response, 2)
+        return response[start - HEADER.size :][:count]
+
     def read(self, length: int) -> bytes:
-        content = b""
-        for offset in range(0, length, CHUNK_BYTES):
-            response = self.call("read", READ, struct.pack("<H2xIQ16s17x", 49, CHUNK_BYTES, offset, self.file_id))
-            start, count = struct.unpack_from("<BxI", response, 2)
-            content += response[start - HEADER.size :][:count]
-        return content
+        return b"".join(self.read_block(offset, CREDIT_BYTES) for offset in range(0, length, CREDIT_BYTES))
+
+    def close_file(self) -> None:
+        self.call("close", CLOSE, struct.pack("<H6x16s", 24, self.file_id))
 
     def close(self) -> None:
-        self.call("close", CLOSE, struct.pack("<H6x16s", 24, self.file_id))
+        self.close_file()
         self.call("logoff", LOGOFF, struct.pack("<H2x", 4))
 
 

@@ -47,9 +47,16 @@ def on_hub(name: str | None = None) -> Iterator[None]:
 
     A socket stays in the namespace where it was created, so a connection opened in the block remains usable.
     """
+    with in_namespace(_hub_file(name)):
+        yield
+
+
+@contextmanager
+def in_namespace(namespace: Path) -> Iterator[None]:
+    """Run the block in the network namespace with this file."""
     handle = os.open("/proc/thread-self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
     try:
-        setns(_hub_file(name))
+        setns(namespace)
         try:
             yield
         finally:

@@ -54,6 +54,12 @@ class NfsClient:
             size = self._call("read", handle, c_uint64(MAX_FILE_BYTES), buffer)
         return buffer.raw[:size]
 
+    def rename(self, old: str, new: str) -> None:
+        self._call("rename", old.encode(), new.encode())
+
+    def delete(self, path: str) -> None:
+        self._call("unlink", path.encode())
+
     def lock(self, path: str) -> None:
         """Lock the first byte of a file without waiting. The lock lasts until the client's lease ends."""
         handle = c_void_p()
@@ -66,7 +72,7 @@ class NfsClient:
         self.write(path, content)
         if self.read(path) != content:
             raise OSError(errno.EIO, "read: wrong content")
-        self._call("unlink", path.encode())
+        self.delete(path)
 
     def churn(self, name: str) -> None:
         """Create, list, rename, read and delete a file, which makes the server allocate and release its handles."""
@@ -79,9 +85,9 @@ class NfsClient:
         except OSError as error:
             if error.errno != errno.EINVAL:  # A known limit of Ganesha while other clients change the directory
                 raise
-        self._call("rename", f"/{name}.new".encode(), f"/{name}".encode())
+        self.rename(f"/{name}.new", f"/{name}")
         assert self.read(f"/{name}") == content
-        self._call("unlink", f"/{name}".encode())
+        self.delete(f"/{name}")
 
     @contextmanager
     def _opened(self, path: str, flags: int) -> Iterator[c_void_p]:

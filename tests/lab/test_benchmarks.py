@@ -21,6 +21,7 @@ SLOW_TO_START = (
     "restore",
     "s3",
     "setup",
+    "share",
     "smb_failover",
 )
 BENCHMARKS = [

@@ -4,20 +4,24 @@ from collections.abc import Iterator
 
 from PySide6.QtWidgets import QDialog, QWidget
 
+from nasclustergui.subsystems.share.benchmark.dialogs import BenchmarkShareDialog
 from nasclustergui.subsystems.share.ctdb.dialogs import FloatingAddressesDialog, MoveAddressDialog
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
+from nasclustergui.subsystems.share.tuning.dialogs import TuneShareDialog
 from nasclustergui.subsystems.share.users.dialogs import AddSmbUserDialog, SmbGroupDialog, SmbPasswordDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from tests.support.domain_dialogs import domain_dialogs
-from tests.support.shares import OFFICE, PROFILE
+from tests.support.shares import OFFICE, PROFILE, WITH_ROUND_TRIPS
 
 
 def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     context = DialogContext(OFFICE, PROFILE, window, BackgroundReader())
     yield CreateShareDialog(context)
     yield EditShareDialog(context, "sales")
+    yield BenchmarkShareDialog(context._replace(state=WITH_ROUND_TRIPS), "team")
+    yield TuneShareDialog(context, "team")
     yield SmbServerDialog(context)
     yield ConnectDialog(OFFICE, OFFICE.require_share("sales"), PROFILE, window)
     yield AddSmbUserDialog(context)

@@ -66,6 +66,7 @@ SOURCES = {
     "setup-machines": "setup-machines",
     "setup-progress": "setup-progress",
     "setup-roles": "setup-roles",
+    "share-tune": "share-tune-dialog",
     "smb-setup": "smb-setup",
     "snapshots-restore": "lab-snapshots-restore",
     "split-brain": "split-brain-preview",

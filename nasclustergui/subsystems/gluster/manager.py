@@ -22,6 +22,7 @@ from nasclustergui.remote.conditional_reading import ChecksumCachedReader, FullR
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystem.volume_options import VolumeOptions
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.client import GlusterClient
@@ -232,6 +233,16 @@ class GlusterManager(Manager[GlusterState]):
         state = self.read_for_planning(job)
         found = state.volume(volume)
         return QuotaTarget(found, read_quota(self.pool, found, job), state, self.cluster_name) if found else None
+
+    def read_volume_options(self, volume: str, job: Job) -> VolumeOptions | None:
+        from nasclustergui.subsystems.gluster.options.plans import OptionTarget
+        from nasclustergui.subsystems.gluster.options.read import read_options
+
+        state = self.read_for_planning(job)
+        found = state.volume(volume)
+        if found is None:
+            return None
+        return OptionTarget(found, read_options(self.pool, volume, found.options, job), state, self.cluster_name)
 
     def read_for_planning(self, job: Job) -> GlusterState:
         """Read the state with a brick status that is newer than this call, unless GlusterFS is too slow."""

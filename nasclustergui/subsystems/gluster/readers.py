@@ -26,6 +26,7 @@ from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession
 from nasclustergui.subsystems.gluster.geo_replication.read import read_sessions
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume
 from nasclustergui.subsystems.gluster.options.model import POOL_SCOPE, OptionSet
+from nasclustergui.subsystems.gluster.options.plans import OptionTarget
 from nasclustergui.subsystems.gluster.options.read import read_options
 from nasclustergui.subsystems.gluster.peers import diagnosis
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight
@@ -103,6 +104,9 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         ),
         FioStatus: lambda old, replanner: read_fio_status(pool, old.nodes, replanner.job),
         OptionSet: options,
+        OptionTarget: lambda old, replanner: replace(
+            old, volume=replanner(old.volume), options=replanner(old.options), state=replanner(old.state)
+        ),
         QuotaTarget: quota,
         SnapshotInventory: lambda _old, replanner: inventory(replanner),
         Snapshot: snapshot,

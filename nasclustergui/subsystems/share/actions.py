@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
+from typing import Any
 
-from nasclustergui.core.actions import RowAction, dialogs_in
+from nasclustergui.core.actions import RowAction, dialogs_in, unavailable_in_recordings
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import domain_actions
@@ -73,6 +75,7 @@ def _share_actions() -> list[RowAction]:
             works_when_blocked=True,
             keywords="full_audit renamed log",
         ),
+        *_speed_actions(applies_to=lambda share: share.volume),
         RowAction(
             "server",
             _("SMB server settings…"),
@@ -112,6 +115,7 @@ def _export_actions() -> list[RowAction]:
         RowAction("edit", _("Edit…"), "pencil", _dialog("nfs.dialogs:NfsExportDialog"), applies_to=_is_managed),
         RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, has_button=False),
         RowAction("restore-files", _("Restore files…"), "history", applies_to=_is_managed, works_when_blocked=True),
+        *_speed_actions(applies_to=_is_managed),
         RowAction(
             "setup",
             _("Set up NFS…"),
@@ -131,6 +135,16 @@ def _export_actions() -> list[RowAction]:
             keywords="import ganesha",
         ),
         RowAction("remove", _("Delete…"), "trash-2", plan_delete_export, applies_to=_is_managed, button_kind="danger"),
+    ]
+
+
+def _speed_actions(applies_to: Callable[[Any], object]) -> list[RowAction]:
+    action = partial(RowAction, applies_to=applies_to, has_button=False, unavailable_reason=unavailable_in_recordings)
+    benchmark_dialog = _dialog("benchmark.dialogs:BenchmarkShareDialog")
+    tune_dialog = _dialog("tuning.dialogs:TuneShareDialog")
+    return [
+        action("benchmark", _("Benchmark…"), "gauge", benchmark_dialog, keywords="speed performance slow"),
+        action("tune", _("Tune for a workload…"), "sliders-horizontal", tune_dialog, keywords="speed performance slow"),
     ]
 
 

@@ -78,6 +78,26 @@ class ShareStored(Check[Nodes], postcondition="share-stored"):
 
 
 @dataclass(frozen=True)
+class ShareParameterIs(Check[Nodes], postcondition="share-parameter"):
+    """The share has a parameter of its own with this value or, if that is None, has none."""
+
+    node: str
+    share: str
+    parameter: str
+    value: Annotated[str | None, JSON]
+
+    def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
+        share = next((share for share in read_config(nodes[self.node], job).shares if share.name == self.share), None)
+        if share is None:
+            return _("There is no share named {name}.").format(name=self.share)
+        observed = share.parameters.get(self.parameter)
+        if observed == self.value:
+            return ""
+        text = _("Samba reports these parameters for the share: {parameters}.")
+        return text.format(parameters=f"{self.parameter} = {observed or _('default')}")
+
+
+@dataclass(frozen=True)
 class NodeProbeSucceeds(Check[Nodes], postcondition="share-probe"):
     """The fields are those of a `Probe`."""
 

@@ -17,6 +17,8 @@ from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
+from nasclustergui.subsystems.share.benchmark.commands import measured_phase
+from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
 from nasclustergui.subsystems.share.domain.errors import domain_error
 from nasclustergui.subsystems.share.domain.model import DomainFacts
 from nasclustergui.subsystems.share.domain.read import read_domain_facts
@@ -31,7 +33,7 @@ from nasclustergui.subsystems.share.smb.restrictions import find_new_restriction
 
 
 class ShareManager(Manager[ShareState]):
-    check_table = CheckTable("nasclustergui.subsystems.share", "checks", "permissions.checks")
+    check_table = CheckTable("nasclustergui.subsystems.share", "checks", "benchmark.checks", "permissions.checks")
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -86,6 +88,8 @@ class ShareManager(Manager[ShareState]):
         """Run a command on the node. Raises CommandFailed or a NodeError."""
         if is_propagation(command):
             return run_propagation(self.nodes[node], command, job)
+        if phase := measured_phase(command):
+            return run_benchmark(self.nodes[node], command, phase, job)
         result = self.nodes[node].run(command, job)
         if error := domain_error(node, command, result):
             raise error

@@ -104,6 +104,8 @@ MODULE_TOPICS = {
     "subsystems.share.domain": "domain",
     "subsystems.share.nfs": "nfs",
     "subsystems.share.adoption": "adopting-shares",
+    "subsystems.share.benchmark": "share-speed",
+    "subsystems.share.tuning": "share-speed",
     "subsystems.share.permissions": "permissions",
     "subsystems.share.removal": "clustered-smb",
     "subsystems.share.setup": "clustered-smb",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
@@ -36,6 +36,22 @@ OptionValues = Mapping[str, str | None]  # option → new value, or None to rese
 MAX_OPTION_BYTES = 4000  # name plus value; 4,080 bytes worked, but 4,500 crashed glusterd on every node
 STEP_SECONDS = 1.5  # estimated duration of one step
 MAX_LISTED_NAMES = 8
+
+
+@dataclass(frozen=True)
+class OptionTarget:
+    """A volume whose options another subsystem changes. See `VolumeOptions`."""
+
+    volume: Volume
+    options: OptionSet
+    state: GlusterState
+    cluster: str
+
+    def change_plan(self, values: OptionValues) -> Plan | None:
+        try:
+            return plan_options(self.volume, values, self.options, self.state, self.cluster)
+        except AlreadyInEffect:
+            return None
 
 
 @rebuildable_from_fresh_state

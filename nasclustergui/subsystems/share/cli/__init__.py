@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.cli import (
     permission_arguments,
     setup_arguments,
     smb_arguments,
+    speed_arguments,
 )
 
 
@@ -20,6 +21,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.share", add_common_options)
     setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)
+    speed_arguments.add_commands(commands)
     permission_arguments.add_commands(commands)
     domain_arguments.add_commands(commands)
     nfs_arguments.add_commands(commands)

@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.model import PURPOSE_PARAMETER, USER_DIRECTO
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.tuning.profiles import DEFAULT_SHARE_PARAMETERS
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
 SNAPSHOT_DELIMITER = "ly_20"
@@ -127,6 +128,7 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
         "read only": "yes",
         "guest ok": "no",
         "vfs objects": " ".join([*modules, "glusterfs_fuse"]),
+        **DEFAULT_SHARE_PARAMETERS,
         **_purpose_parameters(spec.purpose, path),
     }
     if not spec.directory:

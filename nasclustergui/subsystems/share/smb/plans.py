@@ -60,6 +60,7 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_preset,
 )
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
+from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, share_parameters
 from nasclustergui.subsystems.share.volume_options import (
     serve_snapshots_step,
     volume_options_consequence,
@@ -275,8 +276,9 @@ def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]
 
 
 def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
-    """Leave out what only tells how a share came about: the marks of edits, and the veto that older shares lack."""
-    settings = {name: value for name, value in parameters.items() if name not in INTENTION_MARKS}
+    """Leave out the marks of edits, the tuning, and the veto that older shares lack."""
+    ignored = {*INTENTION_MARKS, *share_parameters(WorkloadProfile.GENERAL)}
+    settings = {name: value for name, value in parameters.items() if name not in ignored}
     return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBE_PARENT_DIRECTORY}/")}
 
 

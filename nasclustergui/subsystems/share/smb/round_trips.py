@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
@@ -151,12 +151,16 @@ def _directory_command(action: str, root: str, *owner: int) -> Command:
 
 
 def probe_share_step(node: str, volume: str, root: str) -> Step:
-    """Return the step that stores the hidden share. It overrides what [global] could set for all shares."""
-    name = probe_share_name(volume)
+    parameters = probe_share_parameters(f"{root}/{PROBE_DIRECTORY}")
+    return store_hidden_share_step(node, probe_share_name(volume), parameters)
+
+
+def probe_share_parameters(path: str) -> dict[str, str]:
+    """Return the parameters of a hidden share for the probe's account. They override what [global] could set."""
     neutral = ("invalid users", "read list", "force user", "force group", "hosts allow", "hosts deny", "veto files")
     scripts = ("preexec", "postexec", "root preexec", "root postexec")
-    parameters = {
-        "path": f"{root}/{PROBE_DIRECTORY}",
+    return {
+        "path": path,
         "comment": "Round trips of NAS Cluster GUI",
         "browseable": "no",
         "read only": "no",
@@ -165,6 +169,9 @@ def probe_share_step(node: str, volume: str, root: str) -> Step:
         "max connections": "0",
         **dict.fromkeys((*neutral, *scripts, "vfs objects"), ""),
     }
+
+
+def store_hidden_share_step(node: str, name: str, parameters: Mapping[str, str]) -> Step:
     step = Step(
         _("Store {name} in Samba's registry").format(name=name), node, store_share_command(name, parameters), DRIVER
     )
@@ -172,9 +179,12 @@ def probe_share_step(node: str, volume: str, root: str) -> Step:
     return step.with_postconditions(command_succeeds(expected, shell(_SHARE_COUNT, name), expected_output="1"))
 
 
+def remove_hidden_share_step(node: str, name: str) -> Step:
+    title = _("Remove {name} from Samba's registry").format(name=name)
+    expected = _("Samba no longer has the share {name}").format(name=name)
+    is_gone = command_succeeds(expected, shell(_SHARE_COUNT, name), expected_output="0")
+    return Step(title, node, store_share_command(name, None), DRIVER).with_postconditions(is_gone)
+
+
 def remove_probe_share_steps(node: ShareNode) -> Iterator[Step]:
-    for name in node.probe_shares:
-        title = _("Remove {name} from Samba's registry").format(name=name)
-        expected = _("Samba no longer has the share {name}").format(name=name)
-        is_gone = command_succeeds(expected, shell(_SHARE_COUNT, name), expected_output="0")
-        yield Step(title, node.name, store_share_command(name, None), DRIVER).with_postconditions(is_gone)
+    return (remove_hidden_share_step(node.name, name) for name in node.probe_shares)

@@ -10,8 +10,8 @@ from nasclustergui.core.plan import FileChange, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.checks import ShareStored
-from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.checks import ShareParameterIs, ShareStored
+from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 Parameters = Mapping[str, str] | None  # None stands for a share that does not exist.
@@ -47,6 +47,34 @@ def global_parameter_step(node: str, name: str, *, old: str, new: str) -> Step:
     read_back = Command(("net", "conf", "getparm", "global", name))
     expected = _("Samba's registry has “{setting}”").format(setting=setting)
     return step.with_postconditions(command_succeeds(expected, read_back, expected_output=new))
+
+
+def share_parameter_step(node: str, share: SmbShare, name: str, value: str | None) -> Step:
+    """Return the step that sets one parameter of a share, or deletes it if `value` is None. It can be undone later."""
+    old = share.parameters.get(name)
+
+    def command(wanted: str | None) -> Command:
+        words = ("delparm", "--", share.name, name) if wanted is None else ("setparm", "--", share.name, name, wanted)
+        return Command(("net", "conf", *words), timeout=90.0)
+
+    def title(before: str | None, after: str | None) -> str:
+        text = _("{option}: {before} → {after}")
+        return text.format(option=name, before=before or _("default"), after=after or _("default"))
+
+    def is_stored(wanted: str | None) -> Postcondition:
+        description = _("Samba's registry has “{setting}”").format(setting=f"{name} = {wanted or _('default')}")
+        return ShareParameterIs(node, share.name, name, wanted).as_postcondition(description)
+
+    step = Step(
+        title(old, value),
+        node,
+        command(value),
+        DRIVER,
+        undo_command=command(old),
+        undo_text=_("Can be undone"),
+        undo_title=title(value, old),
+    )
+    return step.with_postconditions(is_stored(value), after_undo=[is_stored(old)])
 
 
 def registry_step(node: str, name: str, *, old: Parameters, new: Parameters, risk: Risk = Risk.SAFE) -> Step:

@@ -1,0 +1,1 @@
+"""Measure a share as an SMB or NFS client would."""

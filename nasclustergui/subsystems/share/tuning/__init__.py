@@ -1,0 +1,1 @@
+"""Tune a share and its volume for a workload."""

@@ -1,0 +1,69 @@
+"""What a client gets from a share: as the application sets it up, with stock settings, and from a single server.
+
+The servers take turns in each round, and the medians are compared. The rounds are repeated with a delay between the
+nodes. The client is the one of `share benchmark`; it runs on the serving node.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from statistics import median
+
+from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareBenchmarkSettings, ShareWorkload
+from nasclustergui.subsystems.share.benchmark.text import rate_text, workload_title
+from tests.bench.measure import Figure
+from tests.bench.share_servers import OURS, PLAIN, STOCK, ShareServer, start_servers
+from tests.lab.cluster import Lab
+from tests.lab.delay import delayed_links
+from tests.lab.requirements import unavailable_reason
+from tests.tools.stale_labs import process_lab_name
+
+NAME = process_lab_name("bench")
+SETTINGS = ShareBenchmarkSettings(file_size_mib=128, small_files=200)
+ROUNDS = 3
+DELAY_SECONDS = 0.001  # Added to the round trip
+LAB = True
+TIMEOUT = 3600
+TINY = {"SETTINGS": ShareBenchmarkSettings(file_size_mib=1, small_files=10, entries=10), "ROUNDS": 1}
+
+
+def run() -> Iterator[Figure]:
+    if reason := unavailable_reason():
+        raise RuntimeError(reason)
+    with Lab.up(nodes=3, name=NAME, disks=1, disk_mb=4096, etcd=False, shares_installed=True) as lab:
+        start_servers(lab)
+        yield from compare(lab)
+
+
+def compare(lab: Lab) -> Iterator[Figure]:
+    direct = measure_in_turns(lab, [OURS, STOCK, PLAIN])
+    yield from figures(direct, condition="")
+    with delayed_links(lab, DELAY_SECONDS):
+        delayed = measure_in_turns(lab, [OURS, STOCK])
+    yield from figures({**direct, **delayed}, condition=f", {DELAY_SECONDS * 1000:g} ms")
+
+
+def measure_in_turns(lab: Lab, servers: Sequence[ShareServer]) -> dict[ShareServer, list[ProtocolRates]]:
+    results: dict[ShareServer, list[ProtocolRates]] = {server: [] for server in servers}
+    for number in range(ROUNDS):
+        for server in reversed(servers) if number % 2 else servers:
+            results[server].append(server.measure(lab, SETTINGS))
+    return results
+
+
+def figures(results: Mapping[ShareServer, Sequence[ProtocolRates]], condition: str) -> Iterator[Figure]:
+    for protocol in OURS.clients:
+        for workload in ShareWorkload:
+            rates = {server: [run[protocol][workload] for run in runs] for server, runs in results.items()}
+            ours, stock, plain = (median(rates[server]) for server in (OURS, STOCK, PLAIN))
+            ratios = [own / other for own, other in zip(rates[OURS], rates[STOCK], strict=True)]
+            goal = 1 if workload.is_sequential or workload is ShareWorkload.RANDOM_WRITE else 2
+            spread = f"rounds {min(ratios):.2f}–{max(ratios):.2f} ×"
+            absolute = " / ".join(rate_text(workload, rate) for rate in (ours, stock, plain))
+            yield Figure(
+                title=f"{protocol.upper()}{condition}: {workload_title(workload)} / stock settings",
+                value=f"{ours / stock:.2f} ×",
+                goal=f"≥ {goal} ×",
+                met=ours >= goal * stock,
+                detail=f"{spread}; {ours / plain:.3f} × the single server; {absolute}",
+            )

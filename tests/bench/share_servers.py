@@ -1,0 +1,157 @@
+"""The three servers that `bench_share` compares. All of them serve from node 1 and its first disk."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from nasclustergui.subsystems.share.benchmark import commands
+from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareBenchmarkSettings
+from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT
+from tests.lab.backports import add_backports
+from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
+from tests.lab.roots import NodeOS
+from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, SMB_USER, VOLUME
+from tests.lab.smb_cluster import SETUP, run_app
+
+USER_ID = 2001
+HOST = "127.0.0.1"
+OTHER_SMB_PORT = 4450
+OTHER_NFS_PORT = 12049
+OTHER_MOUNT_PORT = 12048
+STOCK_ROOT = "/srv/stock"
+PLAIN_ROOT = "/bricks/d1/plain"
+TEST_DIRECTORY = f"{SMB_USER}/test"
+
+STOCK_SHARE = f"[stock]\npath = {STOCK_ROOT}/{TEST_DIRECTORY}\nread only = no\nvfs objects = glusterfs_fuse\n"
+PLAIN_SMB_CONF = f"""\
+[global]
+smb ports = {OTHER_SMB_PORT}
+private dir = /run/plain
+lock directory = /run/plain
+state directory = /run/plain
+cache directory = /run/plain
+pid directory = /run/plain
+ncalrpc dir = /run/plain/ncalrpc
+[plain]
+path = {PLAIN_ROOT}/{TEST_DIRECTORY}
+read only = no
+"""
+OTHER_GANESHA_CONF = f"""\
+NFS_CORE_PARAM {{
+    Protocols = 3; NFS_Port = {OTHER_NFS_PORT}; MNT_Port = {OTHER_MOUNT_PORT}; Mount_Path_Pseudo = true;
+    Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; Allow_Set_Io_Flusher_Fail = true;
+    Dbus_Name_Prefix = other;
+}}
+NFSv4 {{ Graceless = true; RecoveryRoot = /run/plain; }}
+EXPORT_DEFAULTS {{
+    Protocols = 3; Access_Type = RW; Squash = all_squash; Anonymous_Uid = {USER_ID}; Anonymous_Gid = {USER_ID};
+}}
+EXPORT {{
+    Export_Id = 1; Path = /stock; Pseudo = /stock;
+    FSAL {{ Name = GLUSTER; Hostname = localhost; Volume = stock; Volpath = /{SMB_USER}; }}
+}}
+EXPORT {{ Export_Id = 2; Path = {PLAIN_ROOT}/{SMB_USER}; Pseudo = /plain; FSAL {{ Name = VFS; }} }}
+"""
+
+
+@dataclass(frozen=True)
+class ShareServer:
+    """`name` is that of its SMB share and of its NFS export, and `root` is where node 1 has its files."""
+
+    name: str
+    root: str
+    smb_port: int = 445
+    nfs_port: int = OTHER_NFS_PORT
+    mount_port: int = OTHER_MOUNT_PORT
+
+    @property
+    def clients(self) -> Mapping[str, Mapping[str, object]]:
+        ports = {"port": self.nfs_port, "mount_port": self.mount_port}
+        return {
+            "smb": {"host": HOST, "port": self.smb_port, "share": self.name, "account": SMB_USER},
+            "nfs": {"host": HOST, **ports, "export": f"/{self.name}", "directory": "test"},
+        }
+
+    def measure(self, lab: Lab, settings: ShareBenchmarkSettings) -> ProtocolRates:
+        """Run the program of `share benchmark`. The folder for listings stays for the next call."""
+        arguments = ("measure", f"{self.root}/{TEST_DIRECTORY}", commands.settings_json(settings, self.clients))
+        output = lab.exec(1, *commands.PROGRAM, *arguments, timeout=commands.TIME_LIMIT_SECONDS).stdout
+        rates: ProtocolRates = json.loads(output.splitlines()[-1])["rates"]
+        return rates
+
+
+OURS = ShareServer("ours", MOUNT_POINT, nfs_port=NFS_PORT, mount_port=MOUNT_PORT)
+STOCK = ShareServer("stock", STOCK_ROOT)
+PLAIN = ShareServer("plain", PLAIN_ROOT, smb_port=OTHER_SMB_PORT)
+
+
+def start_servers(lab: Lab) -> None:
+    """Set up all three in a lab of three nodes that has `shares_installed`."""
+    if lab.spec.os == NodeOS.DEBIAN13:
+        add_backports(lab)
+    run_app(lab, *SETUP, "--yes")
+    run_app(lab, "share", "nfs", "setup", "--yes")
+    _add_user(lab)
+    _share_ours(lab)
+    _share_stock_volume(lab)
+    _start_plain_samba(lab)
+    _start_other_ganesha(lab)
+    install_program(lab)
+
+
+def install_program(lab: Lab) -> None:
+    lab.exec(1, "mkdir", "-p", commands.FOLDER)
+    for path, text in commands.program_files().items():
+        lab.exec(1, "tee", path, text=text)
+
+
+def _add_user(lab: Lab) -> None:
+    for n in lab.spec.numbers:
+        lab.exec(n, "useradd", f"--uid={USER_ID}", "--no-create-home", SMB_USER)
+    lab.exec(1, "smbpasswd", "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
+
+
+def _create_directories(lab: Lab, root: str) -> None:
+    lab.exec(1, "install", "-d", "-o", SMB_USER, "-g", SMB_USER, f"{root}/{SMB_USER}", f"{root}/{TEST_DIRECTORY}")
+
+
+def _share_ours(lab: Lab) -> None:
+    _create_directories(lab, MOUNT_POINT)
+    run_app(lab, "share", "create", OURS.name, VOLUME, f"--directory={TEST_DIRECTORY}", "--yes")
+    squash = ("--squash=all", f"--anonymous-uid={USER_ID}", f"--anonymous-gid={USER_ID}")
+    export = (f"--volume={VOLUME}", f"--directory={SMB_USER}", f"--rw={HOST}", "--versions=3", *squash)
+    run_app(lab, "share", "nfs", "create", OURS.name, *export, "--yes")
+
+
+def _share_stock_volume(lab: Lab) -> None:
+    bricks = (f"{lab.spec.pool_name(n)}:/bricks/d1/stock" for n in lab.spec.numbers)
+    lab.exec(1, "gluster", "--mode=script", "volume", "create", "stock", "replica", "3", *bricks)
+    lab.exec(1, "gluster", "volume", "start", "stock")
+    lab.sh(1, f"mkdir {STOCK_ROOT} && mount -t glusterfs -o acl localhost:/stock {STOCK_ROOT}")
+    _create_directories(lab, STOCK_ROOT)
+    lab.exec(1, "tee", "/run/stock.conf", text=STOCK_SHARE)
+    lab.exec(1, "net", "conf", "import", "/run/stock.conf", STOCK.name)
+
+
+def _start_plain_samba(lab: Lab) -> None:
+    config = "/run/plain/smb.conf"
+    _create_directories(lab, PLAIN_ROOT)
+    lab.exec(1, "mkdir", "/run/plain")
+    lab.exec(1, "tee", config, text=PLAIN_SMB_CONF)
+    lab.exec(1, "smbpasswd", "-c", config, "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
+    _start_daemon(lab, OTHER_SMB_PORT, "smbd", "--foreground", "--no-process-group", f"--configfile={config}")
+
+
+def _start_other_ganesha(lab: Lab) -> None:
+    config = "/run/plain/ganesha.conf"
+    lab.exec(1, "tee", config, text=OTHER_GANESHA_CONF)
+    options = ("-F", "-f", config, "-p", "/run/plain/ganesha.pid", "-L", "/run/plain/ganesha.log")
+    _start_daemon(lab, OTHER_MOUNT_PORT, "ganesha.nfsd", *options)
+
+
+def _start_daemon(lab: Lab, port: int, *argv: str) -> None:
+    lab.exec(1, "systemd-run", f"--unit=port-{port}", *argv)
+    assert wait_until(lambda: bool(lab.exec(1, "ss", "-Hltn", f"sport = {port}").stdout), 120, pause=1), argv
