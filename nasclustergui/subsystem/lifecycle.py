@@ -53,6 +53,17 @@ class LifecycleSteps(NamedTuple):
         return tuple(step.driver_args["clears"] for step in self.steps if "clears" in step.driver_args)
 
 
+def concatenate_steps(parts: list[LifecycleSteps]) -> LifecycleSteps:
+    return LifecycleSteps(
+        tuple(step for part in parts for step in part.steps),
+        tuple(line for part in parts for line in part.consequences),
+        tuple(problem for part in parts for problem in part.blockers),
+        tuple(pair for part in parts for pair in part.required_ports),
+        tuple(setting for part in parts for setting in part.settings_set_before_drain),
+        tuple(service for part in parts for service in part.joined_services),
+    )
+
+
 class LifecycleHooks(Generic[S]):
     """Hooks for adding, draining and removing nodes."""
 
@@ -69,6 +80,10 @@ class LifecycleHooks(Generic[S]):
     def lifecycle_steps(self, state: S, node: str, event: LifecycleEvent) -> LifecycleSteps:
         """Return the steps that the subsystem needs for a lifecycle event of the node."""
         return LifecycleSteps()
+
+    def drain_steps(self, state: S, node: str, drained_nodes: Collection[str]) -> LifecycleSteps:
+        """Like `lifecycle_steps` for a drain, for a subsystem that must not move anything to the `drained_nodes`."""
+        return self.lifecycle_steps(state, node, LifecycleEvent.DRAIN)
 
     def read_lifecycle_steps(self, cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
         """Like `lifecycle_steps`, for what is not part of a state and must be read first. Raises NasError."""

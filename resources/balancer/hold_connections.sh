@@ -1,7 +1,7 @@
 # Functions that let a node give up virtual IPs without cutting off the requests that it is serving.
 # First the SYN packets of new connections are dropped, then the next requests on open ones, which carry PSH.
 # Clients send both again, and then reach the next holder. It resets the open connections.
-# Without nft and iptables, nothing is held. Needs POSIX sh, iproute2 and systemd.
+# Without nft and iptables, nothing is held. Needs holds_address.sh, POSIX sh and systemd.
 # shellcheck shell=sh
 
 hold=nascluster-hold
@@ -11,14 +11,6 @@ for tool in iptables ip6tables; do
         release="$release; $tool -w 5 -t mangle $action $hold"
     done
 done
-
-# Arguments: addresses.
-holds_any_address() {
-    for ip in "$@"; do
-        [ -z "$(ip -o addr show to "$ip")" ] || return 0
-    done
-    return 1
-}
 
 # Arguments: TCP_FLAG ADDRESS.
 drop_with_nft() {
@@ -49,7 +41,7 @@ drop_packets() {
 start_hold() {
     limit=$1
     shift
-    holds_any_address "$@" || return
+    holds_address "$@" || return
     end_hold
     systemd-run --quiet --collect --unit="$hold" --on-active="$limit" --timer-property=AccuracySec=1s \
         sh -c "$release; true" || return

@@ -1,7 +1,7 @@
 # Replace keepalived's configuration with standard input, unless it was changed meanwhile or has new errors.
 # The old files are restored unless the address reaches the state that the mode requires.
 # Arguments: OLD_CHECKSUM NEW_CHECKSUM MODE ADDRESS SECONDS. For the modes, see `WriteMode` in vrrp_nodes.py, which also
-# prepends $perl_files (keepalived_files.pl with its libraries), and hold_connections.sh for "hand-over".
+# prepends $perl_files (keepalived_files.pl with its libraries), holds_address.sh, and hold_connections.sh for "hand-over".
 # Needs POSIX sh, coreutils, iproute2, perl-base and systemd.
 # shellcheck shell=sh disable=SC2154
 
@@ -13,7 +13,6 @@ fail() {
 config() { perl -e "$perl_files" "$@"; }
 has_checksum() { sha256sum | grep -q "^$1"; }
 config_has_checksum() { config print | has_checksum "$1"; }
-holds_address() { [ "$(ip -o addr show to "$1")" ]; }
 
 # Whether another host has the address. Sending a UDP packet to it triggers an ARP request.
 address_is_in_use() {
@@ -64,7 +63,7 @@ hand_over() {
     start_hold $((attempts / 5 + 10)) "$@"
     reload_or_stop
     status=$?
-    while [ "$status" = 0 ] && [ "$attempts" -gt 0 ] && holds_any_address "$@"; do
+    while [ "$status" = 0 ] && [ "$attempts" -gt 0 ] && holds_address "$@"; do
         attempts=$((attempts - 1))
         sleep 0.2
     done

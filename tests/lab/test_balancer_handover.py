@@ -68,6 +68,15 @@ def test_drained_node_remains_a_standby(cluster: Lab) -> None:
     run_app(cluster, "node", "undrain", "node1", "--yes")
 
 
+def test_drained_standby_does_not_get_the_virtual_ip(cluster: Lab) -> None:
+    run_app(cluster, "node", "drain", "node2", "--yes")
+    assert "away from node1" not in run_app(cluster, "node", "maintain", "node1", "--reboot", "--dry-run")
+    assert "node2 is next in line" in run_app(cluster, "node", "drain", "node1", "--yes")
+    assert holders(cluster) == [1]
+    for node in ("node1", "node2"):
+        run_app(cluster, "node", "undrain", node, "--yes")
+
+
 def test_rolling_reboot_loses_no_request(cluster: Lab) -> None:
     before = {n: boot_id(cluster, n) for n in (1, 2, 3)}
     with client_traffic(cluster, ADDRESS) as clients:

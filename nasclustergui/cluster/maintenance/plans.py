@@ -329,7 +329,7 @@ def _was_rebooted(facts: MaintenanceFacts, node: str) -> bool:
 def _drain_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> tuple[Step, ...]:
     """Return the steps that drain the node."""
     etcd = facts.state.fresh_state_of(ETCD)
-    lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.DRAIN)
+    lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.DRAIN, facts.drains)
     if facts.records is None or facts.store in facts.state.read_errors:
         return lifecycle.steps
     if node in facts.drains:

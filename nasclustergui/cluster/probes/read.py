@@ -5,13 +5,13 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from nasclustergui.cluster.membership.lifecycle_steps import concatenate_steps
 from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleSteps, Subsystem
+from nasclustergui.subsystem.lifecycle import concatenate_steps
 
 
 def read_round_trip_steps(session: Session, job: Job, *, enable: bool) -> RoundTripSteps:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from nasclustergui.core.errors import InvalidInput
@@ -10,6 +10,7 @@ from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystem.lifecycle import concatenate_steps
 from nasclustergui.subsystems.balancer import edits, plans
 from nasclustergui.subsystems.balancer.model import AdminState, BalancerState
 from nasclustergui.subsystems.balancer.vrrp_handover import hand_back_steps, hand_over_steps
@@ -17,7 +18,9 @@ from nasclustergui.subsystems.balancer.vrrp_handover import hand_back_steps, han
 
 def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Return the load balancer's part of the plan that adds, drains, undrains or removes the node."""
-    servers = [(balancer, server) for balancer in state.balancers for server in balancer.servers if server.node == node]
+    if event == LifecycleEvent.DRAIN:
+        return drain_steps(state, node, drained_nodes=())
+    servers = _servers_on(state, node)
     if event == LifecycleEvent.JOIN:
         text = _(
             "Drag the node onto a load balancer on the Load balancer page, or run: nasclustergui balancer add-server"
@@ -28,15 +31,20 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
         return _leave_steps(
             state, node, [(balancer, server) for balancer, server in servers if not server.is_discovered]
         )
-    target_state = AdminState.READY if event == LifecycleEvent.UNDRAIN else AdminState.DRAIN
-    for_servers = _server_steps(state, node, servers, target_state)
-    for_vips = _undrain_vip_steps(state, node) if event == LifecycleEvent.UNDRAIN else _drain_vip_steps(state, node)
-    return LifecycleSteps((*for_servers.steps, *for_vips.steps), (*for_servers.consequences, *for_vips.consequences))
+    return concatenate_steps([_server_steps(state, node, AdminState.READY), _undrain_vip_steps(state, node)])
 
 
-def _server_steps(
-    state: BalancerState, node: str, servers: plans.BalancerServers, target_state: AdminState
-) -> LifecycleSteps:
+def drain_steps(state: BalancerState, node: str, drained_nodes: Collection[str]) -> LifecycleSteps:
+    for_servers = _server_steps(state, node, AdminState.DRAIN)
+    return concatenate_steps([for_servers, _drain_vip_steps(state, node, drained_nodes)])
+
+
+def _servers_on(state: BalancerState, node: str) -> plans.BalancerServers:
+    return [(balancer, server) for balancer in state.balancers for server in balancer.servers if server.node == node]
+
+
+def _server_steps(state: BalancerState, node: str, target_state: AdminState) -> LifecycleSteps:
+    servers = _servers_on(state, node)
     ready_title = _("Send clients to {node} again").format(node=node)
     drain_title = _("Stop sending new clients to {node}").format(node=node)
     title, undo_title = (ready_title, drain_title) if target_state is AdminState.READY else (drain_title, ready_title)
@@ -50,9 +58,9 @@ def _server_steps(
     )
 
 
-def _drain_vip_steps(state: BalancerState, node: str) -> LifecycleSteps:
+def _drain_vip_steps(state: BalancerState, node: str, drained_nodes: Collection[str]) -> LifecycleSteps:
     try:
-        handover = hand_over_steps(state, node)
+        handover = hand_over_steps(state, node, drained_nodes)
     except InvalidInput as error:
         return LifecycleSteps(consequences=(_not_updated_warning(node, error), *_remaining_duties(state, node)))
     return handover if handover.steps else LifecycleSteps(consequences=tuple(_remaining_duties(state, node)))

@@ -391,6 +391,12 @@ class VirtualIp:
         """The addresses without their prefix lengths."""
         return tuple(address.partition("/")[0] for address in self.addresses)
 
+    def successor(self, without: Collection[str] = ()) -> VrrpRouter | None:
+        """Return the standby that keepalived would elect if the holder and the nodes `without` were gone."""
+        candidates = set(self.standby_nodes).difference(without)
+        routers = (router for router in self.routers if router.node in candidates)
+        return max(routers, key=lambda router: router.priority, default=None)
+
     def instance_on(self, node: str) -> str:
         """Return the name of its `vrrp_instance` on the given node."""
         return next((router.instance for router in self.routers if router.node == node), "") or self.name

@@ -57,10 +57,10 @@ def check_reboot(
 
 def _successor(vip: VirtualIp, nodes: frozenset[str]) -> str:
     """Return the node that would take over the virtual IP from these, or "" if none has to or can."""
-    standby = [router for router in vip.routers if router.node in vip.standby_nodes and router.node not in nodes]
-    if not standby or not nodes.issuperset(nodes_holding_vip(vip)):
+    successor = vip.successor(without=nodes)
+    if successor is None or not nodes.issuperset(nodes_holding_vip(vip)):
         return ""
-    return max(standby, key=lambda router: router.priority).node
+    return successor.node
 
 
 def _dropping_successors(state: BalancerState, nodes: frozenset[str]) -> Iterator[FailureEffect]:

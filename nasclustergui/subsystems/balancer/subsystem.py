@@ -39,6 +39,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     pending_recovery = lazy_hook("reboot")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("lifecycle")
+    drain_steps = lazy_hook("lifecycle")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
 

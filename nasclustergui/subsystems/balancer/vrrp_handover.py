@@ -5,7 +5,7 @@ See "Virtual IPs" in docs/design/maintenance.md.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -38,13 +38,13 @@ class _Handover(NamedTuple):
     successor: VrrpRouter
 
 
-def hand_over_steps(state: BalancerState, node: str) -> LifecycleSteps:
+def hand_over_steps(state: BalancerState, node: str, drained_nodes: Collection[str] = ()) -> LifecycleSteps:
     """Return the steps that move all virtual IPs of the node, which then stays a standby. Their undo moves them back.
 
     Raise InvalidInput if one of them cannot be moved.
     """
     handovers = [
-        _Handover(vip, router, _choose_successor(state, vip))
+        _Handover(vip, router, _choose_successor(state, vip, drained_nodes))
         for vip in state.virtual_ips
         for router in vip.routers
         if router.node == node and router.holds_address
@@ -73,16 +73,21 @@ def _restore_title(node: str) -> str:
     return _("Restore the priority of {node} in keepalived").format(node=node)
 
 
-def _choose_successor(state: BalancerState, vip: VirtualIp) -> VrrpRouter:
+def _choose_successor(state: BalancerState, vip: VirtualIp, drained_nodes: Collection[str]) -> VrrpRouter:
     """Return the standby that keepalived would elect. Raise InvalidInput if it should not get the virtual IP."""
-    standby = [router for router in vip.routers if router.node in vip.standby_nodes]
-    successor = max(standby, key=_effective_priority, default=None)
-    drained = {
-        entry.drained_node for config in state.keepalived_configs.values() for entry in find_raised_priorities(config)
-    }
-    if successor is None or successor.node in drained or not state.haproxy_runs_on(successor.node):
+    successor = vip.successor()
+    if successor is None or not state.haproxy_runs_on(successor.node):
         raise InvalidInput(_("No other node is ready to take over {name}.").format(name=vip.name))
+    if successor.node in drained_nodes or _has_handed_over(state, successor.node):
+        text = _("{node} is next in line for {name}, but is drained.")
+        raise InvalidInput(text.format(node=successor.node, name=vip.name))
     return successor
+
+
+def _has_handed_over(state: BalancerState, node: str) -> bool:
+    """Return whether a priority is raised for the node's drain. Without a cluster store, that is its only trace."""
+    configs = state.keepalived_configs.values()
+    return any(entry.drained_node == node for config in configs for entry in find_raised_priorities(config))
 
 
 def _effective_priority(router: VrrpRouter) -> int:
@@ -91,7 +96,7 @@ def _effective_priority(router: VrrpRouter) -> int:
 
 def _stop_step(node: str, handovers: Sequence[_Handover]) -> Step:
     vips = [handover.vip for handover in handovers]
-    script = load_compact_script("balancer", "hold_connections.sh", "pause_keepalived.sh")
+    script = load_compact_script("balancer", "holds_address.sh", "hold_connections.sh", "pause_keepalived.sh")
     has_moved = (postconditions.address_is_held(vip.ips, vip.standby_nodes) for vip in vips)
     return Step(
         title=_("Move {addresses} away from {node}").format(addresses=summarize_names(_all_ips(vips)), node=node),

@@ -45,6 +45,7 @@ def write_config_command(new: bytes, old: bytes, mode: WriteMode, address: str =
     """
     args = (text_checksum(old), text_checksum(new), mode.value, address.partition("/")[0], str(wait_seconds))
     script = f"perl_files={quote(perl_source(*_FILE_SCRIPTS))}\n"
+    script += resource_text("balancer", "holds_address.sh")
     if mode is WriteMode.HAND_OVER:
         script += resource_text("balancer", "hold_connections.sh")
     script += resource_text("balancer", "vrrp_write.sh")

@@ -57,7 +57,6 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
         store: session.managers()[store].read,
         "drain": lambda inner: read_drain(session.key_value_store(), node, inner),
         "gluster": partial(_read_pool, session),
-        "lifecycle": partial(read_lifecycle_steps, session, node, event),
     }
     if session.has_subsystem(ETCD):  # its leadership moves even if the drain is recorded in Consul
         tasks[StoreKind.ETCD] = session.require_manager(ETCD).read
@@ -65,7 +64,7 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
         if name != node:
             tasks[f"mounts {name}"] = partial(session.nodes[name].run, LIST_MOUNTS)
     answers = gather_outcomes(tasks, job)
-    results = _required_results(answers, (store, "drain", "lifecycle"))
+    results = _required_results(answers, (store, "drain"))
     if not results[store].has_leader:
         raise StoreError(
             _("{store} has no leader, so nothing can be written to it.").format(store=store.label),
@@ -87,7 +86,7 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
         drain_record=results["drain"],
         gluster=gluster,
         mounting_nodes=tuple(mounted),
-        lifecycle_steps=results["lifecycle"],
+        lifecycle_steps=read_lifecycle_steps(session, node, event, job, results[store].node_records.drains),
     )
 
 

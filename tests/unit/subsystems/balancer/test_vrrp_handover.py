@@ -6,12 +6,14 @@ from dataclasses import replace
 
 import pytest
 
+from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.balancer import vrrp
 from nasclustergui.subsystems.balancer.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.raised_priorities import with_raised_priority, with_restored_priorities
+from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.balancer.vrrp_handover import hand_back_steps, hand_over_steps
 from tests.support.balancer_scenes import KEEPALIVED, address, busy
 
@@ -63,7 +65,7 @@ def test_standby_and_holder_with_nopreempt_need_no_priority() -> None:
         (with_routers(node1={"state": "fault"}), "node2", "No other node is ready"),
         (with_routers(node2={"priority": 255, "base_priority": 255}), "node2", "No node can get a higher priority"),
         (replace(with_routers(), hosts=busy().hosts[1:]), "node2", "No other node is ready"),
-        (after_drain(), "node1", "No other node is ready"),
+        (after_drain(), "node1", "node2 is next in line"),
     ],
 )
 def test_virtual_ip_stays_if_it_cannot_be_moved(state: BalancerState, node: str, reason: str) -> None:
@@ -71,6 +73,13 @@ def test_virtual_ip_stays_if_it_cannot_be_moved(state: BalancerState, node: str,
     assert not result.steps
     assert [item.severity for item in result.consequences] == [Severity.WARN, Severity.WARN]
     assert reason in result.consequences[0].text
+
+
+@pytest.mark.parametrize(("drained", "is_moved"), [("node1", False), ("node3", True)])
+def test_drained_node_that_never_held_the_virtual_ip_does_not_get_it(drained: str, is_moved: bool) -> None:
+    result = merge_lifecycle_steps([(BALANCER, with_routers())], "node2", LifecycleEvent.DRAIN, {drained})
+    assert bool(result.steps) is is_moved
+    assert ("node1 is next in line" in result.consequences[0].text) is not is_moved
 
 
 def test_undrain_restores_only_the_priorities_raised_for_its_node() -> None:
