@@ -1,4 +1,4 @@
-"""What a subsystem contributes when the whole cluster is shut down and started. See docs/design/power.md."""
+"""What a subsystem contributes when nodes are shut down and started. See docs/design/power.md."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from typing import Generic
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
+from nasclustergui.subsystem.lifecycle import LifecycleSteps
 from nasclustergui.subsystem.manager import S
 
 
@@ -57,7 +58,14 @@ class PowerTask:
 
 
 class PowerHooks(Generic[S]):
-    """Hooks for shutting down and starting the whole cluster."""
+    """Hooks for shutting down one node, and for shutting down and starting the whole cluster."""
+
+    def node_shutdown_steps(self, state: S, node: str) -> LifecycleSteps:
+        """Return the last steps before the node reboots or powers off while the others keep serving.
+
+        They are not undone, so they must do no harm if the node stays up. See `machines.shutdown_hooks`.
+        """
+        return LifecycleSteps()
 
     def power_tasks(self, profile: Profile) -> Iterable[PowerTask]:
         """Return what to stop. It is asked even if the profile lacks the service. Tasks of a stage are independent."""

@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 import itertools
+import subprocess
 import threading
 import time
+from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 from tempfile import mkdtemp
+from typing import Self
 
 from tests.lab.cluster import Lab
+from tests.lab.inside import hub_command
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.services.shares import FLOATING_ADDRESSES, SHARE, SMB_PASSWORD, SMB_USER, VOLUME, wait_for_ctdb
 from tests.lab.shell import Completed
 
 SETUP = ("share", "setup", "--volume", VOLUME, "--address", ",".join(FLOATING_ADDRESSES))
+WRITER_SCRIPT = Path(__file__).parent / "scripts" / "smb_writer.py"
 WRITE_SECONDS = 10  # after which the client gives up a connection
 
 
@@ -58,7 +64,7 @@ class WritingClient:
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._run)
 
-    def __enter__(self) -> WritingClient:
+    def __enter__(self) -> Self:
         self._thread.start()
         return self
 
@@ -94,23 +100,59 @@ class WritingClient:
         """Return the acknowledged files that are now missing or different."""
         files = self.acknowledged_files()
         copies = Path(mkdtemp(dir=self._folder))
-        fetch = f"lcd {copies}; prompt; mget {self._folder.name}-*"
+        fetch = f"lcd {copies}; prompt; recurse; mget {self._folder.name}-*"
         # CTDB resets the connection when it moves the address back to a node that has recovered.
         if not wait_until(lambda: smbclient(self._lab, self._address, fetch).returncode == 0, 120, pause=2):
             result = smbclient(self._lab, self._address, fetch, seconds=120 + len(files))
             assert result.returncode == 0, result.stdout[-2000:] + result.stderr[-2000:]
-        contents = {copy.name: copy.read_text() for copy in copies.iterdir()}
+        contents = {copy.name: copy.read_text() for copy in copies.rglob("*") if copy.is_file()}
         return [file.name for file in files if contents.get(file.name) != file.read_text()]
 
 
-def write_through_silent_death(lab: Lab, n: int) -> WritingClient:
+class ConnectedClient(WritingClient):
+    """Keeps its connection and writes several files per second. A write counts even if the file is never closed."""
+
+    def __init__(self, lab: Lab, address: str, interval: float = 0.2) -> None:
+        super().__init__(lab, address, interval)
+
+    def _run(self) -> None:
+        arguments = (self._address, SHARE, SMB_USER, SMB_PASSWORD, self._folder.name, str(self._interval))
+        argv = hub_command(self._lab.paths, ("/usr/bin/python3", str(WRITER_SCRIPT), *arguments))
+        with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True) as writer:
+            reader = threading.Thread(target=self._record_acknowledgements, args=(writer.stdout,))
+            reader.start()
+            self._stopped.wait()
+            writer.terminate()
+            reader.join()
+
+    def _record_acknowledgements(self, lines: Iterable[str]) -> None:
+        for line in lines:
+            file = self._folder / line.strip()
+            file.write_text(file.name * 4096)
+            self._acknowledged_at[file] = time.monotonic()
+
+
+def write_through_silent_death(lab: Lab, n: int, client_type: type[WritingClient] = WritingClient) -> WritingClient:
     """Write to an address of node `n` until the share works without it. The node stays off."""
-    with WritingClient(lab, wait_for_floating_address(lab, n)) as client:
+    with client_type(lab, wait_for_floating_address(lab, n)) as client:
         client.wait_for_writes(3)
         lab.unplug(n)  # first, or the kernel would close the node's connections
         lab.poweroff(n)
         client.wait_for_writes()
     return client
+
+
+def write_through_rolling_reboot(lab: Lab) -> list[ConnectedClient]:
+    """Write to every floating address while all nodes are rebooted."""
+    with ExitStack() as stack:
+        clients = [stack.enter_context(ConnectedClient(lab, address)) for address in FLOATING_ADDRESSES]
+        for client in clients:
+            client.wait_for_writes()
+        run_app(lab, "node", "maintain", "all", "--reboot", "--yes")
+        wait_for_ctdb(lab.spec)
+        for client in clients:
+            client.wait_for_writes()
+    return clients
 
 
 def revive(lab: Lab, n: int) -> None:

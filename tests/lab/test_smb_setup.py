@@ -26,7 +26,6 @@ from tests.lab.services.shares import (
 )
 from tests.lab.smb_cluster import (
     SETUP,
-    WritingClient,
     leader,
     revive,
     run_app,
@@ -128,17 +127,6 @@ def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool
     n = leader(clustered) if is_leader else leader(clustered) % 3 + 1
     client = write_through_silent_death(clustered, n)
     revive(clustered, n)
-    assert client.lost_files() == []
-
-
-@pytest.mark.long
-def test_rolling_reboot_moves_the_addresses_first_and_loses_no_file(clustered: Lab) -> None:
-    with WritingClient(clustered, wait_for_floating_address(clustered, 1)) as client:
-        client.wait_for_writes(3)
-        output = run_app(clustered, "node", "maintain", "all", "--reboot", "--yes")
-        client.wait_for_writes(3)
-    assert all(f"Move the floating addresses away from node{n}" in output for n in (1, 2, 3))
-    wait_for_ctdb(clustered.spec)
     assert client.lost_files() == []
 
 

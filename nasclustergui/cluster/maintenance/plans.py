@@ -28,7 +28,7 @@ from nasclustergui.cluster.maintenance.model import (
 )
 from nasclustergui.cluster.membership.leave.model import DrainFacts
 from nasclustergui.cluster.membership.leave.plans import drain_node_steps
-from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps
+from nasclustergui.cluster.membership.lifecycle_steps import merge_lifecycle_steps, merge_node_shutdown_steps
 from nasclustergui.cluster.reboot.decision import RebootAnswer, answer_for_effect, decide_reboot
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.check_args import to_args
@@ -56,6 +56,7 @@ from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_end_silence, plan_silence
 from nasclustergui.subsystems.monitoring.model import Silence
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.share.subsystem import SHARE
 
 ICON = "wrench"
 SILENCE_DURATION = 3600.0  # seconds after which a silence expires if the plan never ends it
@@ -77,6 +78,9 @@ def maintenance_order(facts: MaintenanceFacts, names: Collection[str]) -> tuple[
     state = facts.state
     swarm = state.state_of(DOCKER)
     leaders = {state.leader, swarm.leader.profile_node if swarm is not None and swarm.leader else ""}
+    shares = state.state_of(SHARE)
+    if shares is not None and shares.ctdb is not None:
+        leaders.add(shares.ctdb.leader)
     chosen = [node.name for node in state.profile.nodes if node.name in names]
 
     def duties(node: str) -> tuple[bool, ...]:
@@ -243,7 +247,7 @@ def _node_steps(
     temporary_steps = (*_drain_steps(facts, node, work), *map(as_bookkeeping, _silence_steps(facts, node, work)))
     until = _("Reverted when this node's maintenance ends")
     yield from (replace(step, undo_text=until) if step.undo_command is not None else step for step in temporary_steps)
-    yield from _work_steps(node, work, facts.boot_ids[node])
+    yield from _work_steps(facts, node, work)
     yield from cleanup_steps(temporary_steps)
 
 
@@ -264,7 +268,7 @@ def _upgrade_check_step(node: str) -> Step:
     return _download_step(node).with_postconditions(*(replace(condition, driver=DRIVER) for condition in conditions))
 
 
-def _work_steps(node: str, work: MaintenanceWork, boot_id: str) -> Iterator[Step]:
+def _work_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> Iterator[Step]:
     """Yield the work steps. They are gated by the reboot check, because package upgrades restart services too."""
 
     def gated_step(title: str, command: Command, **driver_args: str) -> Step:
@@ -280,7 +284,8 @@ def _work_steps(node: str, work: MaintenanceWork, boot_id: str) -> Iterator[Step
         upgrade = gated_step(_("Upgrade the packages on {node}"), upgrade_command())
         steps.append(upgrade.with_postconditions(_updates_installed(node)))
     if work.reboot:
-        steps.append(gated_step(_("Reboot {node}"), REBOOT_COMMAND, boot=boot_id))
+        steps += merge_node_shutdown_steps(facts.state.subsystem_states, node).steps
+        steps.append(gated_step(_("Reboot {node}"), REBOOT_COMMAND, boot=facts.boot_ids[node]))
     if not steps:
         return
     last = replace(steps.pop(), background_task="back").with_postconditions(_recovery_postcondition(node))
@@ -400,6 +405,9 @@ def _consequences(
         for node, switchover in switchovers.items()
     ]
     yield from client_consequences(facts.state, nodes)
+    if work.reboot:
+        shutdowns = (merge_node_shutdown_steps(facts.state.subsystem_states, node) for node in nodes)
+        yield from dict.fromkeys(consequence for shutdown in shutdowns for consequence in shutdown.consequences)
     for switchover in switchovers.values():
         yield from switchover.consequences
     for decision in sorted(decisions, key=lambda decision: -decision.answer):

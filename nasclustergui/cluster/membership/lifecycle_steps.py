@@ -1,4 +1,4 @@
-"""Collect the steps that subsystems add when a node joins, is drained or undrained, or leaves."""
+"""Collect the steps that subsystems add when a node joins, is drained or undrained, goes down, or leaves."""
 
 from __future__ import annotations
 
@@ -39,3 +39,8 @@ def merge_lifecycle_steps(
     if event is LifecycleEvent.DRAIN:
         return concatenate_steps([item.drain_steps(state, node, drained_nodes) for item, state in involved])
     return concatenate_steps([item.lifecycle_steps(state, node, event) for item, state in involved])
+
+
+def merge_node_shutdown_steps(states: Iterable[tuple[Subsystem[Any, Any], Any]], node: str) -> LifecycleSteps:
+    """Merge the last steps before the node reboots or powers off. No I/O."""
+    return concatenate_steps([item.node_shutdown_steps(state, node) for item, state in states])

@@ -25,10 +25,10 @@ def read_shutdown_facts(session: Session, job: Job) -> ShutdownFacts:
     return ShutdownFacts(survey_nodes(session, job, power_tasks(session.profile)), session.read_all(job))
 
 
-def read_node_shutdown_facts(session: Session, node: str, job: Job) -> tuple[PowerFacts, RebootDecision]:
+def read_node_shutdown_facts(session: Session, node: str, job: Job) -> tuple[ShutdownFacts, RebootDecision]:
     require_profile_node(session, node)
-    facts = read_start_facts(session, job)
-    decision, _checks = check_reboot_live(session, session.read_all_with_details(job), (node,), job)
+    facts = ShutdownFacts(read_start_facts(session, job), session.read_all_with_details(job))
+    decision, _checks = check_reboot_live(session, facts.state, (node,), job)
     return facts, decision
 
 

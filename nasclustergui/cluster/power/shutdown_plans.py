@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from nasclustergui.cluster.discovery.findings import gap_title
+from nasclustergui.cluster.membership.lifecycle_steps import merge_node_shutdown_steps
 from nasclustergui.cluster.power.checks import MayPowerOff, NodeIsSilent
 from nasclustergui.cluster.power.model import DRIVER, NodePower, PowerFacts, ShutdownFacts
 from nasclustergui.cluster.power.steps import all_resources, require_known_names, store_mac_addresses_steps
@@ -163,26 +164,30 @@ def order_obstacles(facts: ShutdownFacts) -> Iterator[Consequence]:
             yield Consequence(Severity.CRITICAL, title, text)
 
 
-def plan_node_shutdown(facts: PowerFacts, decision: RebootDecision) -> Plan:
+def plan_node_shutdown(facts: ShutdownFacts, decision: RebootDecision) -> Plan:
     """Plan to power off the node of a reboot check, which is repeated just before. Raises InvalidInput for a NO."""
     (node,) = decision.nodes
-    if node in facts.missing:
-        raise InvalidInput(join_sentences(facts.missing[node]), field="name")
+    power = facts.power
+    if node in power.missing:
+        raise InvalidInput(join_sentences(power.missing[node]), field="name")
     answer = _("Reboot check for {node}: {answer}").format(node=node, answer=decision.answer.label)
     effects = [reason.effect for reason in decision.reasons]
     if decision.answer is RebootAnswer.NO:
         hint = decision.shutdown_hint or join_sentences(effects[0].advice, decision.remedy_hint)
         raise InvalidInput(join_sentences(answer, effects[0].title, effects[0].text), hint=hint, field="name")
+    preparation = merge_node_shutdown_steps(facts.state.subsystem_states, node)
+    power_off = with_preconditions(_power_off_step(node), MayPowerOff())
     text = _("It is not drained: the other nodes treat it as failed, and alerts are sent.")
     consequences = (
         Consequence(Severity.WARN, _("{node} stays off until it is switched on or woken").format(node=node), text),
         *(Consequence(Severity.WARN, effect.title, effect.text) for effect in effects if effect.harm >= Harm.DEGRADED),
+        *preparation.consequences,
         Consequence(decision.answer.severity, answer),
     )
     return Plan(
         title=_("Shut down {node}").format(node=node),
-        cluster=facts.profile.name,
-        steps=(*store_mac_addresses_steps(facts), with_preconditions(_power_off_step(node), MayPowerOff())),
+        cluster=power.profile.name,
+        steps=(*store_mac_addresses_steps(power), *preparation.steps, power_off),
         consequences=consequences,
         undo_text=_("Switch it on, or start the cluster to wake it with Wake-on-LAN."),
         confirmation_name=node,

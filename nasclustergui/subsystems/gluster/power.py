@@ -1,4 +1,4 @@
-"""How GlusterFS stops when the whole cluster is shut down."""
+"""How GlusterFS stops when a node or the whole cluster is shut down."""
 
 from __future__ import annotations
 
@@ -8,9 +8,27 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.resources import load_compact_script
+from nasclustergui.core.resources import load_compact_script, load_script
+from nasclustergui.machines.shutdown_hooks import shutdown_hook_step
+from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.power import PowerStage, PowerTask
-from nasclustergui.subsystems.gluster.model import GlusterState, TaskState
+from nasclustergui.subsystems.gluster.model import GlusterState, TaskState, VolumeStatus
+
+
+def node_shutdown_steps(state: GlusterState, node: str) -> LifecycleSteps:
+    """Close the bricks' connections while the network is up. With upstream's unit, the bricks would outlive it."""
+    started = (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED)
+    if not any(brick.node == node for volume in started for brick in volume.bricks):
+        return LifecycleSteps()
+    step = shutdown_hook_step(
+        _("Make {node} stop its bricks before its network when it shuts down").format(node=node),
+        node,
+        unit="nascluster-stop-bricks.service",
+        script=load_script("gluster", "stop_bricks.sh"),
+        runs_before=("network.target",),
+        runs_after=("glusterd.service",),
+    )
+    return LifecycleSteps((step,))
 
 
 def power_tasks(profile: Profile) -> Iterator[PowerTask]:

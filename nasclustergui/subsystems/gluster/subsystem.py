@@ -60,6 +60,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     id = "gluster"
     name = "GlusterFS"
     power_tasks = lazy_hook("power")
+    node_shutdown_steps = lazy_hook("power")
     shutdown_consequences = lazy_hook("power")
     # Each of these hooks is the function of the same name in the given module, which is imported on first use.
     backup_services = lazy_hook("backup.services")

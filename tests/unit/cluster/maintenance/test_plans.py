@@ -63,6 +63,7 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
         "Record the pending maintenance of node2 in etcd",
         drain,
         "Drain node2",
+        "Make node2 stop its bricks before its network when it shuts down",
         "Reboot node2",
         "Activate node2",
         "Remove the drain mark of node2 from etcd",
