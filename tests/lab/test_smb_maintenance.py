@@ -59,14 +59,14 @@ def test_node_that_fails_to_reboot_keeps_serving(cluster: Lab) -> None:
     cluster.exec(n, "systemctl", "mask", "--runtime", "reboot.target")
     for _attempt in range(2):  # The second one finds the units of the first.
         result = maintain(cluster, f"node{n}", "--reboot", check=False)
-        assert "reboot.target is masked" in result.stderr, result.stdout + result.stderr
+        assert f"Reboot node{n} (node{n}): failed" in result.stdout, result.stdout + result.stderr
     cluster.exec(n, "systemctl", "unmask", "--runtime", "reboot.target")
     assert cluster.exec(n, "systemctl", "is-active", *HOOKS).stdout.split() == ["active", "active"]
     cluster.exec(n, "systemctl", "stop", *HOOKS)
     wait_for_ctdb(cluster.spec)
     assert leader(cluster) == n
     assert cluster.exec(n, "pgrep", "glusterfsd").stdout == bricks
-    run_app(cluster, "node", "maintain", f"node{n}", "--end", "--yes")
+    run_app(cluster, "node", "maintain", "--end", "--yes")
 
 
 def test_plain_shutdown_abandons_the_duties(cluster: Lab) -> None:
