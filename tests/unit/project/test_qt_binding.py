@@ -4,7 +4,10 @@ aborts.
 
 import sys
 
+import pytest
 from PySide6.QtCore import QObject, Signal
+
+pytestmark = pytest.mark.skipif(sys.version_info >= (3, 12), reason="None and True are immortal there")
 
 CALLS = 500
 SLACK = 100  # other code, including the garbage collector, also changes the counts
