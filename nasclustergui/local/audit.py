@@ -32,7 +32,13 @@ from nasclustergui.core.json_limits import check_json_limits
 from nasclustergui.core.masking import mask_argument, mask_arguments, mask_secret_patterns, mask_secrets
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.units import format_size
-from nasclustergui.local.files import LOCK_TIMEOUT_SECONDS, FileRefused, file_lock, make_private_dir
+from nasclustergui.local.files import (
+    LOCK_TIMEOUT_SECONDS,
+    FileRefused,
+    ensure_private_file,
+    file_lock,
+    make_private_dir,
+)
 
 GENESIS_HASH = "0" * 64
 MAX_LINE_BYTES = 16 * 2**20  # In bytes. Also applies to incomplete data left by a crash.
@@ -143,6 +149,7 @@ class AuditLog:
 
     def _append(self, entry: AuditEntry) -> None:
         flags = os.O_RDWR | os.O_CREAT | os.O_APPEND | getattr(os, "O_CLOEXEC", 0) | getattr(os, "O_BINARY", 0)
+        ensure_private_file(self.path)
         handle = os.open(self.path, flags, 0o600)
         try:
             if hasattr(os, "fchmod") and os.fstat(handle).st_mode & 0o077:

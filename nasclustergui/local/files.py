@@ -65,6 +65,12 @@ def create_private_file(path: Path) -> BinaryIO:
     return os.fdopen(_create_private_file(path), "wb")
 
 
+def ensure_private_file(path: Path) -> None:
+    """Create an empty file that only its owner can access, unless it exists. Raises OSError."""
+    with contextlib.suppress(FileExistsError):
+        create_private_file(path).close()
+
+
 def temporary_sibling(path: Path, suffix: str) -> Path:
     """Return a random name for a hidden file in the same directory."""
     return path.parent / f".{path.name}.{os.urandom(6).hex()}{suffix}"

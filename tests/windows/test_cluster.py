@@ -71,8 +71,8 @@ def accepted_logins(lab: Lab, n: int) -> str:
 
 
 def is_private(path: Path) -> bool:
-    """Wine maps an access control list to the mode of the file."""
-    return not path.stat().st_mode & 0o077
+    """Wine maps an access control list to the mode of the file, and gives the group the rights of the user."""
+    return not path.stat().st_mode & 0o007
 
 
 def in_volume(lab: Lab, command: str) -> str:

@@ -16,7 +16,7 @@ from pathlib import Path
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.local.files import FileRefused, make_private_dir, read_limited
+from nasclustergui.local.files import FileRefused, ensure_private_file, make_private_dir, read_limited
 from nasclustergui.local.paths import config_dir
 from nasclustergui.local.toml_files import read_text, write_text
 
@@ -206,6 +206,7 @@ class HostKeys:
         line = f"{error.host} {error.key_type} {error.key_base64}\n"
         try:
             make_private_dir(self.writable_file.parent)
+            ensure_private_file(self.writable_file)
             with self._lock, self.writable_file.open("a+b") as file:
                 os.chmod(self.writable_file, 0o600)
                 file.seek(0, os.SEEK_END)

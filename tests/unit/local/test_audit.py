@@ -19,6 +19,7 @@ from nasclustergui.local import audit as audit_module
 from nasclustergui.local.audit import GENESIS_HASH, AuditEntry, AuditLog
 from nasclustergui.local.audit_reader import read_latest_entries, verify_log
 from nasclustergui.local.files import file_lock
+from tests.support.platforms import is_private
 
 FIELDS = {
     "kind", "cluster", "plan", "title", "step", "steps", "node", "command", "exit_code", "output", "outcome",
@@ -68,6 +69,11 @@ def test_each_line_has_hash_of_previous_line(log: AuditLog) -> None:
     assert [line["prev"] for line in lines[1:]] == [line["hash"] for line in lines[:-1]]
     assert verify_log(log.path).intact
     assert verify_log(log.path).entry_count == 4
+
+
+def test_new_file_is_private(tmp_path: Path) -> None:
+    AuditLog(tmp_path / "audit.jsonl").write(entry())
+    assert is_private(tmp_path / "audit.jsonl")
 
 
 @pytest.mark.skipif(os.name == "nt", reason="Windows has no permission bits")
@@ -246,6 +252,7 @@ def test_user_without_name(monkeypatch: pytest.MonkeyPatch) -> None:
         raise OSError("No username set in the environment")
 
     monkeypatch.setattr("getpass.getuser", nobody)
-    assert audit_module.local_user_name() == str(os.getuid())
+    monkeypatch.setattr(os, "getuid", lambda: 1234, raising=False)
+    assert audit_module.local_user_name() == "1234"
     monkeypatch.delattr(os, "getuid")
     assert audit_module.local_user_name() == ""
