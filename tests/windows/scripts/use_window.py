@@ -108,7 +108,7 @@ def use_terminal(window: MainWindow, workspace: Workspace) -> None:
     def shows(text: str) -> bool:
         return any(text in line.text for line in view.frame.lines)
 
-    wait(lambda: shows("$ "), "a prompt")
+    wait(lambda: shows("admin@nas2"), "a prompt")
     type_text(view, "echo Grüße from $(uname -n) | tee ~/typed\r")
     wait(lambda: shows("Grüße from nas2"), "the output")
     save_screenshot(terminals, "terminal")
