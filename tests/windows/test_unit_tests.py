@@ -12,7 +12,7 @@ from tests.windows.wine import WineMachine
 
 pytestmark = pytest.mark.long
 
-ARGUMENTS_VARIABLE = "NAS_WINDOWS_PYTEST"  # what to run instead of the folders in tests/portable.txt
+ARGUMENTS_VARIABLE = "NAS_WINDOWS_PYTEST"  # what to run instead of the tests in tests/portable.txt
 TIMEOUT = 2 * 3600  # seconds
 
 
