@@ -38,11 +38,18 @@ jobs:
         run: python -m pip install --require-hashes --only-binary ":all:" -r requirements.lock
       - name: SSH round trip
         run: python -m pytest tests/unit/remote/ssh/test_round_trip.py --junit-xml=tests/output/junit/ssh.xml
-      - name: Unit tests
+      - name: Unit tests that are known to be portable
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         env:
           CI: "" # skips the tests of programs that these systems lack, such as etcd
         run: python -m pytest -q -m "not long" "@tests/portable.txt" --junit-xml=tests/output/junit/unit.xml
+      - name: All unit tests
+        if: ${{ !cancelled() && steps.install.outcome == 'success' }}
+        continue-on-error: true # Some assume Linux. Add those that pass to tests/portable.txt.
+        timeout-minutes: 60
+        env:
+          CI: ""
+        run: python -m pytest -q -m "not long" --continue-on-collection-errors tests/unit --junit-xml=tests/output/junit/all.xml
       - name: GUI tests
         if: ${{ !cancelled() && steps.install.outcome == 'success' }}
         env:
