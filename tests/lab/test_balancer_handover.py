@@ -71,7 +71,8 @@ def test_drained_node_remains_a_standby(cluster: Lab) -> None:
 def test_drained_standby_does_not_get_the_virtual_ip(cluster: Lab) -> None:
     run_app(cluster, "node", "drain", "node2", "--yes")
     assert "away from node1" not in run_app(cluster, "node", "maintain", "node1", "--reboot", "--dry-run")
-    assert "node2 is next in line" in run_app(cluster, "node", "drain", "node1", "--yes")
+    assert "node2 is next in line" in run_app(cluster, "node", "drain", "node1", "--dry-run")
+    run_app(cluster, "node", "drain", "node1", "--yes")
     assert holders(cluster) == [1]
     for node in ("node1", "node2"):
         run_app(cluster, "node", "undrain", node, "--yes")
