@@ -124,7 +124,7 @@ def from_json(text: str) -> Plan:
         if _as_dict(data)["format"] != FORMAT:
             raise ValueError("format")
         complete = _typed_value(data, "complete", bool)
-        plan = _parse_plan(data)
+        plan = parse_plan(data)
     except (KeyError, TypeError, ValueError, OverflowError, RecursionError) as error:
         raise InvalidInput(_("This is not a valid NAS Cluster GUI plan."), details=repr(error)) from error
     if not complete:
@@ -133,7 +133,8 @@ def from_json(text: str) -> Plan:
     return plan
 
 
-def _parse_plan(data: Mapping[str, Any]) -> Plan:
+def parse_plan(data: Mapping[str, Any]) -> Plan:
+    """Parse `plan_data`, even if it is not complete enough to run. Raises KeyError, TypeError or ValueError."""
     texts = {field_name(Plan, key): _typed_value(data, key, str) for key in _PLAN_STRING_KEYS}
     steps = tuple(_parse_step(_as_dict(step)) for step in _typed_value(data, "steps", list))
     if not steps:

@@ -10,6 +10,7 @@ from nasclustergui.core.resources import bundled_path
 from nasclustergui.core.time_input import parse_time
 from nasclustergui.recording import DEMO_RECORDING_NAME, RECORDING_SUFFIX
 from nasclustergui.recording.file import InvalidRecording
+from nasclustergui.recording.moments import story_moments
 from nasclustergui.recording.playback import Playback
 
 
@@ -36,7 +37,7 @@ def find_recording_files(name: str) -> list[Path]:
 
 
 def open_recording(name: str, at: str = "") -> Playback:
-    """Open a recording at the time `at`, as typed by the user.
+    """Open a recording at the time `at`, as typed by the user, or at a moment of the demo's story.
 
     If `at` is empty, use the recording's suggested time or its end.
 
@@ -45,8 +46,9 @@ def open_recording(name: str, at: str = "") -> Playback:
     playback = Playback(find_recording_files(name), find_files=partial(find_recording_files, name))
     clock = playback.clock
     try:
-        proposed = float(playback.files[-1].metadata.get("opens_at", clock.end_time))
-        clock.seek(parse_time(at, clock.start_time, clock.end_time) if at else proposed)
+        named_times: dict[str, float] = {str(moment): time for moment, time in story_moments(playback).items()}
+        named_times[""] = float(playback.files[-1].metadata.get("opens_at", clock.end_time))
+        clock.seek(named_times[at] if at in named_times else parse_time(at, clock.start_time, clock.end_time))
     except BaseException:
         playback.close()
         raise

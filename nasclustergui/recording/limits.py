@@ -56,6 +56,9 @@ def check_metadata(metadata: Mapping[str, Any]) -> None:
         raise ValueError(_("“{name}” is not a valid time.").format(name="span"))
     if not is_valid_timestamp(metadata.get("opens_at", 0)):
         raise ValueError(_("“{name}” is not a valid time.").format(name="opens_at"))
+    moments = metadata.get("moments") or {}
+    if not (isinstance(moments, dict) and all(map(is_valid_timestamp, moments.values()))):
+        raise ValueError(_("“{name}” is not a valid time.").format(name="moments"))
 
 
 def is_valid_timestamp(value: object) -> bool:

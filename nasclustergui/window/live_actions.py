@@ -22,6 +22,7 @@ _LIVE_ACTION_PREFIXES = (
     "power.shutdown",
     "power.start",
     "power.ups_",
+    "s3.remove-gateway",
     "terminal.",
 )
 

@@ -16,6 +16,7 @@ from nasclustergui.core.i18n import language
 from nasclustergui.core.job import Job
 from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, deserialize_batches
 from nasclustergui.recording.find import open_recording
+from nasclustergui.recording.moments import story_moments
 from nasclustergui.recording.playback import Playback
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
@@ -24,6 +25,7 @@ from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.window.event_log import PlaybackEventLog
 from nasclustergui.window.main_window import MainWindow
+from nasclustergui.window.story import StoryButton
 from nasclustergui.window.workspace import Workspace
 
 STEP_MS = 250  # interval of the clock during playback
@@ -86,8 +88,18 @@ class RecordingPlayer(QObject):
         self._growth_timer = repeating_timer(self, GROWTH_POLL_MS, self._check_for_growth)
         self._growth_timer.start()
         self._connect()
+        self.story: StoryButton | None = None
+        if moments := story_moments(self._playback):
+            self.story = StoryButton(moments, workspace, self.seek)
+            self.settled.connect(self.story.show_scene)
+            self.bar.add_button(self.story)
         window.set_playback_bar(self.bar)
         self.set_event_batches(recording.event_batches)
+
+    def introduce(self) -> None:
+        """Tell a newcomer about the demo's story. Other recordings have none."""
+        if self.story is not None:
+            self.story.introduce()
 
     def _connect(self) -> None:
         bar = self.bar
@@ -249,5 +261,7 @@ class RecordingPlayer(QObject):
             timer.stop()
         if self._rebuild_job is not None:
             self._rebuild_job.cancel()
+        if self.story is not None:
+            self.story.close_toast()
         self._main_window.set_playback_bar(None)
         self._jobs.submit_unlisted(self._main_window, self._playback.close)

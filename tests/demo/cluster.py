@@ -63,7 +63,7 @@ def demo_cluster(purpose: str, disk_mb: int, **options: Any) -> Iterator[DemoClu
             Lab.up(name=name, disk_mb=disk_mb, **{**SERVICES, **options}) as lab,
             tempfile.TemporaryDirectory(prefix="nasclustergui-demo-") as home,
         ):
-            yield DemoCluster(lab, _renamed_profile(lab.profile_path, Path(home)), _isolated_home(Path(home)))
+            yield DemoCluster(lab, _renamed_profile(lab.profile_path, Path(home)), isolated_home(Path(home)))
     finally:
         take_down(name)
 
@@ -77,7 +77,7 @@ def _renamed_profile(profile: Path, folder: Path) -> Path:
     return copy
 
 
-def _isolated_home(home: Path) -> dict[str, str]:
+def isolated_home(home: Path) -> dict[str, str]:
     folders = {f"XDG_{kind}_HOME": str(home / kind.lower()) for kind in ("CONFIG", "DATA", "STATE", "CACHE")}
     return {**folders, "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring"}
 

@@ -42,7 +42,7 @@ from tests.support.share_permission_dialogs import share_permission_dialogs
 class Moment(Enum):
     """A time in the demo recording."""
 
-    FAULT = auto()  # shortly after the first critical event
+    FAULT = auto()  # shortly after the disk has failed
     END = auto()
 
 

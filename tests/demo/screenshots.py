@@ -16,9 +16,9 @@ from PySide6.QtCore import QEventLoop, QTimer
 from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QTabBar, QWidget
 
-from nasclustergui.core.events import Severity
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO_RECORDING_NAME
+from nasclustergui.recording.moments import StoryMoment, story_moments
 from nasclustergui.ui.pages.view_switcher import ViewSwitcher
 from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.theme import manager as theme
@@ -34,7 +34,6 @@ FOLDER = Path(__file__).resolve().parents[1] / "output" / "demo-screenshots"
 SIZE = (1366, 768)
 SETTLE_MS = 900  # time for a page to load its data
 LOAD_TIMEOUT = 60.0  # seconds
-FAULT_DELAY = 20  # seconds after a fault at which every page shows it
 
 
 class SceneError(Exception):
@@ -96,10 +95,11 @@ def seek(opener: ClusterOpener, moment: Moment) -> None:
     if moment is Moment.END:
         player.seek(time.time())
     else:
-        wait(lambda: player.bar.slider.events, "the recording's events")
-        critical = next(event for event in player.bar.slider.events if event.severity is Severity.CRITICAL)
-        player.seek(critical.at + FAULT_DELAY)
+        assert opener.workspace is not None
+        player.seek(story_moments(opener.workspace.session.playback)[StoryMoment.FAILED_DISK])
     settle(opener)
+    assert player.story is not None
+    player.story.close_toast()
 
 
 def run_action(opener: ClusterOpener, action: str) -> None:

@@ -59,7 +59,7 @@ class Walk:
             for n in range(bar.count()):
                 if not bar.isVisible():
                     self.reopen()
-                if _is_offered(bar, n) and bar.isTabEnabled(n):
+                if is_offered(bar, n) and bar.isTabEnabled(n):
                     bar.setCurrentIndex(n)
                     self._visit(window, f"{path} › {bar.tabText(n)}")
         for switcher in [found for found in visible_widgets(window, ViewSwitcher) if found not in self._switchers]:
@@ -197,7 +197,7 @@ def visible_widgets(window: QWidget, kind: type[W]) -> Iterator[W]:
         left += [child for child in reversed(inner) if child.isVisible() and not child.isWindow()]
 
 
-def _is_offered(bar: QTabBar, index: int) -> bool:
+def is_offered(bar: QTabBar, index: int) -> bool:
     """Return whether a tab is in the row or in its "More" menu, or in another group."""
     if bar.property("secondary"):
         return True

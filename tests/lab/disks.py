@@ -81,6 +81,11 @@ def remove(spec: Spec, n: int, name: str) -> int:
     return size_mb
 
 
+def pull_out(spec: Spec, n: int, name: str) -> None:
+    """Make any disk vanish from a node. Its image stays until the lab is removed."""
+    _withdraw(spec.paths.node(n), name)
+
+
 def move_all(spec: Spec, source: int, target: int) -> list[str]:
     """Move the disks of a node that is off into another node, and return their new device paths."""
     convert_brick_disks(spec, source)

@@ -45,6 +45,7 @@ class RebuildDialog(FormDialog):
         self._cluster_profile = profile
         self._reader = reader
         self._reading: Job | None = None
+        self._has_recorded_plan = False
         self.name = QLineEdit(request.machine)
         self.host = QLineEdit(request.host)
         machine_fields = as_widget(
@@ -64,6 +65,12 @@ class RebuildDialog(FormDialog):
         self.host.textChanged.connect(self._forget_machine)
         self.revalidate_on_change(self.key_box)
         self.build_layout(Label(needs, wrap=True), self._inputs, FLEXIBLE_SPACE)
+        if profile.is_recording:
+            reader.read(self, lambda flow, _job: flow.recorded_plan(request), self._on_recorded_plan, self.show_error)
+
+    def _on_recorded_plan(self, plan: Plan | None) -> None:
+        self._has_recorded_plan = plan is not None
+        self.refresh()
 
     def _create_key_panel(self) -> Panel:
         items = (
@@ -98,7 +105,7 @@ class RebuildDialog(FormDialog):
         self.mark_invalid_field(error=None)
         if self.fingerprint.text() and not request.fingerprint:
             return _("Compare the fingerprint first.")
-        return self._cluster_profile.playback_mode_message
+        return "" if self._has_recorded_plan else self._cluster_profile.playback_mode_message
 
     def make_plan(self) -> Plan:
         assert self.plan is not None

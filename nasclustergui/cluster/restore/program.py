@@ -48,8 +48,15 @@ def program_command(verb: str, point: RestorePoint, **arguments: object) -> Comm
 
 
 def playback_command(command: Command) -> Command:
-    """Leave the program out of a `program_command`, so that the demo's answers stay valid when it changes."""
-    return Command(("nascluster-restore", *command.argv[-2:]))
+    """Return the command under which the demo has the answer to a `program_command`.
+
+    It leaves out what must not matter: the program's version, the number of rows, and a label in the local time zone.
+    """
+    verb, request = map(str, command.argv[-2:])
+    arguments = {name: value for name, value in json.loads(request).items() if name not in ("limit", "label")}
+    if arguments.get("overwrite") or arguments.get("directory") not in arguments.get("paths", ()):
+        arguments.pop("directory", None)  # It only decides where the copy of a whole share goes.
+    return Command(("nascluster-restore", verb, json.dumps(arguments)))
 
 
 def progress_command(volume: str) -> Command:

@@ -56,6 +56,7 @@ from nasclustergui.subsystems.docker.model import (
     SwarmService,
 )
 from nasclustergui.subsystems.docker.parse import ApiObject, EngineSnapshot, SwarmSnapshot, reuse_unchanged
+from nasclustergui.subsystems.docker.recording import replay_logs
 from nasclustergui.subsystems.docker.resource_usage import UsageSamples
 
 T = TypeVar("T")
@@ -89,6 +90,7 @@ class DockerManager(Manager[DockerState]):
     def __init__(self, cluster: Cluster) -> None:
         self._nodes = cluster.nodes
         self._profile = cluster.profile
+        self._playback = cluster.playback
         self._clients: dict[str, NodeDockerClient] = {}
         self._snapshots: dict[str, EngineSnapshot] = {}
         self._no_docker_until: dict[str, float] = {}  # nodes without Docker → when to check again
@@ -352,6 +354,9 @@ class DockerManager(Manager[DockerState]):
 
         Raise CommandFailed if Docker cannot read the logs, or ServiceDown, a NodeError or Cancelled.
         """
+        if self._playback is not None:
+            on_lines(replay_logs(self._playback, query))
+            return
         origin = None if query.node else partial(self._task_origin, job)
         node = self.api_client(query.node or self._manager_node(job))
         streams = {path: partial(node.stream, f"/{path}/logs") for path in query.api_paths}

@@ -128,8 +128,12 @@ class PlaybackBar(BackgroundWidget):
             stretched(self.slider),
             self.compare_button,
         )
-        self.setLayout(row(*parts, self.close_button, gap=10, margins=(16, 5, 12, 5)))
+        self._row = row(*parts, self.close_button, gap=10, margins=(16, 5, 12, 5))
+        self.setLayout(self._row)
         self._connect()
+
+    def add_button(self, control: Button) -> None:
+        self._row.insertWidget(self._row.indexOf(self.compare_button), control)
 
     def _connect(self) -> None:
         for moved in (self.slider.seek_requested, self.previous_button.clicked, self.next_button.clicked):

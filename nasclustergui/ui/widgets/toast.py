@@ -47,6 +47,7 @@ class Toast(Panel):
         self.setLayout(self._row)
         self.state = state
         self.text = text
+        self._stays_open = False
         self._timer = single_shot_timer(self, DISPLAY_MS if len(actions) < 2 else CHOICE_DISPLAY_MS, self.close_toast)
         close.clicked.connect(self.close_toast)
         self._start_timer()
@@ -60,7 +61,11 @@ class Toast(Panel):
     @property
     def is_persistent(self) -> bool:
         """Whether the toast stays until it is closed. Failures and pending operations must not be missed."""
-        return self.state in ("critical", "wait")
+        return self._stays_open or self.state in ("critical", "wait")
+
+    def keep_open(self) -> None:
+        self._stays_open = True
+        self._timer.stop()
 
     def _start_timer(self) -> None:
         if not self.is_persistent:

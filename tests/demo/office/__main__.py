@@ -8,6 +8,7 @@ own and merged into it.
 from __future__ import annotations
 
 import argparse
+import json
 import signal
 import sqlite3
 import sys
@@ -21,11 +22,14 @@ from nasclustergui.recording.file import RecordingFile, StreamEntry
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.read.fetching import fetch_logs
 from tests.demo.cluster import ROOT, demo_cluster, without_agent
+from tests.demo.office.commands import VISIT_ENVIRONMENT
 from tests.demo.office.containers import register_images
 from tests.demo.office.merge import merge_supplements
-from tests.demo.office.names import CLUSTER
+from tests.demo.office.names import CLUSTER, FAILING_DISK_NODE, SPARE_DISK
 from tests.demo.office.postprocess import postprocess
 from tests.demo.office.supplements import SUPPLEMENTS, record_supplement
+from tests.demo.office.visit_files import visit_files
+from tests.lab import disks
 from tests.lab.cluster import Lab
 from tests.lab.netns import enter_hub
 from tests.lab.paths import LabError
@@ -72,10 +76,11 @@ def _parse_arguments(words: list[str]) -> argparse.Namespace:
 
 
 def _record_on_lab(raw: Path) -> int:
-    raw.unlink(missing_ok=True)
+    for path in (raw, *visit_files(raw)):
+        path.unlink(missing_ok=True)
     register_images()
     with demo_cluster("office", DISK_MB, disks=4, snap=True) as cluster:
-        environment = {**without_agent(), "LANGUAGE": "en", "QT_QPA_PLATFORM": "offscreen"}
+        environment = {**without_agent(), **VISIT_ENVIRONMENT}
         guided = ["--guided", cluster.lab.name, "--profile", str(cluster.profile), "--raw", str(raw)]
         return cluster.run([sys.executable, "-m", "tests.demo.office", *guided], environment)
 
@@ -86,6 +91,7 @@ def _record(name: str, profile: Path, raw: Path) -> int:
     from nasclustergui.local import profiles
     from nasclustergui.recording.metadata import recording_metadata
     from nasclustergui.recording.recorder import Recorder
+    from tests.demo.office.backups import set_up_backups
     from tests.demo.office.meter import UsageMeter
     from tests.demo.office.scenario import DemoScenario
     from tests.demo.office.setup import set_up_cluster
@@ -93,15 +99,18 @@ def _record(name: str, profile: Path, raw: Path) -> int:
 
     lab = Lab.open(name)
     set_up_cluster(lab, profile)
+    set_up_backups(lab, profile)
+    disks.add_blank(lab.spec, FAILING_DISK_NODE, DISK_MB, SPARE_DISK)
     file = RecordingFile.create(raw, recording_metadata(profiles.load_profile(profile)))
     recorder = Recorder(lambda _now: file)
     app = App(profile, recorder=recorder)
-    scenario = DemoScenario(app, lab)
+    scenario = DemoScenario(app, lab, raw)
     with closing(recorder), closing(app), closing(UsageMeter(lab, recorder.record_entry)):
         scenario.run()
         add_logs(app.session, file)
     with closing(sqlite3.connect(raw)) as db, db:
-        db.execute("INSERT INTO about VALUES ('marks', json(?))", (str(scenario.marks).replace("'", '"'),))
+        times = {"marks": scenario.marks, "moments": scenario.moments}
+        db.executemany("INSERT INTO about VALUES (?, ?)", ((name, json.dumps(each)) for name, each in times.items()))
     if scenario.failed or recorder.error is not None:
         print(f"The scenario failed: {', '.join(scenario.failed)} {recorder.error or ''}", file=sys.stderr)
     return int(bool(scenario.failed or recorder.error))

@@ -1,99 +1,75 @@
-"""The demo's backup job. It is invented, because a week of backups cannot be recorded in a lab."""
+"""The demo's snapshots and backups, and the queries with which the restore browser reads them."""
 
 from __future__ import annotations
 
-import json
+import posixpath
 from collections.abc import Iterator
-from dataclasses import replace
-from typing import Any
+from contextlib import suppress
+from pathlib import Path
 
-from nasclustergui.core.codec import to_json_data
-from nasclustergui.core.command import Result
-from nasclustergui.recording.answers import command_key, dump_masked, serialize_result
-from nasclustergui.recording.file import RecordedAnswer
-from nasclustergui.recording.states import ERROR, STATE_REQUEST
-from nasclustergui.subsystems.backup.commands import retention_command, runner_command, timer_unit
-from nasclustergui.subsystems.backup.model import (
-    BackupJob,
-    BackupNode,
-    BackupSource,
-    BackupState,
-    JobNode,
-    JobReport,
-    RepositorySummary,
-    RetentionPreview,
-    RunKind,
-    RunOutcome,
-    RunResult,
-    SavedSource,
-    StoredBackup,
-)
-from nasclustergui.subsystems.backup.targets import parse_target
-from nasclustergui.subsystems.backup.validation import default_job
-from tests.demo.office.backup_files import file_answers
+from nasclustergui.cluster.restore.model import EntryKind, FileRestoreSpec, LocationKind, RestoreLocation, RestorePoint
+from nasclustergui.cluster.restore.read import RestoreReader
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.job import Job
+from nasclustergui.session.session import Session
+from tests.demo.office.commands import change
+from tests.demo.office.names import BACKUP_DISK
+from tests.demo.office.setup import ARCHIVE, LOST_FOLDER, PROJECTS, gluster, write_document
+from tests.lab import disks
+from tests.lab.backup_commands import password_option
+from tests.lab.cluster import Lab
+from tests.lab.paths import node_name
 
-HOUR = 3600
-DAY = 24 * HOUR
-FIRST_SUNDAY = 3 * DAY  # of Unix time
-VOLUMES = ("archive", "media", "projects")
+JOB = "office"
+DISK_MB = 4096
 
 
-def backup_answers(start: float, end: float) -> Iterator[RecordedAnswer]:
-    last_backup = start - (start - HOUR) % DAY
-    last_drill = start - (start - FIRST_SUNDAY - 5 * HOUR) % (7 * DAY)
-    job = replace(
-        default_job(BackupState(), "office", parse_target("rest:https://192.168.20.50:8000/office")),
-        sources=(BackupSource("archive"), BackupSource("projects")),
-        nodes=tuple(JobNode(f"nas{n}", uuid=str(n)) for n in (1, 2, 3)),
-        created=int(last_backup - 8 * DAY),
-    )
-    backups = tuple(_backup(job, last_backup - age * DAY, age, last_drill) for age in reversed(range(7)))
-    saved = tuple(SavedSource(source.volume, backup_time=last_backup, drill_time=last_drill) for source in job.sources)
-    repository = RepositorySummary(last_backup, len(backups), last_good=backups[-1], sources=saved)
-    results = (
-        _result(RunKind.DRILL, last_drill, files=100, bytes=21 * 2**20, read_percent=100),
-        *(
-            _result(RunKind.BACKUP, item.time, files=item.files, bytes=item.bytes, bytes_added=2**22)
-            for item in backups
-        ),
-    )
-    nodes = tuple(
-        BackupNode(
-            node.name,
-            uuid=node.uuid,
-            volumes=VOLUMES,
-            is_runner_current=True,
-            active_timers=tuple(timer_unit(job.name, kind) for kind in RunKind),
-            reports=(JobReport(job.name, job, results=results if node.name == "nas1" else (), repository=repository),),
-        )
-        for node in job.nodes
-    )
-    outputs = [
-        (retention_command(job.name, job.retention), to_json_data(RetentionPreview(keep=backups))),
-        (runner_command("snapshots", job.name), {"snapshots": to_json_data(backups)}),
-        *(answer for source in job.sources for answer in file_answers(backups, source.volume)),
-    ]
-    for source, request, body in (
-        ("backup", STATE_REQUEST, dump_masked(BackupState(nodes, read_at=start))),
-        ("backup", ERROR, dump_masked({})),
-        *(("nas1", command_key(command), serialize_result(Result(0, json.dumps(data)))) for command, data in outputs),
-    ):
-        yield RecordedAnswer(source=source, request=request, since=start, until=end, body=body)
+def set_up_backups(lab: Lab, profile: Path) -> None:
+    """Make two backups and two snapshots, between which a file changes. Then delete a folder."""
+    device = disks.add_blank(lab.spec, 1, DISK_MB, BACKUP_DISK)
+    lab.exec(1, "mkfs.ext4", "-q", "-L", "backup", device)
+    uuid = lab.exec(1, "blkid", "-p", "-o", "value", "-s", "UUID", device).stdout.strip()
+    target = (f"--target=disk:{uuid}/{JOB}", f"--node={node_name(1)}", password_option(lab, "not-in-the-recording"))
+    change(profile, "backup", "create", JOB, f"--volume={ARCHIVE}", f"--volume={PROJECTS}", *target)
+    for snapshot, size in (("before-update", 1_450_000), ("weekly", 1_520_000)):
+        change(profile, "backup", "run", JOB)
+        gluster(lab, "snapshot", "create", snapshot, PROJECTS, "no-timestamp")
+        write_document(lab, PROJECTS, "town-hall/budget.ods", size)
+    gluster(lab, "snapshot", "activate", "weekly")
+    change(profile, "backup", "drill", JOB)
+    lab.exec(1, "rm", "-r", f"/mnt/{PROJECTS}/{LOST_FOLDER}")
 
 
-def _backup(job: BackupJob, time: float, age: int, last_drill: float) -> StoredBackup:
-    return StoredBackup(
-        f"{int(time):x}",
-        time,
-        job.name,
-        good=True,
-        sources=job.sources,
-        files=1480 - 19 * age,
-        bytes=(310 - 4 * age) * 2**20,
-        drill_passed=last_drill if 0 < last_drill - time < DAY else 0,
-        reasons=("last", "daily") if age < job.retention.last else ("daily",),
-    )
+def browse_backups(session: Session, volume: str, job: Job, *, top: str = "") -> None:
+    """List every folder below `top` at every restore point, find each file's versions, and plan each restore."""
+    reader = RestoreReader(session)
+    location = RestoreLocation.of_volume(volume)
+    backups = [point for status in reader.backup_jobs(location, job) for point in reader.backups(location, status, job)]
+    points = [point for point in (*backups, *reader.snapshots(location, job)) if point.is_readable]
+    for point in points:
+        for path, is_folder in _paths_below(reader, point, top, job):
+            if not is_folder and point is points[0]:
+                reader.versions(points, path, job)
+            for spec in _restore_specs(point, path):
+                with suppress(InvalidInput):  # The refusal is recorded too.
+                    reader.plan(spec, job)
 
 
-def _result(kind: RunKind, time: float, **counts: Any) -> RunResult:
-    return RunResult(f"{int(time):x}", kind, "nas1", time, time + 40, RunOutcome.SUCCEEDED, **counts)
+def _paths_below(reader: RestoreReader, point: RestorePoint, folder: str, job: Job) -> Iterator[tuple[str, bool]]:
+    """Yield each path, and whether it is a folder."""
+    yield folder, True
+    for entry in reader.listing(point, folder, job).entries:
+        if entry.kind is EntryKind.FOLDER:
+            yield from _paths_below(reader, point, entry.path, job)
+        else:
+            yield entry.path, False
+
+
+def _restore_specs(point: RestorePoint, path: str) -> Iterator[FileRestoreSpec]:
+    """Yield the ways to restore a path. A top folder may be a share, whose copy is placed differently."""
+    locations = [RestoreLocation.of_volume(point.volume)]
+    if path and not posixpath.dirname(path) and point.volume == PROJECTS:
+        locations.append(RestoreLocation(LocationKind.SHARE, path, point.volume, path))
+    yield FileRestoreSpec(locations[0], point, (path,), overwrite=True)
+    for location in locations:
+        yield FileRestoreSpec(location, point, (path,), overwrite=False)

@@ -57,4 +57,8 @@ def deploy(lab: Lab, session: Session) -> None:
     limits = ("--limit-cpu=0.05", "--limit-memory=64M")
     docker(lab, "service", "create", "--detach", f"--name={THUMBNAILS}", "--replicas=2", *limits, "thumbnails:3.0")
     docker(lab, "service", "create", "--detach", "--name=indexer", "--env=FOLDERS=/mnt/archive", "indexer:1.8.0")
+    start_label_printer(lab)
+
+
+def start_label_printer(lab: Lab) -> None:
     docker(lab, "run", "--detach", "--name=label-printer", "--restart=always", "--publish=6310:80", "labels:1.4", n=4)

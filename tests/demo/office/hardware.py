@@ -18,10 +18,13 @@ _OSD_DISKS = {"sdb": "sdi"}
 _SECTION = re.compile(r"\n@@(\w+)\n(.*?)(?=\n@@)", re.DOTALL)
 
 
-def with_hardware(output: str, node_number: int, disks: Iterable[str]) -> str:
+def with_hardware(output: str, node_number: int, disks: Iterable[str], failed_disk: str = "") -> str:
     """Replace the hardware in the output of the facts script or the SMART script. Other output is returned as is."""
     if output.startswith("\n@@not-installed\n"):
-        reports = (f"\n@@smart /dev/{disk}\n{_smart_report(node_number, disk)}\n" for disk in (SYSTEM_DISK, *disks))
+        reports = (
+            f"\n@@smart /dev/{disk}\n{_smart_report(node_number, disk, has_failed=disk == failed_disk)}\n"
+            for disk in (SYSTEM_DISK, *disks)
+        )
         return "".join(reports) + "\n@@end\n"
     if not output.startswith("\n@@dmi\n"):
         return output
@@ -79,18 +82,20 @@ def _block_devices(lsblk_output: str, node_number: int) -> str:
     return json.dumps({"blockdevices": sorted(devices, key=lambda device: device["path"])}) + "\n"
 
 
-def _smart_report(node_number: int, disk: str) -> str:
-    """Return what `smartctl --json` prints for a healthy SATA disk."""
+def _smart_report(node_number: int, disk: str, *, has_failed: bool) -> str:
+    """Return what `smartctl --json` prints for a SATA disk."""
     position = ord(disk[-1]) - ord("a")
     counters = {5: "Reallocated_Sector_Ct", 197: "Current_Pending_Sector", 198: "Offline_Uncorrectable"}
-    attributes = [{"id": number, "name": name, "raw": {"value": 0, "string": "0"}} for number, name in counters.items()]
+    bad_sectors = 1864 if has_failed else 0
+    raw = {"value": bad_sectors, "string": str(bad_sectors)}
+    attributes = [{"id": number, "name": name, "raw": raw} for number, name in counters.items()]
     report: dict[str, Any] = {
         "smartctl": {"version": [7, 3], "exit_status": 0},
         "device": {"name": f"/dev/{disk}", "protocol": "ATA"},
         "model_name": DISK_MODEL,
         "serial_number": _serial(node_number, disk),
         "rotation_rate": 7200,
-        "smart_status": {"passed": True},
+        "smart_status": {"passed": not has_failed},
         "power_on_time": {"hours": 14_200 + 310 * node_number + position},
         "temperature": {"current": 31 + node_number + position},
         "ata_smart_attributes": {"table": attributes},

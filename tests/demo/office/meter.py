@@ -23,6 +23,27 @@ CORES = 2  # per node
 TICKS = 100  # per second, as counted in /proc/stat
 _LOOP = re.compile(r"(loop\d+) \d+ \d+ (\d+) \d+ \d+ \d+ (\d+) ")
 _BRICK = re.compile(rb"/dev/(loop\d+)\b.*/bricks/d(\d+)")
+_STAT_WRITER = """
+import glob, os, sys, time
+cores, ticks = map(int, sys.argv[1:])
+usage_file = (glob.glob("/sys/fs/cgroup/unified/cpu.stat") or ["/sys/fs/cgroup/cpu.stat"])[0]
+rest = "".join(line for line in open("/proc/stat") if not line.startswith("cpu"))
+target = os.open("/run/own-stat", os.O_WRONLY | os.O_CREAT, 0o644)
+while True:
+    busy = int(open(usage_file).read().split()[1]) * ticks // 10**6 // cores
+    idle = int(time.monotonic() * ticks) - busy
+    rows = [("cpu ", cores), *((f"cpu{core}", 1) for core in range(cores))]
+    text = "".join(f"{name} {busy * count} 0 0 {idle * count} 0 0 0 0 0 0\\n" for name, count in rows)
+    os.pwrite(target, (text + rest).encode(), 0)
+    time.sleep(2)
+"""
+_MOUNT_STAT = "until [ -s /run/own-stat ]; do sleep 0.1; done; mount --bind /run/own-stat /proc/stat"
+
+
+def show_own_usage(lab: Lab, n: int) -> None:
+    """Put a node's own CPU time into its /proc/stat until it reboots, so that alert rules agree with the charts."""
+    lab.exec(n, "systemd-run", "--unit=own-stat", "/usr/bin/python3", "-c", _STAT_WRITER, str(CORES), str(TICKS))
+    lab.sh(n, _MOUNT_STAT)
 
 
 class UsageMeter:

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
-from dataclasses import replace
 from pathlib import Path
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_set_unnamed_receivers
-from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Receivers
 from nasclustergui.subsystems.monitoring.plans import plan_setup
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.scaling.model import ScalingPolicy, ScalingState
 from nasclustergui.subsystems.scaling.plans import plan_install_engine, plan_save_policy
 from nasclustergui.subsystems.scaling.subsystem import SCALING
+from tests.demo.office.commands import change
 from tests.demo.office.containers import THUMBNAILS
+from tests.demo.office.meter import show_own_usage
 from tests.demo.office.names import NODES
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
@@ -31,8 +29,6 @@ QUERIES = (
     'sum by (node) (rate(node_network_receive_bytes_total{device="eth0"}[1m]))',
 )
 THUMBNAILS_POLICY = ScalingPolicy(THUMBNAILS, seconds=20, minimum=2, maximum=4, cooldown=30, observe_only=False)
-# All lab nodes report the load of the one machine that runs them, which must not raise alerts in the demo.
-_HOST_WIDE_RULES = ("cpu", "disk-waits")
 _WEBHOOK_SERVER = f"""
 import http.server
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -49,20 +45,18 @@ http.server.HTTPServer(("127.0.0.1", {WEBHOOK_PORT}), Handler).serve_forever()
 def set_up_monitoring(lab: Lab, session: Session) -> None:
     """Set up Prometheus, with a webhook receiver that runs on the central node."""
     cluster = session.profile.name
+    for n in lab.spec.numbers:
+        show_own_usage(lab, n)
     _run(session, plan_setup(_monitoring_state(session), node_name(CENTRAL_NODE), 15, cluster))
     lab.exec(CENTRAL_NODE, "systemd-run", "--unit=alert-webhook", "/usr/bin/python3", "-c", _WEBHOOK_SERVER)
     receivers = Receivers(webhooks=(f"http://127.0.0.1:{WEBHOOK_PORT}",))
     _run(session, plan_set_unnamed_receivers(_monitoring_state(session), receivers, None, cluster))
-    for rule in _monitoring_state(session).rules:
-        if rule.name in _HOST_WIDE_RULES:
-            _run(session, plan_save_rule(_monitoring_state(session), replace(rule, for_seconds=3600), cluster))
 
 
 def set_up_scaling(lab: Lab, session: Session, profile: Path) -> None:
     """Install the scaling engine. The last node is no etcd member, so it needs the heartbeat's etcd credentials."""
     lab.exec(NODES, "systemctl", "disable", "--now", "nas-agent")
-    install = ("node", "heartbeat", "install", node_name(NODES), "--yes")
-    subprocess.run([sys.executable, "-m", "nasclustergui", "--cluster", str(profile), *install], check=True)
+    change(profile, "node", "heartbeat", "install", node_name(NODES))
     nodes = [node.name for node in session.profile.nodes]
     _run(session, plan_install_engine(_scaling_state(session), nodes, session.profile.name))
 

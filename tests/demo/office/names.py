@@ -11,6 +11,12 @@ NODES = 4
 RACKS = ("Rack A", "Rack B", "Rack C", "Rack C")
 KERNEL = "6.1.0-28-amd64"  # Debian 12's
 _NET = "192.168.20"
+BACKUP_DISK = "sdj"  # on the first node
+SPARE_DISK = "sdk"  # on the node whose disk fails
+FAILING_DISK_NODE = 2
+FAILING_DISK = "sdb"
+FURTHER_DISKS = {1: (BACKUP_DISK,), FAILING_DISK_NODE: (SPARE_DISK,)}
+LOST_NODE = 4
 
 
 def table() -> dict[str, str]:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import partial
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
@@ -15,19 +16,20 @@ from nasclustergui.recording.audit_stream import AUDIT_STREAM
 from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.extract import ExtractSpec, write_extract
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
+from nasclustergui.recording.moments import StoryMoment
 from nasclustergui.recording.recorder import METRICS_STREAM, NODE_FACTS_REQUEST
 from nasclustergui.recording.text_transform import transform_body
 from nasclustergui.remote.procfs import parse_facts
 from tests.demo.office import hardware, names
 from tests.demo.office.meter import METER, MetricsRewriter
+from tests.demo.office.visit_files import visit_answers
 from tests.lab.paths import node_name
 
-FIRST_CHAPTER = "lost_brick"  # the recording starts shortly before this chapter
-LAST_VISIT_CHAPTER = "full_folder"  # from this chapter on, the scenario mainly visits pages
-LEAD_IN = 100.0  # seconds recorded before that chapter
-OPEN_OFFSET = 45.0  # seconds into that chapter at which playback opens
+FIRST_CHAPTER = "failed_disk"  # the recording starts shortly before this chapter
+LEAD_IN = 60.0  # seconds recorded before that chapter
 
 _LAB = re.compile(r"/var/tmp/nasclustergui-lab/[\w-]+(?:/n\d)?")
+_LAB_NAME = re.compile(r"\bt\d+-office\b")
 _AUTHORITY = re.compile(r"\bNAS lab [\w-]+ CA\b")
 
 
@@ -50,35 +52,38 @@ class RewrittenSource:
             rewriter.disk_names(entry.data)
         return rewriter.disk_names(b"")
 
-    def streams(self) -> list[str]:
+    def stream_names(self) -> list[str]:
         return [name for name in self._source.stream_names() if not name.startswith(METER)]
 
     def answers_between(self, since: float, until: float) -> Iterator[RecordedAnswer]:
-        for answer in self._with_early_copies(self._source.answers_between(since, until)):
-            yield answer._replace(body=transform_body(answer.body, partial(self._rewrite, answer.source)))
+        visited = (copy for answer in visit_answers(self._source, since, until) for copy in _on_any_node(answer))
+        answers = (*self._source.answers_between(since, until), *visited)
+        for answer in sorted(answers, key=attrgetter("source", "request", "since")):
+            yield answer._replace(
+                request=self._scrub(answer.request, self._all_disks),
+                body=transform_body(answer.body, partial(self._rewrite, answer)),
+            )
 
-    def _with_early_copies(self, answers: Iterable[RecordedAnswer]) -> Iterator[RecordedAnswer]:
-        """Make queries that only the last visit of the pages completed available from the start, so no tab is empty."""
-        last_visit = self._source.metadata.get("marks", {}).get(LAST_VISIT_CHAPTER, float("inf"))
-        seen: set[tuple[str, str]] = set()
-        for answer in answers:
-            if (answer.source, answer.request) not in seen and answer.since >= last_visit:
-                yield answer._replace(since=self._start, until=self._start)
-            seen.add((answer.source, answer.request))
-            yield answer
-
-    def _rewrite(self, source: str, text: str) -> str:
+    def _rewrite(self, answer: RecordedAnswer, text: str) -> str:
+        source = answer.source
         own_disks = self._disks.get(source, {})
         text = hardware.rename_system_disk(self._scrub(text, own_disks))
         if source not in self._disks:
             return text
-        return hardware.with_hardware(text, int(source.removeprefix("node")), sorted(own_disks.values()))
+        n = int(source.removeprefix("node"))
+        disks = {*own_disks.values(), *names.FURTHER_DISKS.get(n, ())}
+        marks = self.metadata["marks"]
+        failed_disk = ""
+        if n == names.FAILING_DISK_NODE and answer.since >= marks["new_disk"]:
+            disks.discard(names.FAILING_DISK)
+        elif n == names.FAILING_DISK_NODE and answer.since >= marks["failed_disk"]:
+            failed_disk = names.FAILING_DISK
+        return hardware.with_hardware(text, n, sorted(disks), failed_disk)
 
     def _scrub(self, text: str, own: dict[str, str]) -> str:
         """Remove the details of the host machine and of other labs on it."""
         disks = own if "blockdevices" in text else self._all_disks
-        text = _LAB.sub("/run/live", text).replace("/.lab", "/srv")
-        text = _AUTHORITY.sub(f"{names.CLUSTER} CA", text)
+        text = _without_lab(text).replace("/.lab", "/srv")
         if "loop" in text:
             text = re.sub(r"\bloop\d+\b", lambda match: disks.get(match[0], match[0]), text)
         if disks is self._all_disks:
@@ -87,7 +92,7 @@ class RewrittenSource:
         text = re.sub(r'(/dev/sd[^{}]*"type"\s*:\s*)"loop"', r'\1"disk"', text)
         return re.sub(r",(\s*\])", r"\1", text)
 
-    def stream(self, name: str, since: float, until: float) -> Iterator[StreamEntry]:
+    def read_stream(self, name: str, since: float, until: float) -> Iterator[StreamEntry]:
         if name == AUDIT_STREAM:  # The demo's audit log includes the setup, which precedes the recording.
             yield from (
                 entry._replace(at=max(entry.at, since + 1)) for entry in self._source.read_stream(name, 0.0, until)
@@ -99,6 +104,19 @@ class RewrittenSource:
         rewriter = MetricsRewriter(self._source, node) if kind == METRICS_STREAM else None
         for entry in self._source.read_stream(name, since, until):
             yield entry if rewriter is None else entry._replace(data=rewriter.rewrite(entry))
+
+
+def _on_any_node(answer: RecordedAnswer) -> list[RecordedAnswer]:
+    """Copy an answer about a snapshot's files to all nodes, since any of them may be asked to mount it."""
+    if not (answer.request.startswith("nascluster-restore") and '"job": ""' in answer.request):
+        return [answer]
+    return [answer._replace(source=node_name(n)) for n in range(1, names.NODES + 1)]
+
+
+def _without_lab(text: str) -> str:
+    """Replace the lab's folder and name."""
+    text = _AUTHORITY.sub(f"{names.CLUSTER} CA", _LAB.sub("/run/live", text))
+    return _LAB_NAME.sub("office", text)
 
 
 @contextmanager
@@ -120,8 +138,9 @@ def postprocess(raw: Path, target: Path) -> None:
         facts = source.answer_at(node_name(1), NODE_FACTS_REQUEST, last)
         assert facts is not None
         kernel = {parse_facts(facts.body).kernel: names.KERNEL}
+        rename = word_replacer(names.table() | kernel)
         write_extract(
-            ExtractSpec(first, last, word_replacer(names.table() | kernel)),
+            ExtractSpec(first, last, lambda text: rename(_without_lab(text))),
             [RewrittenSource(source, first)],
             new,
             _demo_metadata(source.metadata),
@@ -129,8 +148,5 @@ def postprocess(raw: Path, target: Path) -> None:
 
 
 def _demo_metadata(metadata: Any) -> dict[str, Any]:
-    marks = metadata.get("marks", {})
     profile = re.sub(r'^name = ".*"$', f'name = "{names.CLUSTER}"', metadata["profile"], count=1, flags=re.MULTILINE)
-    return {"profile": profile, "marks": None} | (
-        {"opens_at": marks[FIRST_CHAPTER] + OPEN_OFFSET} if FIRST_CHAPTER in marks else {}
-    )
+    return {"profile": profile, "marks": None, "opens_at": metadata["moments"][StoryMoment.FAILED_DISK]}

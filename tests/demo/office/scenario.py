@@ -2,39 +2,61 @@
 
 from __future__ import annotations
 
+import subprocess
 import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from pathlib import Path
 
 from nasclustergui.cluster.drift.report import read_drift
+from nasclustergui.cluster.rebuild.dialog import RebuildDialog
+from nasclustergui.cluster.rebuild.recording import record_rebuild_plan
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.recording.moments import StoryMoment
 from nasclustergui.subsystems.docker.subsystem import DOCKER
-from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, Volume
 from nasclustergui.subsystems.scaling.subsystem import SCALING
-from tests.demo.office.containers import THUMBNAILS, WIKI, docker
+from tests.demo.office.commands import change_command, visit_command
+from tests.demo.office.containers import THUMBNAILS, WIKI, docker, start_label_printer
+from tests.demo.office.meter import show_own_usage
 from tests.demo.office.monitoring import plan_scaling_policy, run_queries
-from tests.demo.office.setup import ARCHIVE, PROJECTS, gluster, put, write
-from tests.demo.office.visits import visit_dialogs, visit_pages
+from tests.demo.office.names import FAILING_DISK_NODE, LOST_NODE, SPARE_DISK
+from tests.demo.office.queries import recording_queries
+from tests.demo.office.setup import ARCHIVE, LOST_FOLDER, PROJECTS, put, write
+from tests.demo.office.visit_files import visit_file
 from tests.demo.office.workload import run_workload
+from tests.lab import disks
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
 
+TIMEOUT = 1800.0
+FAILING_MOUNT = "/bricks/d1"
+# The pages and actions that are left out show only the state, or a recording replaces their checks.
+SERVICE_PAGES = "--pages=balancer|docker|config|services|drift|monitoring|protection"
+SERVICE_ACTIONS = "--actions=(?!node|gluster|overview|logs|discovery)"
+STORAGE_PAGES = "--pages=gluster$"
+BRICK_ACTIONS = r"--actions=gluster\.(replace|reset|restart|force)"
+
 
 class DemoScenario:
-    """The demo scenario.
+    """The demo scenario. Each visit is recorded in a file of its own, next to `raw`.
 
     Attributes:
         marks: The Unix start time of each chapter.
+        moments: The Unix time at which each problem of the story is known, and not yet solved.
         failed: The chapters that failed.
     """
 
-    def __init__(self, app: App, lab: Lab) -> None:
+    def __init__(self, app: App, lab: Lab, raw: Path) -> None:
         self.app = app
         self.lab = lab
+        self.raw = raw
+        assert app.session.file is not None
+        self._profile = app.session.file
         self.marks: dict[str, float] = {}
+        self.moments: dict[StoryMoment, float] = {}
         self.failed: list[str] = []
 
     def run(self) -> None:
@@ -43,14 +65,15 @@ class DemoScenario:
             for chapter in (
                 self.morning,
                 self.busy_thumbnails,
-                self.lost_brick,
+                self.failed_disk,
+                self.new_disk,
+                self.lost_node,
+                self.rebuilt_node,
+                self.lost_folder,
                 self.settings,
                 self.new_wiki,
-                self.growth,
                 self.fail_over,
-                self.lost_node,
-                self.snapshots,
-                self.full_folder,
+                self.growth,
                 self.evening,
             ):
                 self._run_chapter(chapter)
@@ -84,37 +107,117 @@ class DemoScenario:
         self.app.workspace.propose(plan)
         self.app.finish(self.app.agree(self.app.plan()))
 
+    def _run_process(self, command: Sequence[str]) -> None:
+        """Run a program while the window keeps recording."""
+        with subprocess.Popen(command) as process:
+            try:
+                self.app.wait(lambda: process.poll() is not None, " ".join(command), TIMEOUT)
+            finally:
+                process.terminate()
+        assert process.returncode == 0, command
+
+    def _change(self, *words: str) -> None:
+        self._run_process(change_command(self._profile, *words))
+
+    def _visit(self, name: str, *options: str, valid_from: float) -> None:
+        output = visit_file(self.raw, name)
+        self._run_process(visit_command(self._profile, output, f"--valid-from={valid_from}", *options))
+
+    def _revisit(self, name: str, *options: str, valid_from: float) -> None:
+        morning = visit_file(self.raw, "morning")
+        self._visit(name, f"--repeat={morning}", "--machines=disks", *options, valid_from=valid_from)
+
     # ---- Chapters
 
     def morning(self) -> None:
-        visit_pages(self.app)
-        visit_dialogs(self.app)
+        self._visit("backups", "--browse", f"{PROJECTS}:", f"{ARCHIVE}:", valid_from=0.0)
+        self._visit("morning", STORAGE_PAGES, "--actions=gluster", valid_from=0.0)
+        self._visit("volumes", "--volumes", valid_from=0.0)
+        self._visit("services", SERVICE_PAGES, SERVICE_ACTIONS, valid_from=0.0)
+        self._visit("machines", "--machines=all", valid_from=0.0)
+        self._visit("commands", "--commands=(?!ceph|consul|drbd|k3s|scaling|share)", valid_from=0.0)
+
+    def busy_thumbnails(self) -> None:
+        """Kill a container. Then add a scaling policy, and keep the service busy until it is scaled up."""
         self.app.page("docker")
         node, container = self._containers(THUMBNAILS)[0]
         docker(self.lab, "kill", container, n=node)
-        self.idle(20)
-
-    def busy_thumbnails(self) -> None:
-        """Add a scaling policy, and keep the service busy until it is scaled up."""
+        self.idle(12)
         self._run_plan(plan_scaling_policy(self.app.session))
         for node, container in self._containers(THUMBNAILS):
-            docker(self.lab, "exec", "--detach", container, "timeout", "70", "sha256sum", "/dev/zero", n=node)
+            docker(self.lab, "exec", "--detach", container, "timeout", "45", "sha256sum", "/dev/zero", n=node)
         self.app.wait(lambda: self.app.controller.state.state_of(SCALING).decisions, "a scaling decision", 120)
-        self.idle(60)
+        self._visit("scaling", "--actions=scaling", "--commands=scaling", valid_from=0.0)
+        self.idle(10)
 
-    def lost_brick(self) -> None:
-        """Kill a brick during writes, then restart it and let it heal."""
-        volume = self.app.wait_volume(PROJECTS, lambda v: all(b.pid for b in v.bricks), "brick processes")
-        self.lab.exec(2, "kill", "-9", str(volume.bricks[1].pid))
-        write(self.lab, PROJECTS, 150, 8_000, "offer")
-        self.app.wait_volume(PROJECTS, lambda v: (v.heal_pending or 0) > 50, "a backlog")
-        self.app.workspace.run_action(f"gluster.healing:{PROJECTS}")
-        pause(5_000)
-        self.idle(60)
-        self.app.do(VolumeAction.RESTART_BRICKS, PROJECTS)
-        self.app.workspace.run_action(f"gluster.healing:{PROJECTS}")
+    def failed_disk(self) -> None:
+        """Make a brick's disk fail during writes."""
+        failed_at = time.time()
+        self.lab.exec(FAILING_DISK_NODE, "xfs_io", "-x", "-c", "shutdown", FAILING_MOUNT)
+        write(self.lab, PROJECTS, 80, 8_000, "offer")
+        self.app.wait_volume(PROJECTS, lambda v: not v.bricks[1].pid and (v.heal_pending or 0) > 50, "a backlog", 240)
+        self.idle(10)
+        self.moments[StoryMoment.FAILED_DISK] = time.time()
+        self._revisit("failed-disk", STORAGE_PAGES, f"--actions=gluster.*:{PROJECTS}", valid_from=failed_at)
+
+    def new_disk(self) -> None:
+        """Put the spare disk in its place, and heal the brick."""
+        node = node_name(FAILING_DISK_NODE)
+        brick = f"{node}:{FAILING_MOUNT}/{PROJECTS}"
+        device = self.lab.exec(FAILING_DISK_NODE, "findmnt", "-no", "SOURCE", FAILING_MOUNT).stdout.strip()
+        self.lab.exec(FAILING_DISK_NODE, "umount", "--lazy", FAILING_MOUNT)
+        disks.pull_out(self.lab.spec, FAILING_DISK_NODE, Path(device).name)
+        self._change(
+            "node", "disk", "prepare", node, f"/dev/{SPARE_DISK}", f"--mount-point={FAILING_MOUNT}", "--replace"
+        )
+        # The lab's mounts do not propagate into the namespaces of running services.
+        self.lab.exec(FAILING_DISK_NODE, "systemctl", "restart", "nascluster-exporter")
+        self._change("gluster", "volume", "reset-brick", PROJECTS, brick, brick, "commit", f"--confirm={PROJECTS}")
         self.app.wait_volume(PROJECTS, lambda v: v.heal_pending == 0, "the backlog to heal", 300)
+        self._revisit("new-disk", valid_from=time.time())
+
+    def lost_node(self) -> None:
+        """Lose a node's system disk, and install the system again."""
+        lost_at = time.time()
+        self.lab.poweroff(LOST_NODE)
         self.idle(30)
+        self.lab.reinstall(LOST_NODE)
+        show_own_usage(self.lab, LOST_NODE)
+        nodes = self.app.controller
+        self.app.wait(lambda: any(node.host_key_untrusted for node in nodes.state.nodes.nodes), "the host key", 240)
+        self.idle(10)
+        self.moments[StoryMoment.LOST_NODE] = time.time()
+        self._revisit("lost-node", STORAGE_PAGES, BRICK_ACTIONS, valid_from=lost_at)
+
+    def rebuilt_node(self) -> None:
+        app = self.app
+        node = node_name(LOST_NODE)
+        pki = self.lab.paths.pki
+        self._change("certificates", "import-ca", str(pki / "ca.crt"), str(pki / "ca.key"))
+        app.workspace.run_action(f"node.rebuild:{node}")
+        (dialog,) = app.dialogs()
+        assert isinstance(dialog, RebuildDialog)
+        app.click(dialog.review_button)
+        app.wait(dialog.fingerprint.text, "the host key", 240)
+        dialog.key_box.setChecked(True)
+        app.click(dialog.review_button)
+        app.wait(lambda: app.workspace.plan_dialog or dialog.error.text(), "the plan", 600)
+        assert app.workspace.plan_dialog is not None, dialog.error.text()
+        output = visit_file(self.raw, "rebuild")
+        with recording_queries(output, app.session.profile, valid_from=self.marks["lost_node"]) as recorder:
+            record_rebuild_plan(recorder, node, app.plan().plan)
+        app.finish(app.agree(app.plan()), TIMEOUT)
+        start_label_printer(self.lab)
+        app.wait(lambda: all(each.online for each in app.controller.state.nodes.nodes), "the node", 180)
+        self._revisit("rebuilt-node", valid_from=time.time())
+
+    def lost_folder(self) -> None:
+        """Restore the folder that was deleted after the last backup."""
+        self.idle(10)
+        self.moments[StoryMoment.LOST_FOLDER] = time.time()
+        self.idle(10)
+        self._change("restore", "files", LOST_FOLDER, f"--volume={PROJECTS}", "--from=office")
+        self._visit("restored", "--browse", f"{PROJECTS}:town-hall", valid_from=time.time())
 
     def settings(self) -> None:
         """Change shared settings and revert one change."""
@@ -126,79 +229,50 @@ class DemoScenario:
             ("services/web/version", "2.4.1"),
         ):
             put(self.lab, key, value)
-            pause(8_000)
+            pause(2_000)
         self.app.workspace.run_action("config.changes")
-        self.idle(20)
+        self.idle(10)
 
     def new_wiki(self) -> None:
         """Scale the wiki, update it to a nonexistent image, roll back, and update correctly."""
         self.app.page("docker")
         docker(self.lab, "service", "scale", "--detach", f"{WIKI}=3")
-        pause(20_000)
+        pause(10_000)
         docker(self.lab, "service", "update", "--detach", "--image=wiki:4.3-final", WIKI)
-        pause(25_000)
+        pause(15_000)
         self.idle(10)
         docker(self.lab, "service", "rollback", "--detach", WIKI)
         pause(15_000)
         docker(self.lab, "service", "update", "--detach", "--image=wiki:4.3", WIKI)
         self.app.page("docker")
-        pause(20_000)
+        pause(10_000)
         docker(self.lab, "node", "update", "--availability=drain", node_name(3))
-        self.idle(25)
+        self.idle(10)
         docker(self.lab, "node", "update", "--availability=active", node_name(3))
 
     def growth(self) -> None:
         """Add a second set to the archive volume and rebalance."""
         app = self.app
-        write(self.lab, ARCHIVE, 250, 12_000, "invoice")
+        write(self.lab, ARCHIVE, 150, 12_000, "invoice")
         dialog = app.open_add_bricks(ARCHIVE)
-        app.assign(dialog, [f"{node_name(n)}:/bricks/d4" for n in (2, 3, 4)])
+        app.assign(dialog, [f"{node_name(n)}:/bricks/d4" for n in (1, 2, 3)])
         job = app.agree(app.review(dialog))
         app.wait(lambda: job.ended_at is not None or _rebalancing(app.volume(ARCHIVE)), "the rebalance", 120)
         app.workspace.run_action(f"gluster.rebalancing:{ARCHIVE}")
         app.finish(job, 400)
-        pause(3_000)
-        self.idle(30)
 
     def fail_over(self) -> None:
         """Stop the first HAProxy node, so that the virtual IP fails over and later returns."""
         self.app.page("balancer")
         self.lab.exec(1, "systemctl", "stop", "keepalived", "haproxy")
-        pause(60_000)
+        pause(15_000)
         self.lab.exec(1, "systemctl", "start", "haproxy", "keepalived")
-        pause(20_000)
-        self.idle(20)
-
-    def lost_node(self) -> None:
-        """Power a node off and on again."""
-        self.lab.poweroff(4)
-        self.idle(40)
-        self.app.page("nodes")
-        pause(20_000)
-        self.app.page("alerts")
-        pause(20_000)
-        self.lab.poweron(4)
-        self.app.wait(lambda: all(node.online for node in self.app.controller.state.nodes.nodes), "the node", 180)
-        self.idle(60)
-
-    def snapshots(self) -> None:
-        for name in ("before-update", "weekly"):
-            gluster(self.lab, "snapshot", "create", name, PROJECTS, "no-timestamp")
-        gluster(self.lab, "snapshot", "activate", "weekly")
-        self.app.workspace.run_action("gluster.snapshots")
-        pause(5_000)
-        self.idle(20)
-
-    def full_folder(self) -> None:
-        """Exceed a directory's quota."""
-        self.lab.sh(1, "cd /mnt/projects/trade-fair && head -c 14000000 /dev/urandom > stand.tif", check=False)
-        self.app.workspace.run_action(f"gluster.quota:{PROJECTS}")
         pause(10_000)
-        self.idle(20)
+        self.idle(10)
 
     def evening(self) -> None:
-        visit_pages(self.app)
-        self.idle(30)
+        self._revisit("evening", STORAGE_PAGES, f"--actions=gluster.*:{ARCHIVE}", valid_from=time.time())
+        self.idle(10)
 
 
 def _rebalancing(volume: Volume | None) -> bool:

@@ -24,10 +24,19 @@ ARCHIVE = "archive"
 ADDRESS = "10.77.0.100"  # the virtual IP
 MOUNTS = {PROJECTS: 1, MEDIA: 2, ARCHIVE: 3}  # the node on which each volume's clients run
 FILLED_PERCENT = {1: 40, 2: 62, 3: 25}  # by disk; stands for data that would take too long to write
-FOLDERS = {
-    PROJECTS: ("bakery-website", "town-hall", "trade-fair", "templates"),
-    MEDIA: ("photos/harbour", "photos/workshop", "films"),
-    ARCHIVE: ("2023", "2024", "2025"),
+WORK_FOLDERS = {PROJECTS: ("work",), MEDIA: ("photos/harbour", "photos/workshop", "films"), ARCHIVE: ("inbox",)}
+LOST_FOLDER = "town-hall/tender"
+# Sizes in bytes. The files are few, because the versions and the restore plans of each are recorded.
+DOCUMENTS = {
+    PROJECTS: {
+        "bakery-website/offer.odt": 2_100_000,
+        "templates/letter.ott": 3_400_000,
+        "town-hall/budget.ods": 1_300_000,
+        f"{LOST_FOLDER}/contract.pdf": 2_800_000,
+        f"{LOST_FOLDER}/floor-plan.pdf": 4_600_000,
+        "trade-fair/flyer.pdf": 3_900_000,
+    },
+    ARCHIVE: {"2024/accounts.pdf": 2_400_000, "2025/accounts.pdf": 2_700_000},
 }
 SETTINGS = {
     "config/smb/workgroup": "OFFICE",
@@ -111,9 +120,15 @@ def _create_files(lab: Lab) -> None:
     for name, n in MOUNTS.items():
         lab.exec(n, "mkdir", "-p", f"/mnt/{name}")
         lab.exec(n, "mount", "-t", "glusterfs", f"localhost:/{name}", f"/mnt/{name}")
-        write(lab, name, 60, 60_000)
+        for path, size in DOCUMENTS.get(name, {}).items():
+            write_document(lab, name, path, size)
     for folder, limit in (("templates", "200MB"), ("trade-fair", "12MB"), ("town-hall", "100MB")):
         gluster(lab, "volume", "quota", PROJECTS, "limit-usage", f"/{folder}", limit)
+
+
+def write_document(lab: Lab, volume: str, path: str, size: int) -> None:
+    script = 'mkdir -p "$(dirname "$1")" && head -c "$2" /dev/urandom > "$1"'
+    lab.exec(MOUNTS[volume], "sh", "-c", script, "sh", f"/mnt/{volume}/{path}", str(size))
 
 
 WRITE = """
@@ -127,7 +142,7 @@ for folder in folders:
 """
 
 
-def write(lab: Lab, volume: str, count: int, size: int, word: str = "draft", folders: tuple[str, ...] = ()) -> None:
-    """Write `count` files to each folder through the volume's mount."""
-    words = (f"/mnt/{volume}", str(count), str(size), word, *(folders or FOLDERS[volume]))
+def write(lab: Lab, volume: str, count: int, size: int, word: str = "draft") -> None:
+    """Write `count` files to each work folder through the volume's mount."""
+    words = (f"/mnt/{volume}", str(count), str(size), word, *WORK_FOLDERS[volume])
     lab.exec(MOUNTS[volume], "/usr/bin/python3", "-c", WRITE, *words, timeout=400)

@@ -1,8 +1,9 @@
-"""Record Ceph, Consul, DRBD and K3s, each in a small lab, because all services together overload one machine."""
+"""Record Ceph, Consul, DRBD, K3s and the shares, each in a small lab, because together they overload one machine."""
 
 from __future__ import annotations
 
 import os
+import subprocess
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
@@ -12,9 +13,6 @@ from unittest.mock import patch
 from nasclustergui.core.job import Job
 from nasclustergui.local.authority import PASSPHRASE_VARIABLE
 from nasclustergui.local.profiles import load_profile
-from nasclustergui.recording.file import RecordingFile
-from nasclustergui.recording.metadata import recording_metadata
-from nasclustergui.recording.recorder import Recorder
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.gateways.model import DEFAULT_GATEWAY_PORT
 from nasclustergui.subsystems.ceph.subsystem import CEPH
@@ -28,15 +26,21 @@ from nasclustergui.subsystems.k3s.redaction import redact
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.k3s.workloads.read import read_history
 from nasclustergui.subsystems.share.subsystem import SHARE
+from tests.demo.cluster import isolated_home, without_agent
+from tests.demo.office.commands import VISIT_ENVIRONMENT, visit_command
+from tests.demo.office.queries import recording_queries
 from tests.demo.office.setup import PROJECTS
+from tests.demo.office.visit_files import visit_file
 from tests.lab.ceph_reading import read_json, run_cli
 from tests.lab.cluster import Lab
 from tests.lab.drbd_pair import WAIT_SECONDS, create_pair
+from tests.lab.inside import start_on_hub
 from tests.lab.netns import on_hub
+from tests.lab.procs import wait_until
 from tests.lab.s3_admin import md5_argument, s3_client
 from tests.lab.services.ceph import add_sample_data, wait_until_clean
 from tests.lab.services.consul import add_sample_services
-from tests.lab.services.k3s import create_sample_workloads
+from tests.lab.services.k3s import create_sample_workloads, kubectl
 from tests.lab.services.shares import FLOATING_ADDRESSES, SMB_PASSWORD, VOLUME
 from tests.lab.smb_cluster import run_app
 from tests.tools.stale_labs import process_lab_name
@@ -47,11 +51,15 @@ CEPH_STATISTICS_DELAY = 12.0  # seconds until the OSDs have reported the sample 
 
 
 class Supplement(NamedTuple):
-    """The arguments of a subsystem's lab, and the functions that fill it and read what its page shows."""
+    """The arguments of a subsystem's lab, and the functions that fill it and read what its page shows.
+
+    `more_actions` is a pattern for the IDs of actions to visit besides the subsystem's own.
+    """
 
     lab_options: dict[str, Any]
     fill: Callable[[Lab], None]
     read: Callable[[Session, Job], None]
+    more_actions: str = ""
 
 
 def _fill_ceph(lab: Lab) -> None:
@@ -118,6 +126,13 @@ def _read_drbd(session: Session, job: Job) -> None:
         read_candidate(session.nodes[name], job)
 
 
+def _fill_k3s(lab: Lab) -> None:
+    """Add an application. Traefik must not take port 80, on which the office's HAProxy listens."""
+    published = ("service/traefik", "daemonset/svclb-traefik-0a1b2c3d")
+    kubectl(lab.spec, "delete", "--namespace=kube-system", "--cascade=foreground", *published)
+    create_sample_workloads(lab.spec)
+
+
 def _read_k3s(session: Session, job: Job) -> None:
     manager = session.require_manager(K3S)
     state = manager.read(job)
@@ -153,13 +168,22 @@ def _fill_shares(lab: Lab) -> None:
         f"nfs create website --volume {PROJECTS} --directory bakery-website --rw 10.77.0.40 --ro 10.77.0.0/24",
     ):
         run_app(lab, "share", *line.split(), "--yes")
+    for user, address in zip(("anna", "ben"), FLOATING_ADDRESSES, strict=False):
+        _stay_connected(lab, user, address)
+
+
+def _stay_connected(lab: Lab, user: str, address: str) -> None:
+    """Keep an SMB session open until the lab is removed, by waiting for changes in the share."""
+    client = ("smbclient", f"//{address}/town-hall", f"--user={user}%{SMB_PASSWORD}")
+    assert wait_until(lambda: not lab.hub(*client, "--command=ls", check=False).returncode, CONNECT_TIMEOUT, pause=2)
+    start_on_hub(lab.paths, (*client, "--timeout=86400", "--command=notify ."), lab.paths.root / f"{user}.log")
 
 
 def _read_shares(session: Session, job: Job) -> None:
     session.require_manager(SHARE).read(job)
 
 
-# None of them uses the fourth node, which the office scenario powers off.
+# None of them runs on the fourth node, which the office scenario powers off. K3s's commands look for it there too.
 SUPPLEMENTS = {
     "ceph": Supplement({"nodes": 3, "ceph": 3}, fill=_fill_ceph, read=_read_ceph),
     "consul": Supplement(
@@ -168,7 +192,9 @@ SUPPLEMENTS = {
         read=_read_consul,
     ),
     "drbd": Supplement({"nodes": 0, "guests": 2}, fill=_fill_drbd, read=_read_drbd),
-    "k3s": Supplement({"nodes": 3, "k3s": 3}, fill=lambda lab: create_sample_workloads(lab.spec), read=_read_k3s),
+    "k3s": Supplement(
+        {"nodes": 4, "k3s": 3}, fill=_fill_k3s, read=_read_k3s, more_actions=r"node\.(reboot|upgrade|maintain|drain)"
+    ),
     "share": Supplement(
         {"nodes": 3, "disks": 1, "peer": True, "shares_installed": True}, fill=_fill_shares, read=_read_shares
     ),
@@ -176,14 +202,21 @@ SUPPLEMENTS = {
 
 
 def record_supplement(subsystem: str, target: Path) -> None:
-    """Start the subsystem's lab and record it, replacing `target`."""
+    """Start the subsystem's lab and record it, replacing `target` and the file of its visit."""
     supplement = SUPPLEMENTS[subsystem]
     with Lab.up(name=process_lab_name(subsystem), **(NO_OTHER_SERVICES | supplement.lab_options)) as lab:
         supplement.fill(lab)
         profile = load_profile(lab.profile_path)
-        target.unlink(missing_ok=True)
-        file = RecordingFile.create(target, recording_metadata(profile))
-        with on_hub(lab.name), closing(Recorder(lambda _now: file)) as recorder, closing(Session(profile)) as session:
-            session.start_recording(recorder)
-            session.nodes.connect_all(CONNECT_TIMEOUT)
-            supplement.read(session, Job("record"))
+        with on_hub(lab.name):
+            _visit(lab, subsystem, visit_file(target, "pages"))
+            with recording_queries(target, profile) as recorder, closing(Session(profile)) as session:
+                session.start_recording(recorder)
+                session.nodes.connect_all(CONNECT_TIMEOUT)
+                supplement.read(session, Job("record"))
+
+
+def _visit(lab: Lab, subsystem: str, target: Path) -> None:
+    actions = "|".join(filter(None, (f"{subsystem}[.]", SUPPLEMENTS[subsystem].more_actions)))
+    places = (f"--pages={subsystem}$", f"--actions={actions}", f"--commands={subsystem} ")
+    environment = {**without_agent(), **isolated_home(lab.paths.root), **VISIT_ENVIRONMENT}
+    subprocess.run(visit_command(lab.profile_path, target, *places), env=environment, check=True)

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from tests.demo.office.setup import ADDRESS, FOLDERS, MEDIA, MOUNTS
+from tests.demo.office.setup import ADDRESS, MEDIA, MOUNTS, WORK_FOLDERS, write
 from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command, node_command
 
@@ -49,8 +49,9 @@ def run_workload(lab: Lab) -> Iterator[None]:
     python = ("/usr/bin/python3", "-c")
     commands = []
     for name, n in MOUNTS.items():
+        write(lab, name, count=60, size=60_000)
         writes = "0.01" if name == MEDIA else "0.7"  # media files are mostly read
-        client = [*python, CLIENT, f"/mnt/{name}", writes, *FOLDERS[name]]
+        client = [*python, CLIENT, f"/mnt/{name}", writes, *WORK_FOLDERS[name]]
         commands.append(node_command(lab.spec, n, client))
     commands.append(hub_command(lab.paths, [*python, BROWSER, ADDRESS]))
     running = [subprocess.Popen(command, stdin=subprocess.DEVNULL) for command in commands]

@@ -8,6 +8,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.units import short_time
 from nasclustergui.recording.playback import Playback
+from nasclustergui.subsystems.docker import recording as docker_recording
 from nasclustergui.subsystems.etcd.access.view.section import AccessSection
 from nasclustergui.subsystems.gluster.clients.view.section import ClientsSection
 from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
@@ -20,8 +21,22 @@ from tests.gui.demo_window import demo_window
 from tests.gui.walk import visible_widgets
 
 
-def test_lists_of_a_volume_carry_the_time_of_their_recording(qtbot: QtBot) -> None:
+def make_answers_older(monkeypatch: pytest.MonkeyPatch) -> float:
+    """Let all further answers date from ten minutes ago, and return that time."""
+    recorded_at = wall_time() - 600
+    real_answer = Playback.latest_answer
+
+    def older_answer(playback, source, request, at=None):
+        answer = real_answer(playback, source, request, at)
+        return answer and answer._replace(until=recorded_at)
+
+    monkeypatch.setattr(Playback, "latest_answer", older_answer)
+    return recorded_at
+
+
+def test_lists_of_a_volume_carry_the_time_of_their_recording(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
     with demo_window(qtbot) as demo:
+        make_answers_older(monkeypatch)
         demo.workspace.run_action("gluster.clients:projects")
         clients = demo.shown(ClientsSection)
         demo.wait(lambda: clients.listing)
@@ -40,7 +55,8 @@ def test_lists_of_a_volume_carry_the_time_of_their_recording(qtbot: QtBot) -> No
         assert any(banner.title().startswith("As of ") for banner in visible_widgets(quota, Banner))
 
 
-def test_service_log_says_that_it_was_not_recorded(qtbot: QtBot) -> None:
+def test_service_log_says_that_it_was_not_recorded(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(docker_recording, "SOURCE", "none")  # Only the demo has these logs.
     with demo_window(qtbot) as demo:
         demo.workspace.run_action("docker.logs:indexer")
         assert demo.shown(EmptyPlaceholder).title.text() == "This log is not in the recording"
@@ -50,14 +66,7 @@ def test_peers_and_certificates_show_when_they_were_last_recorded(
     qtbot: QtBot, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with demo_window(qtbot) as demo:
-        recorded_at = wall_time() - 600
-        real_answer = Playback.latest_answer
-
-        def older_answer(playback, source, request, at=None):
-            answer = real_answer(playback, source, request, at)
-            return answer and answer._replace(until=recorded_at)
-
-        monkeypatch.setattr(Playback, "latest_answer", older_answer)
+        recorded_at = make_answers_older(monkeypatch)
         demo.workspace.run_action("gluster.peers")
         peers = demo.shown(PeersSection)
         demo.wait(lambda: peers.reading.value)

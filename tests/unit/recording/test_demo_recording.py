@@ -7,12 +7,11 @@ import socket
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
-from unittest.mock import patch
 
 import pytest
 
 from nasclustergui.cluster.drift.report import read_drift
-from nasclustergui.cluster.restore.model import RestoreLocation
+from nasclustergui.cluster.restore.model import CurrentState, RestoreLocation
 from nasclustergui.cluster.restore.read import RestoreReader
 from nasclustergui.core import clock
 from nasclustergui.core.errors import NodeError
@@ -28,7 +27,6 @@ from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.ceph.subsystem import CEPH
-from nasclustergui.subsystems.docker.logs import ContainerLogQuery
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.etcd.access.read import read_access, read_tls_state
@@ -42,8 +40,8 @@ from tests.unit.recording.test_secrets import all_contents
 
 OFFICE = bundled_path("demo", "office.nasrec")
 LEFT_OVER = re.compile(
-    rb"10\.77\.|\bnode[1-4]\b|naslab|nasclustergui-lab|not-in-the-recording|/work/|-fc-v|PRIVATE KEY-----\w|NAS lab"
-    rb"|LAB-\d|lab-database-login"
+    rb"10\.77\.|\bnode[1-4]\b|naslab|nasclustergui-lab|not-in-the-recording|/var/tmp/|/\.venv/|-fc-v"
+    rb"|PRIVATE KEY-----\w|NAS lab|\bt\d{3,}-[a-z]|LAB-\d|lab-database-login"
 )
 
 
@@ -138,9 +136,7 @@ def test_playback_opens_no_connections(session: Session, monkeypatch: pytest.Mon
     assert session.playback is not None
     assert not state_at(session, session.playback.clock.end_time).read_errors
     with pytest.raises(NodeError, match="not possible in a recording"):
-        session.require_manager(DOCKER).stream_logs(
-            ContainerLogQuery(("services/thumbnails",)), called.append, Job("logs")
-        )
+        session.require_manager(MONITORING).query_instant("up", Job("query"))
     assert called == []
 
 
@@ -187,11 +183,9 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     assert state.state_of(SCALING).decisions
     query = session.require_manager(MONITORING).recorded_queries()[0]
     assert session.require_manager(MONITORING).run_query(query, 900, Job("query")).series
-    with patch.object(type(MONITORING), "drifts") as compare_monitoring:
-        drifts = read_drift(session, state, Job("compare")).drifts
-    compare_monitoring.assert_not_called()  # it had no drift, so its plans are not needed
-    assert {drift.setting for drift in drifts} == {"Time zone"}
-    assert all(drift.enforce_plan_factory and drift.adopt_plan_factory for drift in drifts)
+    drifts = read_drift(session, state, Job("compare")).drifts
+    assert {drift.setting for drift in drifts} == {"Prometheus", "Time zone"}
+    assert all(drift.enforce_plan_factory for drift in drifts)
     assert list(playback.read_stream(AUDIT_STREAM, 0.0, playback.clock.now()))
     session.nodes_manager.inspector.read_all(["nas1"], Job("read"))
     machine = session.nodes_manager.inspector.cached_details("nas1")
@@ -203,5 +197,6 @@ def test_backups_can_be_browsed(session: Session) -> None:
     location = RestoreLocation.of_volume("projects")
     job = Job("browse")
     points = reader.backups(location, *reader.backup_jobs(location, job), job)
-    changed_daily = reader.listing(points[0], "town-hall", job).entries[0]
-    assert len(reader.versions(points, changed_daily.path, job).versions) == len(points) == 7
+    entries = {entry.path: entry for entry in reader.listing(points[0], "town-hall", job).entries}
+    assert entries["town-hall/tender"].current is CurrentState.DELETED
+    assert len(reader.versions(points, "town-hall/budget.ods", job).versions) == len(points) == 2
