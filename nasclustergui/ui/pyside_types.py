@@ -1,0 +1,19 @@
+"""Keep two threads from creating the same PySide type.
+
+PySide creates a type and its enums when it is first used, and lets other threads run meanwhile. If one of them passes
+arguments to a method that could take such an enum, the process crashes.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+
+from PySide6 import QtCore, QtGui, QtWidgets
+
+
+@cache
+def create_all_types() -> None:
+    """Call this on the GUI thread before another thread imports modules that use Qt."""
+    for module in (QtCore, QtGui, QtWidgets):
+        for name in dir(module):
+            getattr(module, name)
