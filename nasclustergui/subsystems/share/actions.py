@@ -65,6 +65,7 @@ def _share_actions() -> list[RowAction]:
             "download",
             _dialog("adoption.dialogs:AdoptShareDialog"),
             applies_to=lambda share: not share.in_registry,
+            unavailable_reason=unavailable_in_recordings,
             keywords="import smb.conf",
         ),
         RowAction(
