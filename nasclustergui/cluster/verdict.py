@@ -11,7 +11,12 @@ from dataclasses import dataclass, replace
 
 from nasclustergui.cluster.alerts.grouping import AlertGroup, group_problems
 from nasclustergui.cluster.credentials.health import credential_problems
-from nasclustergui.cluster.discovery.findings import discovery_problems, dismissed_summary, unscanned_nodes
+from nasclustergui.cluster.discovery.findings import (
+    EDIT_PROFILE_ACTION,
+    discovery_problems,
+    dismissed_summary,
+    unscanned_nodes,
+)
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
 from nasclustergui.cluster.power.health import power_problems
@@ -149,7 +154,10 @@ def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_a
     title = _("{service} status is unavailable").format(service=service)
     text = join_sentences(str(error), staleness_note)
     advice = (error.hint,) if error.hint else ()
-    refresh = Action(f"{subsystem_id}.read", subject="", label=_("Refresh"))
+    if error.settings_section:
+        action = Action(EDIT_PROFILE_ACTION, subject=error.settings_section, label=_("Cluster settings…"))
+    else:
+        action = Action(f"{subsystem_id}.read", subject="", label=_("Refresh"))
     # ranks above the problems from its own stale reading, and below a hung node or an unreachable cluster
     urgency = Urgency.STATUS_STALE if read_at else Urgency.NORMAL
     return Problem(
@@ -158,7 +166,7 @@ def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_a
         title=title,
         text=text,
         advice=advice,
-        action=refresh,
+        action=action,
         subject=subsystem_id,
         since=read_at,
         urgency=urgency,

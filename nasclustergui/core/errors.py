@@ -18,10 +18,12 @@ from nasclustergui.core.text import elide_scripts
 class NasError(Exception):
     """The base class of expected errors, with a message, a `hint` on what to do and technical `details`.
 
-    If it has `missing_packages`, the window and the command line offer to install them.
+    If it has `missing_packages`, the window and the command line offer to install them. If it has a
+    `settings_section`, its alert offers to open that section of the cluster settings.
     """
 
     missing_packages: MissingPackages | None = None
+    settings_section = ""
 
     def __init__(self, message: str, *, hint: str = "", details: str = "") -> None:
         super().__init__(message)
@@ -30,6 +32,10 @@ class NasError(Exception):
 
     def with_missing_packages(self, *packages: str, nodes: Iterable[str] = ()) -> Self:
         self.missing_packages = MissingPackages.named(*packages, nodes=nodes)
+        return self
+
+    def with_settings_section(self, section: str) -> Self:
+        self.settings_section = section
         return self
 
     @property

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 import pytest
 from PySide6.QtWidgets import QApplication, QDialog
+from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.events import Action
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
@@ -185,6 +188,21 @@ def test_sidebar_counts_a_problem_on_its_own_page(space: Workspace) -> None:
     assert counts["nodes"] == SidebarBadge(1, "critical")
     show_state(space, dict(TROUBLES)["no leader"])
     assert (counts["nodes"], counts["config"]) == (None, SidebarBadge(1, "critical"))
+
+
+def test_certificate_problem_leads_to_the_cluster_settings(
+    space: Workspace, qtbot: QtBot, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setattr(space.session, "file", tmp_path / "office.toml")
+    error = StoreError("The profile has no CA certificate.").with_settings_section("etcd")
+    state = replace(cluster_scenes.healthy(), read_errors={"etcd": error})
+    show_state(space, state)
+    space.main_window.show_page("alerts")
+    assert space.alerts.tree.select_key("etcd/read")
+    assert space.alerts.action_button.text() == "Cluster settings…"
+    with qtbot.waitSignal(space.discovery_flow.settings_requested) as request:
+        space.alerts.action_button.click()
+    assert request.args == [tmp_path / "office.toml", "etcd"]
 
 
 def test_action_on_a_missing_subject_is_not_handled(space: Workspace) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.discovery.findings import REVIEW_ACTION
+from nasclustergui.cluster.discovery.findings import EDIT_PROFILE_ACTION, REVIEW_ACTION
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -18,12 +18,15 @@ from nasclustergui.ui.theme.states import DisplayState
 
 
 class DiscoveryFlow(Flow):
-    """Opens the dialog for unchecked services.
+    """Opens the dialog for unchecked services, and the cluster settings that a problem refers to.
 
-    Its signal asks the window to open the profile form with the discovered additions.
+    Signals:
+        profile_update_requested: Asks for the cluster settings with the discovered additions.
+        settings_requested: Carries the profile's file and the section of the cluster settings to open.
     """
 
     profile_update_requested = Signal()
+    settings_requested = Signal(object, str)
 
     def __init__(self, session: Session, window: QWidget) -> None:
         super().__init__(window)
@@ -35,7 +38,10 @@ class DiscoveryFlow(Flow):
         self._state = state
 
     def run_action(self, action: str) -> bool:
-        verb, _colon, node = action.partition(":")
+        verb, _colon, subject = action.partition(":")
+        if verb == EDIT_PROFILE_ACTION:
+            self._edit_profile(section=subject)
+            return True
         if verb != REVIEW_ACTION:
             return False
         from nasclustergui.cluster.discovery.dialog import UncheckedServicesDialog
@@ -44,7 +50,7 @@ class DiscoveryFlow(Flow):
             UncheckedServicesDialog(
                 state=self._state,
                 user=self._session.user,
-                node=node,
+                node=subject,
                 extend_profile=self._extend_profile,
                 parent=self._window,
             )
@@ -52,9 +58,18 @@ class DiscoveryFlow(Flow):
         return True
 
     def _extend_profile(self) -> None:
-        if self._session.file is None:  # For example while a recording is played back; the notice then says so.
-            self.toast_requested.emit(
-                DisplayState.INFO, self._session.profile.playback_mode_message or _("This cluster has no profile file.")
-            )
+        if self._session.file is None:
+            self._report_missing_file()
         else:
             self.profile_update_requested.emit()
+
+    def _edit_profile(self, section: str) -> None:
+        if self._session.file is None:
+            self._report_missing_file()
+        else:
+            self.settings_requested.emit(self._session.file, section)
+
+    def _report_missing_file(self) -> None:
+        """Explain why the profile cannot be edited, for example because a recording is played back."""
+        reason = self._session.profile.playback_mode_message or _("This cluster has no profile file.")
+        self.toast_requested.emit(DisplayState.INFO, reason)

@@ -110,22 +110,25 @@ class Agent:
 
     def _unavailable(self, request: ConsulRequest, error: Exception, *, outcome_unknown: bool) -> AgentUnavailable:
         hint = _("Check “systemctl status consul” on the node, and the port in the cluster settings.")
+        settings_section = ""
         if isinstance(error, NasError):
             message = str(error)
             hint = error.hint or hint
+            settings_section = error.settings_section
         elif isinstance(error, DeadlineExceeded):
             message = _("The Consul agent on {node} did not respond in time.").format(node=self.name)
         elif isinstance(error, ssl.SSLError):
             reason = error.verify_message if isinstance(error, ssl.SSLCertVerificationError) else error.reason
             message = _("The TLS handshake with {server} failed: {reason}.").format(server=self.name, reason=reason)
             hint = _("Check Consul's CA certificate, client certificate and server name in the cluster settings.")
+            settings_section = "consul"
         else:
             message = _("The connection to the Consul agent on {node} failed.").format(node=self.name)
         if outcome_unknown:
             message = join_sentences(message, unknown_outcome_text())
         return AgentUnavailable(
             message, hint=hint, details=f"{request.request_line}\n{error!r}", outcome_unknown=outcome_unknown
-        )
+        ).with_settings_section(settings_section)
 
 
 def _read_body(response: HTTPResponse, request: ConsulRequest) -> bytes:

@@ -208,7 +208,7 @@ def combined_error(errors: Sequence[ConsulError]) -> ConsulError:
         join_sentences(_("No Consul agent responds."), *map(str, errors[:3])),
         hint=errors[0].hint if errors else "",
         details="\n".join(error.details for error in errors),
-    )
+    ).with_settings_section(errors[0].settings_section if errors else "")
 
 
 def _datacenter(query: QueryParameters | None) -> str:

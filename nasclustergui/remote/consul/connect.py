@@ -129,7 +129,7 @@ def _read_tls_context(node: Node, settings: ConsulProfile, job: Job | None) -> s
         result = node.run(command, job)
         if result.status:
             message = _("{path} cannot be read on {node}.").format(path=path, node=node.name)
-            raise ServiceDown(message, hint=hint, details=result.stderr)
+            raise ServiceDown(message, hint=hint, details=result.stderr).with_settings_section("consul")
         return result.stdout.encode("ascii", "ignore")
 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if settings.ca_file else system_tls_context()
@@ -140,5 +140,5 @@ def _read_tls_context(node: Node, settings: ConsulProfile, job: Job | None) -> s
             load_client_certificate(context, read_pem(settings.cert_file), read_pem(settings.key_file))
     except (ssl.SSLError, ValueError, TypeError) as error:  # The error's text may quote the key.
         message = _("Consul's certificates or key on {node} are not valid PEM files.").format(node=node.name)
-        raise ServiceDown(message, hint=hint, details=type(error).__name__) from None
+        raise ServiceDown(message, hint=hint, details=type(error).__name__).with_settings_section("consul") from None
     return context

@@ -136,7 +136,8 @@ class Failover:
                 _("Correct the certificates or the endpoints in the cluster's profile."),
                 _("If the members' CA file was replaced, restart them: until then they trust the old CA."),
             )
-            raise StoreError(faults[0], hint=hint, details="\n".join([*faults, *map(str, failures.values())]))
+            details = "\n".join([*faults, *map(str, failures.values())])
+            raise StoreError(faults[0], hint=hint, details=details).with_settings_section("etcd")
 
 
 class _FailoverCall(Generic[T]):

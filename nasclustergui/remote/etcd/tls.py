@@ -120,7 +120,7 @@ def _file_error(path: str, field: str, reason: str, details: str = "") -> Invali
         path=printable(path), reason=reason
     )
     hint = _("Correct the file's path in the cluster's profile, or replace the file.")
-    return InvalidInput(text, field=field, hint=hint, details=details)
+    return InvalidInput(text, field=field, hint=hint, details=details).with_settings_section("etcd")
 
 
 def probe_tls_error(endpoint: Endpoint, tls: TlsFiles, timeout: float = 1.5) -> str:

@@ -366,6 +366,7 @@ def test_mismatched_certificates_are_explained(
     assert caught.value.hint
     if "ca" in change:
         assert "restart them" in caught.value.hint
+        assert caught.value.settings_section == "etcd"
     assert capfd.readouterr().err == ""  # gRPC's core would otherwise log the error there
 
 
