@@ -11,7 +11,7 @@ import os
 import re
 import sys
 import traceback
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -23,6 +23,7 @@ from shiboken6 import isValid
 
 from nasclustergui.core import i18n
 from nasclustergui.core.settings import Settings
+from nasclustergui.ui.screen_size import ASSUMED_PANEL_SIZE, WINDOW_FRAME_SIZE
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window import about_dialog
 from nasclustergui.window.cluster_opener import ClusterOpener
@@ -33,6 +34,7 @@ from tests.support.recording_scenes import recording
 
 # text scale and available screen size, by theme
 APPEARANCES = {"light": (1.0, QSize(1440, 900)), "dark": (2.0, QSize(1920, 1032))}
+SMALL_SCREEN = QSize(1366, 768) - ASSUMED_PANEL_SIZE - WINDOW_FRAME_SIZE
 PARTS = functools.cache(about_dialog.read_licensed_components)  # the same in every language
 EXAMPLE_ERRORS = (StopIteration, ValueError, KeyError)  # errors caused by generated examples that do not fit together
 
@@ -90,17 +92,44 @@ def reopen_volume(opener: ClusterOpener) -> None:
 @pytest.mark.qt_log_ignore("does not support grabbing the keyboard", extend=True)
 @pytest.mark.parametrize("look", APPEARANCES)
 def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: str, look: str) -> None:
+    scale, size = APPEARANCES[look]
+    check_everything(monkeypatch, tmp_path, f"{language}-{look}", look, scale, size, widget_checks.all_flaws)
+
+
+@pytest.mark.qt_no_exception_capture
+@pytest.mark.qt_log_ignore("does not support grabbing the keyboard", extend=True)
+@pytest.mark.parametrize("language", ["de"], indirect=True)
+def test_largest_text_on_a_small_screen(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: str) -> None:
+    """Texts may be elided here, but every window fits the screen and every table shows a row."""
+
+    def find_flaws(window: QWidget) -> list[str]:
+        return [*widget_checks.find_oversized(window, SMALL_SCREEN), *widget_checks.find_squeezed_tables(window)]
+
+    check_everything(
+        monkeypatch, tmp_path, f"{language}-small", look="dark", scale=2.0, size=SMALL_SCREEN, find_flaws=find_flaws
+    )
+
+
+def check_everything(
+    monkeypatch: pytest.MonkeyPatch,
+    tmp_path: Path,
+    picture_prefix: str,
+    look: str,
+    scale: float,
+    size: QSize,
+    find_flaws: Callable[[QWidget], list[str]],
+) -> None:
+    """Visit every page, dialog and menu, and fail with all the flaws that were found."""
     found: dict[str, str] = {}
     unexpected: list[str] = []
-    scale, size = APPEARANCES[look]
 
     def see(window: QWidget, path: str) -> None:
         if isinstance(window, QMenu):
             assert all(action.text() or action.isSeparator() for action in window.actions()), path
             found.update(dict.fromkeys(widget_checks.find_untranslated(window), path))
             return
-        _save_screenshot(window, f"{language}-{look}-{path}")
-        for flaw in widget_checks.all_flaws(window):
+        _save_screenshot(window, f"{picture_prefix}-{path}")
+        for flaw in find_flaws(window):
             found.setdefault(flaw, path)
 
     def failed(_kind: object, error: BaseException, _trace: object) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from PySide6.QtCore import QPoint, Qt
+from PySide6.QtCore import QPoint, QSize, Qt
 from PySide6.QtGui import QAccessible
 from PySide6.QtWidgets import (
     QAbstractButton,
@@ -25,7 +25,7 @@ from PySide6.QtWidgets import (
 )
 
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import CopyableLine, ElidedLabel
+from nasclustergui.ui.widgets.parts import CopyableLine, ElidedLabel, Tree
 from tests.gui.walk import owner, visible_widgets
 
 # Treated as a single control, whatever they consist of
@@ -57,9 +57,10 @@ def _visible_widgets(window: QWidget) -> Iterator[QWidget]:
 
 
 def all_flaws(window: QWidget) -> list[str]:
-    """Run all three checks, collecting the widgets only once because that is the slow part."""
+    """Check names, texts and table heights, collecting the widgets only once because that is the slow part."""
     widgets = list(_visible_widgets(window))
-    return [*find_unnamed(window, widgets), *find_truncated(window, widgets), *find_untranslated(window, widgets)]
+    checks = (find_unnamed, find_truncated, find_untranslated, find_squeezed_tables)
+    return [flaw for check in checks for flaw in check(window, widgets)]
 
 
 def find_unnamed(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
@@ -86,6 +87,23 @@ def find_truncated(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
         if text:
             flaws.append(f"{_location(widget)}: {text!r}")
     return flaws
+
+
+def find_squeezed_tables(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
+    """Report tables that have rows, but no room to show one."""
+    trees = (widget for widget in widgets or _visible_widgets(root) if isinstance(widget, Tree))
+    return [
+        f"{_location(tree)} has no room for a row"
+        for tree in trees
+        if tree.tree_model.visible_row_count() and tree.viewport().height() + TOLERANCE < theme.size("row")
+    ]
+
+
+def find_oversized(window: QWidget, screen: QSize) -> list[str]:
+    """Report a window that is larger than the screen, which puts its buttons out of reach."""
+    if window.size().boundedTo(screen) == window.size():
+        return []
+    return [f"{_location(window)} needs {window.width()} × {window.height()} pixels"]
 
 
 def find_nested_scrolling(root: QWidget) -> list[str]:

@@ -308,7 +308,7 @@ def _node_tree() -> Tree:
         (_("Node"), STRETCH),
         (_("Address"), 120),
         (_("Role"), 90),
-        (_("Status"), 204),
+        (_("Status"), 240),
         (_("CPU"), 116),
         (_("Memory"), 116),
         (_("Disk"), 122),

@@ -16,6 +16,7 @@ from nasclustergui.core.units import exact_time, format_duration
 from nasclustergui.ui.accessibility import announce_to_screen_reader
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.folding_row import FoldingRow
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Badge,
@@ -74,16 +75,15 @@ class VerdictCard(Panel):
             for n in range(1, MAX_ADVICE_LINES + 1)
         ]
         self._action_button = button("", "primary", on_click=self._on_action)
-        self._advice_box = self._advice_side()
         self._divider = Separator(vertical=True)
+        self._advice_box = as_widget(row(self._divider, stretched(self._advice_side()), gap=20))
         self._columns = row(
             stretched(self._status_side(), factor=_STATUS_STRETCH),
-            self._divider,
             self._advice_box,
             gap=20,
             margins=(20, 10, 16, 12),
         )
-        self.setLayout(self._columns)
+        self.setLayout(col(FoldingRow(self._columns)))
         self.setAccessibleName(_("Overall status"))
         self.show_verdict(HealthVerdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…")))
 

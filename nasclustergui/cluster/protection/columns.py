@@ -39,7 +39,7 @@ def protection_columns() -> list[Column[Protection]]:
             icon=lambda item: kinds[item.kind][0],
         ),
         Column(_("Status"), lambda item: badges[item.level], ColumnKind.STATE, 170, tip=_details_text),
-        Column(_("Redundancy"), lambda item: item.redundancy or None, width=140, hide_below_width=900),
+        Column(_("Redundancy"), lambda item: item.redundancy or None, width=170, hide_below_width=900),
         Column(_("Last snapshot"), _snapshot_text, width=120, sort_by=lambda item: item.last_snapshot),
         Column(_("Last backup"), lambda item: item.last_backup, ColumnKind.TIME, 120),
         Column(_("Last proven restore"), lambda item: item.last_proven_restore, ColumnKind.TIME, 150),

@@ -94,7 +94,8 @@ class StripCard:
 
     def _draw_ticks(self, painter: QPainter) -> None:
         height = theme.px(16)
-        for index, label in enumerate(self._axis.labels):
+        for index in visible_ticks(self.plot_rect.height(), theme.font_metrics("tick").height()):
+            label = self._axis.labels[index]
             y = self.plot_rect.bottom() - self.plot_rect.height() * index / 2
             painter.drawText(
                 QRectF(self.plot_rect.right() + 6, y - height / 2, self._size.width(), height), ALIGN_LEFT, label
@@ -106,6 +107,13 @@ class StripCard:
         )
         for label, align in zip(self.labels, (ALIGN_LEFT, _ALIGN_CENTER, ALIGN_RIGHT), strict=True):
             painter.drawText(below, align, label)
+
+
+def visible_ticks(plot_height: float, label_height: float) -> tuple[int, ...]:
+    """Return which of the bottom (0), middle (1) and top (2) labels of the value axis fit without overlapping."""
+    if plot_height >= 2 * label_height:
+        return (0, 1, 2)
+    return (0, 2) if plot_height >= label_height else (2,)
 
 
 def _legend_width(names: Sequence[str]) -> float:

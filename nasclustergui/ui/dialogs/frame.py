@@ -15,7 +15,7 @@ from PySide6.QtWidgets import QDialog, QLayout, QWidget
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.ui.screen_size import max_window_size
+from nasclustergui.ui.screen_size import max_layout_width, max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_tag
@@ -44,6 +44,7 @@ class DialogFrame(QDialog):
     """
 
     _unscrolled_body: QWidget | None = None
+    _footer: QLayout | None = None
 
     def __init__(
         self,
@@ -73,7 +74,9 @@ class DialogFrame(QDialog):
     def set_body_and_footer(self, body: QLayout, footer: QLayout) -> None:
         """Assemble the dialog from its body and footer. Call this once."""
         top: list[QWidget] = [self._stripe] if self._stripe is not None else []
-        lower = BackgroundWidget("inset", col(Separator(), as_widget(footer), gap=0))
+        self._footer = footer
+        self._footer_overflow = row(FLEXIBLE_SPACE)
+        lower = BackgroundWidget("inset", col(Separator(), self._footer_overflow, as_widget(footer), gap=0))
         self._body_layout = col(stretched(body))
         self._unscrolled_body = as_widget(self._body_layout)
         self._body_holder = col(stretched(self._unscrolled_body))
@@ -108,7 +111,10 @@ class DialogFrame(QDialog):
 
     def event(self, event: QEvent) -> bool:
         if event.type() in (QEvent.Type.LayoutRequest, QEvent.Type.Show):
+            self._wrap_footer()
             self._make_room_for_body(max_window_size(self).height())
+        if event.type() == QEvent.Type.Show and not self.isMaximized():
+            self._limit_width(max_layout_width(self))  # Widgets that are hidden by now may have widened it
         return super().event(event)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
@@ -119,14 +125,38 @@ class DialogFrame(QDialog):
         elif is_imposed and self.width() < event.oldSize().width():
             self._make_room_for_body(max_window_size(self).height())
 
+    def _wrap_footer(self) -> None:
+        """Move the footer's first widgets to a line above it while it is wider than the screen."""
+        footer = self._footer
+        available_width = max_layout_width(self)
+        if footer is None or footer.minimumSize().width() <= available_width:
+            return
+        margins = footer.contentsMargins()
+        overflow = self._footer_overflow
+        overflow.setContentsMargins(margins.left(), margins.top(), margins.right(), 0)
+        while footer.minimumSize().width() > available_width:
+            item = footer.itemAt(0)
+            if item is None or (widget := item.widget()) is None:
+                break
+            footer.removeWidget(widget)
+            overflow.insertWidget(overflow.count() - 1, widget)
+        for layout in (footer, overflow, self._surface_layout):
+            layout.activate()
+        self._limit_width(available_width)
+
+    def _limit_width(self, width: int) -> None:
+        self.setMinimumWidth(min(self.minimumWidth(), width))
+        self.resize(min(self.width(), width), self.height())
+
     def _make_room_for_body(self, available_height: int) -> None:
-        """Grow to the height that the body needs, or let it scroll if that is more than is available."""
+        """Grow to the height that the body needs, or let it scroll if it is too tall or too wide."""
         body = self._unscrolled_body
         layout = self.layout()
         if body is None or layout is None:
             return
         needed_height = layout.totalMinimumHeightForWidth(self.width())
-        if needed_height <= available_height:
+        available_width = max_layout_width(self)
+        if needed_height <= available_height and body.minimumSizeHint().width() <= available_width:
             if self._preferred_size.height() or needed_height > self.height():
                 self.setMinimumHeight(needed_height)
             return
@@ -137,6 +167,7 @@ class DialogFrame(QDialog):
         self._preferred_size = QSize(self._preferred_size.width(), available_height)
         layout.setSizeConstraint(QLayout.SizeConstraint.SetNoConstraint)  # Its minimum height is now outdated
         self.setMinimumHeight(available_height // 2)
+        self._limit_width(available_width)
         self.resize(self.width(), available_height)
         scroll_area.show()
         if focused is not None:

@@ -15,6 +15,7 @@ from PySide6.QtCore import (
     QPersistentModelIndex,
     QPoint,
     QRect,
+    QSize,
     Qt,
     Signal,
 )
@@ -47,6 +48,7 @@ from nasclustergui.ui.timers import single_shot_timer
 
 Index = QModelIndex | QPersistentModelIndex
 _SAMPLED_ROWS = 60  # Measured for the column widths, besides the visible ones
+_MIN_VISIBLE_ROWS = 2
 _MEASURE_DELAY_MS = 400  # For tables with more rows than that
 _MEASURE_INTERVAL_MS = 2000  # Frequent updates of such a table are measured at most this often
 _SelectionMode = QAbstractItemView.SelectionMode
@@ -303,6 +305,11 @@ class Tree(QTreeView):
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
         self.columns.on_shown()
+
+    def minimumSizeHint(self) -> QSize:
+        """Leave room for some rows at every text size. Qt's own minimum can be filled by the header."""
+        height = theme.size("header") + _MIN_VISIBLE_ROWS * theme.size("row")
+        return QSize(super().minimumSizeHint().width(), height)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         self.columns.fit()

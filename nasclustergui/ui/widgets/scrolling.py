@@ -6,6 +6,8 @@ from PySide6.QtCore import QEvent, QObject, QPoint, QSize, Qt
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QApplication, QScrollArea, QStackedWidget, QWidget
 
+from nasclustergui.ui.screen_size import max_layout_width
+
 MAX_NESTED_RESIZES = 6  # More nested resizes than this mean that a scroll bar is toggling endlessly
 
 
@@ -25,7 +27,10 @@ class PlainScrollArea(QScrollArea):
 
 
 class FormScrollArea(PlainScrollArea):
-    """A scroll area for small windows and large fonts. It follows the keyboard focus."""
+    """A scroll area for small windows and large fonts. It follows the keyboard focus.
+
+    It scrolls sideways only if its content is wider than the screen.
+    """
 
     def __init__(self, content: QWidget) -> None:
         super().__init__(content)
@@ -58,7 +63,13 @@ class FormScrollArea(PlainScrollArea):
             width = self.viewport().width()
             height = layout.totalMinimumHeightForWidth(width) if layout.hasHeightForWidth() else 0
             self._content.setMinimumHeight(max(0, height))
-        self.setMinimumWidth(self._minimum_width())
+        needed_width = self._minimum_width()
+        screen_width = max_layout_width(self)
+        self.setMinimumWidth(min(needed_width, screen_width))
+        policy = Qt.ScrollBarPolicy
+        self.setHorizontalScrollBarPolicy(
+            policy.ScrollBarAsNeeded if needed_width > screen_width else policy.ScrollBarAlwaysOff
+        )
 
     def _minimum_width(self) -> int:
         return self._content.minimumSizeHint().width()

@@ -30,7 +30,7 @@ class WrapLayout(QLayout):
 
     def sizeHint(self) -> QSize:
         """Return the size with all items on one line."""
-        sizes = [item.sizeHint() for item in self._items]
+        sizes = [item.sizeHint() for item in self._shown_items()]
         gaps = self.spacing() * max(0, len(sizes) - 1)
         return QSize(sum(size.width() for size in sizes) + gaps, max((size.height() for size in sizes), default=0))
 
@@ -51,12 +51,15 @@ class WrapLayout(QLayout):
         super().setGeometry(rect)
         self._lay_out(rect, move=True)
 
+    def _shown_items(self) -> list[QLayoutItem]:
+        return [item for item in self._items if not item.isEmpty()]
+
     def _lay_out(self, rect: QRect, move: bool) -> int:
         """Lay out the items, moving them if `move` is set, and return the total height."""
         x = rect.x()
         y = rect.y()
         height = 0
-        for item in self._items:
+        for item in self._shown_items():
             size = item.sizeHint()
             if height and x + size.width() > rect.x() + rect.width():
                 x = rect.x()

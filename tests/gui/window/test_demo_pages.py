@@ -8,8 +8,11 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.cluster.overview.totals import TileWidget
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.errors import NotRecorded
+from nasclustergui.core.i18n import set_language
 from nasclustergui.subsystems.k3s.page.detail import ObjectDetail
 from nasclustergui.ui.dialogs.errors import ErrorDialog
+from nasclustergui.ui.tables.delegate import needed_width
+from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder
 from tests.gui.demo_window import demo_window
 from tests.gui.walk import visible_widgets
@@ -21,6 +24,20 @@ def test_totals_are_not_clipped(qtbot: QtBot) -> None:
         demo.wait(
             lambda: all(tile.width() >= tile.sizeHint().width() for tile in visible_widgets(demo.window, TileWidget))
         )
+
+
+def test_german_status_of_a_degraded_volume_is_not_cut_off(qtbot: QtBot) -> None:
+    set_language("de")
+    with demo_window(qtbot) as demo:
+        demo.window.show_page("gluster")
+        tree = demo.shown(Tree)
+        demo.wait(tree.tree_model.visible_row_count)
+        tree.columns.measure()
+        volume = tree.tree_model.row_by_key("projects")
+        assert volume is not None
+        cells = [cell for row in (volume, *volume.children) for cell in enumerate(row.cells)]
+        cut_off = [cell.text for column, cell in cells if 0 < tree.columnWidth(column) < round(needed_width(cell))]
+        assert not cut_off
 
 
 def test_k3s_details_are_played_back(qtbot: QtBot) -> None:

@@ -10,7 +10,7 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import is_interactive, read_password_file
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput, NotFound, ReadOnly
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.local.audit import AuditEntry, AuditKind
 from nasclustergui.remote.docker.shell import run_attached
 from nasclustergui.session.session import Session
@@ -48,7 +48,7 @@ def login(session: Session, options: Namespace) -> Exit:
 
 def unlock(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
-    key = _read_secret(options.secret_file, _("Unlock key")) if state.locked_nodes else Secret("")
+    key = _read_secret(options.secret_file, pgettext("noun", "Unlock key")) if state.locked_nodes else Secret("")
     plan = plan_unlock(state, options.nodes, Secret(key.strip()), session.profile.name)
     return run_plan_command(session, plan, options)
 

@@ -7,7 +7,7 @@ from PySide6.QtWidgets import QCheckBox, QLineEdit
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.docker.dialogs import DockerDialogContext
 from nasclustergui.subsystems.docker.model import DockerState
@@ -71,7 +71,7 @@ class UnlockManagersDialog(StateForm[DockerState]):
         self.revalidate_on_change(*self.nodes.values())
         choices = self.nodes.values() or [Label(_("No manager is locked."))]
         node_list = col(Label(_("Nodes"), "label", "text_secondary"), *choices, gap=6)
-        self.build_form(self.add_field("key", _("Unlock key"), self.key), node_list)
+        self.build_form(self.add_field("key", pgettext("noun", "Unlock key"), self.key), node_list)
 
     def make_plan(self) -> Plan:
         selected = [name for name, check in self.nodes.items() if check.isChecked()]

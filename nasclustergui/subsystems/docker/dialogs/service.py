@@ -65,15 +65,11 @@ class ServiceDialog(PlanForm):
         self.notes = col(gap=6)
         self.exclude_button = button(_("Exclude these nodes"), small=True, on_click=self._exclude_nodes)
         self._mount_warning_row = as_widget(row(stretched(self.mount_warning), self.exclude_button))
-        self.build_layout(
-            self.notes,
-            bar,
-            stretched(
-                FormScrollArea(
-                    as_widget(col(pages, self._mount_warning_row, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
-                )
-            ),
+        self.scroll_area = FormScrollArea(
+            as_widget(col(pages, self._mount_warning_row, self.consequences_panel, FLEXIBLE_SPACE, gap=12))
         )
+        pages.currentChanged.connect(lambda _index: self.scroll_area.verticalScrollBar().setValue(0))
+        self.build_layout(self.notes, bar, stretched(self.scroll_area))
         for docker_object in state.objects:
             if (
                 docker_object.kind in self.suggestion_fields

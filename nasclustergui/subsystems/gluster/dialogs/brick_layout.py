@@ -34,6 +34,7 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 DIALOG_SIZE = QSize(1120, 780)
+_MIN_SETS_HEIGHT = 100  # Pixels; the title and the first slots of a set
 DISKS_WIDTH = 300
 
 BrickLocations = tuple[tuple[Disk, str], ...]  # disk and brick path, in brick order
@@ -104,6 +105,7 @@ class BrickLayoutDialog(FooterPlanDialog):
         self._area = QScrollArea()
         self._area.setWidget(self.set_editor)
         self._area.setWidgetResizable(True)
+        self._area.setMinimumHeight(theme.px(_MIN_SETS_HEIGHT))
         self._area.setFrameShape(QScrollArea.Shape.NoFrame)
         self._area.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
         self._area.setFocusPolicy(Qt.FocusPolicy.NoFocus)

@@ -35,7 +35,7 @@ class SummaryTile(Panel):
     """A tile with a title, a large value, a unit, and a footer with a status icon."""
 
     def __init__(self, title: str) -> None:
-        self._title = Label(title, "label", "text_secondary")
+        self._title = Label(title, "label", "text_secondary", wrap=True)
         self._value = Label("", "title")
         self._unit = ElidedLabel("", "body", "text_secondary")
         self._icon = Icon("info", "text_muted")

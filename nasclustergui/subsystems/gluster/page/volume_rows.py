@@ -291,8 +291,8 @@ def volume_tree() -> Tree:
         [
             (_("Volume"), STRETCH),
             (_("Type"), 190),
-            (_("Status"), 176),
-            (_("Activity"), 196),
+            (_("Status"), 220),
+            (_("Activity"), 230),
             (_("Bricks"), 84),
             (_("Usage"), 112),
             (_("Used"), 80),

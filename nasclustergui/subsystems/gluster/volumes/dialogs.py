@@ -25,6 +25,7 @@ from nasclustergui.ui.widgets.parts import (
     set_invalid,
     stretched,
 )
+from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 REPLICA_COUNTS = (2, 3, 4, 5)
 DATA_BRICK_COUNTS = tuple(range(2, 17))
@@ -88,10 +89,12 @@ class VolumeForm(QWidget):
         )
         name = _FixedWidthField(_("Name"), self.name, width=180)
         kind = _FixedWidthField(_("Type"), self.type, width=220)
-        self.setLayout(
-            row(name, kind, *shown, _FixedWidthField(_("Directory on each disk"), self.directory, width=170), gap=14)
-        )
-        self.setSizePolicy(QSizePolicy.Policy.Maximum, QSizePolicy.Policy.Fixed)
+        directory = _FixedWidthField(_("Directory on each disk"), self.directory, width=170)
+        fields = WrapLayout(gap=14)
+        for field in (name, kind, *shown, directory):
+            fields.addWidget(field)
+        self.setLayout(fields)
+        self.setSizePolicy(QSizePolicy.Policy.Maximum, QSizePolicy.Policy.Preferred)
         self._directory_follows_name = True
         self._connect_signals()
         self._show_fields()

@@ -212,7 +212,7 @@ class HeartbeatDialog(JoinPlanningDialog):
         self.log_view = OutputView(_("Service log"), wrap=True)
         self.stack = ContentStack(self._content(), _("Checking {node}…").format(node=node), self.runner.stop)
         self.remove_button = button(_("Remove…"), "danger-quiet", "trash-2", on_click=self._on_remove)
-        self.refresh_button = button(_("Refresh"), icon="refresh-cw", on_click=self.start)
+        self.refresh_button = button(_("Check again"), icon="refresh-cw", on_click=self.start)
         self.close_button = button(_("Close"), on_click=self.reject)
         self.install_button = button(_("Install…"), "primary", "heart-pulse", on_click=self.accept)
         buttons = (self.remove_button, self.refresh_button, self.close_button, self.install_button)

@@ -12,6 +12,7 @@ from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.split_brain.actions import ResolutionCounts
 from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy
 from nasclustergui.ui.pages.action_set import ActionSet
+from nasclustergui.ui.widgets.folding_row import FoldingRow
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, combo, row
 
 
@@ -44,10 +45,9 @@ class PolicyBar(QWidget):
         caption.setBuddy(self.policy_combo)
         self.resolve_selected_button = action_set.create_button("resolve-selected", small=True)
         self.resolve_all_button = action_set.create_button("resolve-all", small=True)
-        buttons = (self.backup_checkbox, self.resolve_selected_button, self.resolve_all_button)
-        self.setLayout(
-            row(caption, self.policy_combo, self.bricks, FLEXIBLE_SPACE, *buttons, gap=8, margins=(12, 4, 12, 8))
-        )
+        choice = row(caption, self.policy_combo, self.bricks, FLEXIBLE_SPACE)
+        buttons = row(FLEXIBLE_SPACE, self.backup_checkbox, self.resolve_selected_button, self.resolve_all_button)
+        self.setLayout(row(FoldingRow(row(choice, buttons)), margins=(12, 4, 12, 8)))
         self.policy_combo.currentIndexChanged.connect(self._on_policy)
         self.bricks.currentIndexChanged.connect(lambda _index: self.changed.emit())
 

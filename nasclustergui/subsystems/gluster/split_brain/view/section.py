@@ -72,7 +72,7 @@ class SplitBrainSection(GlusterSection):
         context.invalidated.connect(self._on_changed)
 
     def _make_widgets(self) -> None:
-        self.summary = Label("", "strong")
+        self.summary = Label("", "strong", wrap=True)
         self.status_label = ElidedLabel("", "caption", "text_muted")
         self.refresh_button = button(_("Refresh"), "quiet", "refresh-cw", small=True, on_click=self.read)
         handlers = {
@@ -89,7 +89,8 @@ class SplitBrainSection(GlusterSection):
         self.copies_panel.hide()
         self.split = build_splitter({self.tree: 2, self.copies_panel: 3})
         self.row_details = RowDetails(self.tree, _("Split-brain"))
-        head = row(self.summary, stretched(self.status_label), self.refresh_button, gap=10, margins=(12, 8, 12, 4))
+        texts = (stretched(self.summary, factor=2), stretched(self.status_label))
+        head = row(*texts, self.refresh_button, gap=10, margins=(12, 8, 12, 4))
         content = as_widget(col(head, self.policy_bar, Separator(), stretched(self.split), gap=0))
         self.stack = ContentStack(content, _("Checking for split-brain…"), self._stop_reading_list)
         self.setLayout(col(self.stack, gap=0))
