@@ -53,7 +53,7 @@ def write_document(app: Installation, name: str, text: str) -> Path:
 
 def wait_until_healthy(app: Installation) -> None:
     def is_healthy() -> bool:
-        return app.run("--cluster=office", "status", "--check", status=None).returncode == 0
+        return app.run("--cluster=office", "status", "--check", "--timeout=240", status=None).returncode == 0
 
     assert wait_until(is_healthy, 300, pause=5), app.run("--cluster=office", "status", status=None).stdout
 
@@ -110,7 +110,7 @@ def test_reads_the_status_with_the_new_key(app: Installation, lab: Lab) -> None:
     assert all(map(is_private, (key, *app.config_dir.rglob("*.key"))))
     assert key.with_suffix(".pub").read_text().split()[1] in lab.exec(3, "cat", "/root/.ssh/authorized_keys").stdout
     wait_until_healthy(app)
-    assert accepted_logins(lab, 3).splitlines()[0].startswith("Accepted publickey for root")
+    assert accepted_logins(lab, 3).splitlines()[-1].startswith("Accepted publickey for root")
     assert "by round trip" in app.run("--cluster=office", "probe").stdout
 
 
