@@ -14,6 +14,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.parser import CommandParser
 from nasclustergui.console.table import print_message
 from nasclustergui.core.i18n import set_language
+from nasclustergui.local.profiles import list_profiles
 
 
 def print_script(options: Namespace) -> Exit:
@@ -30,15 +31,23 @@ def complete_and_exit() -> None:
 
 
 def _prepare(parser: CommandParser) -> None:
-    """Remove the earlier names of commands, and mark the arguments that are paths."""
+    """Remove the earlier names of commands, and mark the arguments that are paths or profiles."""
     for action in parser._actions:
         if action.metavar in ("FILE", "FOLDER"):
             action.completer = _complete_path  # type: ignore[attr-defined]
+        elif action.metavar == "PROFILE":
+            action.completer = _complete_profile  # type: ignore[attr-defined]
     if parser.commands is not None:
         parser.commands.required = False  # the line is unfinished
         parser.commands.choices = listed_commands(parser.commands)
         for subparser in parser.commands.choices.values():
             _prepare(subparser)
+
+
+def _complete_profile(prefix: str, **_context: object) -> list[str]:
+    """Return the names of the stored profiles that start with the prefix, or else the paths that do."""
+    names = (stored.profile.name for stored in list_profiles() if stored.profile is not None)
+    return [name for name in names if name.startswith(prefix)] or _complete_path(prefix)
 
 
 def _complete_path(prefix: str, **_context: object) -> list[str]:

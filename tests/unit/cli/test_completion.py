@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.__main__ import main
+from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.local.profiles import save_profile
 from tests.support.source import PACKAGE
 
 # Calls the function that the script has registered, as Bash does when Tab is pressed.
@@ -38,6 +40,8 @@ def test_script_is_printed_without_a_profile(shell: str, capsys) -> None:
         ("etcd del", {"delete", "delete-prefix"}),
         ("etcd put key --dr", {"--dry-run"}),
         ("setup off", {"office.toml"}),
+        ("--cluster off", {"offsite"}),
+        ("status --cluster ./off", {"./office.toml"}),
     ],
 )
 def test_bash_completes(line: str, expected: set[str], tmp_path: Path) -> None:
@@ -45,6 +49,7 @@ def test_bash_completes(line: str, expected: set[str], tmp_path: Path) -> None:
     program.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -P -m nasclustergui "$@"\n')
     program.chmod(0o755)
     (tmp_path / "office.toml").touch()
+    save_profile(Profile("offsite", (NodeProfile("node1", "10.0.0.1"),)))
     done = subprocess.run(
         ("bash", "-c", PRESS_TAB, "bash", f"nasclustergui {line}"),
         env=os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}", "PYTHONPATH": str(PACKAGE.parent)},
