@@ -32,7 +32,7 @@ def probe_liveness_effects(pool: Pool, state: GlusterState, nodes: frozenset[str
     if not volumes or state.status_error:  # `failure_effects` has already reported that the status is unknown
         return
     survey = survey_bricks(pool, volumes, job, fallback_node=state.queried_node)
-    yield from _unconfirmed_bricks(volumes, survey, nodes)
+    yield from _unconfirmed_bricks(state, volumes, survey, nodes)
     yield from _waiting_for_disks(pool, volumes, survey, nodes, job=job)
 
     known_effects = list(failure_effects(state, FailureScenario(nodes)))
@@ -134,7 +134,7 @@ def _waiting_for_disks(
 
 
 def _unconfirmed_bricks(
-    volumes: Sequence[Volume], survey: BrickSurvey, nodes: frozenset[str]
+    state: GlusterState, volumes: Sequence[Volume], survey: BrickSurvey, nodes: frozenset[str]
 ) -> Iterator[FailureEffect]:
     """Yield an effect for remaining bricks that neither responded nor are known to be hung."""
     unconfirmed = [
@@ -150,5 +150,13 @@ def _unconfirmed_bricks(
         len(unconfirmed),
     )
     errors = " ".join(dict.fromkeys(survey.errors.values()))
-    text = errors or _("Could not connect to the port that glusterd reports. The brick may still be starting.")
-    yield FailureEffect(Harm.UNKNOWN, title.format(bricks=summarize_names(unconfirmed)), text, temporary=not errors)
+    text = _("Could not connect to the port that glusterd reports. The brick may still be starting.")
+    advice = ""
+    bricks = (brick for volume in volumes for brick in volume.bricks if brick.name in unconfirmed)
+    disconnected = sorted({brick.node_or_host for brick in bricks if brick.host_uuid in state.disconnected_uuids})
+    if disconnected:
+        text = _("glusterd on {nodes} is disconnected, and reports no brick ports.")
+        text = text.format(nodes=summarize_names(disconnected))
+        advice = _("Check that glusterd is running there and can reach its peers.")
+    title = title.format(bricks=summarize_names(unconfirmed))
+    yield FailureEffect(Harm.UNKNOWN, title, errors or text, advice, temporary=not errors)

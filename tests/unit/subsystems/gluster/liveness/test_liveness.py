@@ -25,7 +25,7 @@ from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.liveness import reboot, watch
 from nasclustergui.subsystems.gluster.liveness.probe import PingResult, parse_probe, probe_command
 from nasclustergui.subsystems.gluster.liveness.read import BrickSurvey
-from nasclustergui.subsystems.gluster.model import MissingChanges, PartlyConnectedClient, VolumeType
+from nasclustergui.subsystems.gluster.model import MissingChanges, PartlyConnectedClient, PeerState, VolumeType
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.volumes.plans import plan_start
 from tests.recorded.fake_gluster import FakeNodes, make_response, ok
@@ -114,6 +114,16 @@ def test_probe_script_distinguishes_responding_and_closed_ports():
 def test_incomplete_probe_output_is_rejected(output):
     with pytest.raises(UnexpectedOutput):
         parse_probe(make_response("sh", output), DATA.bricks[:2])
+
+
+def test_brick_that_outlived_its_glusterd_is_not_said_to_be_starting():
+    data = replace(DATA, bricks=(*DATA.bricks[:2], replace(DATA.bricks[2], port=None)))
+    peers = (peer(1), peer(2), replace(peer(3), state=PeerState.DISCONNECTED))
+    stopped = replace(state(data), peers=peers)
+    effect = next(reboot.probe_liveness_effects(FakeBricks().pool, stopped, frozenset({"node1"}), JOB))
+    assert effect.harm is Harm.UNKNOWN
+    assert effect.text == "glusterd on node3 is disconnected, and reports no brick ports."
+    assert "glusterd is running" in effect.advice
 
 
 def test_healthy_pool_is_probed_without_the_lock_and_passes():
