@@ -54,7 +54,8 @@ class DiscoveredMachine:
         source_candidate: How it was found, or None for a node that was given.
         daemon_scan: Its running cluster daemons, listening ports and addresses.
         detections: What each service reported, by subsystem id.
-        detection_errors: Why a service could not be queried, by subsystem id.
+        detection_errors: Why a service could not be queried, by subsystem id. The texts leave out the
+            node's name, which is provisional during the visit.
         neighbours: The machines that its services list.
     """
 
@@ -111,7 +112,8 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
         try:
             detection: ServiceDetection = module.detect(node, scan, job)
         except NasError as error:
-            failures[subsystem.id] = f"{subsystem.name}: {error}"
+            reason = error.message_with_hint.removeprefix(f"{node.name}: ")
+            failures[subsystem.id] = f"{subsystem.name}: {reason}"
             continue
         detections[subsystem.id] = detection
         for peer in detection.peers:

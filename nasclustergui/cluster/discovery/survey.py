@@ -78,7 +78,7 @@ def build_discovery_result(profile: Profile, machines: Sequence[DiscoveredMachin
         note = _("The application cannot check {services}. The overall status reports this until you dismiss it.")
         notes.append(note.format(services=summarize_names(unsupported, 10)))
     machine_notes = [note for machine in named for note in _machine_notes(machine)]
-    detection_errors = [text for machine in named for text in machine.detection_errors.values()]
+    detection_errors = [text for machine in named for text in _detection_notes(machine)]
     return DiscoveryResult(
         machines=tuple(named),
         profile=extended,
@@ -128,12 +128,16 @@ def _assign_names(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachi
 
 def _machine_notes(machine: DiscoveredMachine) -> list[str]:
     if machine.error is None or machine.source_candidate is None:
-        return list(machine.detection_errors.values())
+        return _detection_notes(machine)
     note = _("{service} lists {node}, which could not be scanned: {error}")
     if not machine.source_candidate.is_current_member:
         note = _("{service} lists {node}, which could not be scanned and was left out: {error}")
     error = str(machine.error).removeprefix(f"{machine.node.name}: ")
     return [note.format(service=machine.source_candidate.found_by_service, node=_node_label(machine.node), error=error)]
+
+
+def _detection_notes(machine: DiscoveredMachine) -> list[str]:
+    return [f"{machine.node.name}: {text}" for text in machine.detection_errors.values()]
 
 
 def _node_label(node: NodeProfile) -> str:

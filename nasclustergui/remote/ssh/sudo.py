@@ -88,7 +88,7 @@ class Sudo:
                 return self._check_result(result, sudo_error, user, host)
             self._remember(command.argv)
         if never_prompt and not self._password_verified:
-            raise self._error(_("{user} needs a password for sudo").format(user=user), hint="", details="")
+            raise self._error(_("user {user} needs a password for sudo").format(user=user), hint="", details="")
         self._verify_password(user, host, execute, deadline)
         return self._with_password(
             arguments=f"-- {command.unmasked_command_line()}",
@@ -124,7 +124,7 @@ class Sudo:
         password = self._credentials.get_or_prompt("sudo_password", user, host)
         if not password:
             hint = _("Reconnect to enter it. For unattended use, allow sudo without a password or log in as root.")
-            raise self._refuse(_("{user} needs a password for sudo").format(user=user), hint)
+            raise self._refuse(_("user {user} needs a password for sudo").format(user=user), hint)
         mark = f"[{secrets.token_hex(8)}]"
         prompt = StderrPrompt(mark.encode(), lambda: password.reveal().encode("utf-8", "surrogateescape") + b"\n")
         try:
@@ -143,7 +143,7 @@ class Sudo:
             message = _("sudo requires a terminal")
             hint = _("Remove “requiretty” for {user} from the node's sudoers file.").format(user=user)
         elif _NOT_ALLOWED.search(sudo_error):
-            message = _("{user} is not allowed to run commands as root").format(user=user)
+            message = _("user {user} is not allowed to run commands as root").format(user=user)
             hint = _("Allow it in the node's sudoers file, or log in as another user.")
         elif _BROKEN_SUDO_MESSAGE.search(sudo_error):
             message = _("sudo is not working")

@@ -17,12 +17,13 @@ from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, NodeCandida
 from nasclustergui.cluster.discovery.survey import DiscoveryResult, build_discovery_result
 from nasclustergui.core import profile_validation
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import HostKeyUnknown, NasError, UnexpectedOutput, Unreachable
+from nasclustergui.core.errors import HostKeyUnknown, NasError, SudoRefused, UnexpectedOutput, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile, SshDefaults, with_role
 from nasclustergui.local import profiles
 from nasclustergui.local.profile_edit import edit_profile_file
+from nasclustergui.machines.daemons.catalog import GLUSTERFS
 from nasclustergui.machines.daemons.detection import DetectedPeer, ServiceDetection
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -111,6 +112,21 @@ def test_unreachable_members_are_reported(survey_of: Any) -> None:
         "GlusterFS lists 10.1.0.9, which could not be scanned and was left out: no route",
         "GlusterFS lists nas3, which could not be scanned: the host key of nas3 is unknown",
     )
+
+
+def test_a_refused_query_is_reported_with_the_final_node_name_and_a_hint(
+    survey_of: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def run(command: Command, _job: Job) -> Result:
+        if command.needs_root:
+            raise SudoRefused("store2", "sudo is not working", hint="Check sudo.")
+        return Result(0, "@hostname nas2\n@boot 2\n@end\n")
+
+    monkeypatch.setattr(crawling, "read_daemons", lambda *_args: NodeDaemons((Daemon(GLUSTERFS.id, "glusterd"),)))
+    node: Any = SimpleNamespace(name="store2", profile=FIRST, run=run)
+    second = crawling.visit(node, JOB)
+    survey = survey_of({"10.1.0.1": machine(1, peer("store2", "10.1.0.2")), "10.1.0.2": second})
+    assert survey.notes == survey.service_notes == ("nas2: GlusterFS: sudo is not working. Check sudo.",)
 
 
 def test_the_login_of_an_ssh_alias_is_used_for_addresses(survey_of: Any, tmp_path: Path) -> None:

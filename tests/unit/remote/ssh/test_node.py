@@ -255,12 +255,12 @@ class TestSudo:
 
     def test_no_password_given(self, connect: Callable[..., SshNodes]) -> None:
         sshd = FakeSshd(sudo_password="geheim")
-        with pytest.raises(NasError, match="admin needs a password for sudo"):
+        with pytest.raises(NasError, match="user admin needs a password for sudo"):
             connect(sshd, user="admin")["nas-1"].run(Command(("echo",)))
         sshd.stop()
 
     @pytest.mark.parametrize(
-        ("command", "said"), [("forbidden", "admin is not allowed to run commands as root"), ("tty", "terminal")]
+        ("command", "said"), [("forbidden", "user admin is not allowed to run commands as root"), ("tty", "terminal")]
     )
     def test_sudo_refusals_are_explained(
         self, sshd: FakeSshd, connect: Callable[..., SshNodes], command: str, said: str
