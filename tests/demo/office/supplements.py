@@ -173,14 +173,15 @@ def _fill_shares(lab: Lab) -> None:
 
 
 def _stay_connected(lab: Lab, user: str, address: str) -> None:
-    """Keep an SMB session open until the lab is removed, by waiting for changes in the share."""
+    """Keep an SMB session open until the lab is removed, with a client that waits for its next command."""
     client = ("smbclient", f"//{address}/town-hall", f"--user={user}%{SMB_PASSWORD}")
     assert wait_until(lambda: not lab.hub(*client, "--command=ls", check=False).returncode, CONNECT_TIMEOUT, pause=2)
-    start_on_hub(lab.paths, (*client, "--timeout=86400", "--command=notify ."), lab.paths.root / f"{user}.log")
+    waiting_client = ("sh", "-c", 'sleep infinity | "$@"', "sh", *client)
+    start_on_hub(lab.paths, waiting_client, lab.paths.root / f"{user}.log")
 
 
 def _read_shares(session: Session, job: Job) -> None:
-    session.require_manager(SHARE).read(job)
+    assert session.require_manager(SHARE).read(job).sessions
 
 
 # None of them runs on the fourth node, which the office scenario powers off. K3s's commands look for it there too.

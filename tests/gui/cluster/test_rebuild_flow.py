@@ -29,7 +29,7 @@ def flow(qapp, session):
     """A flow whose dialog has proposed the plan."""
     window = QWidget()
     jobs = Mock()
-    flow = RebuildFlow(Mock(profile=PROFILE), jobs, window)
+    flow = RebuildFlow(Mock(profile=PROFILE, playback=None), jobs, window)
     assert flow.run_action("node.rebuild:node3")
     flow.dialog.accept()
     _owner, job, work, on_done, _on_failed = jobs.submit.call_args.args

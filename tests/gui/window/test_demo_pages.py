@@ -9,6 +9,7 @@ from nasclustergui.cluster.overview.totals import TileWidget
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import set_language
+from nasclustergui.subsystems.gluster.page.volume_details import VolumeProblemBanner
 from nasclustergui.subsystems.k3s.page.detail import ObjectDetail
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.tables.delegate import needed_width
@@ -63,3 +64,10 @@ def test_missing_answer_is_not_shown_as_a_failure() -> None:
     assert ErrorDialog(error).windowTitle() == "The recording does not contain this query."
     placeholder = ErrorPlaceholder(error)
     assert not [button for button in placeholder.findChildren(QPushButton) if button.isVisibleTo(placeholder)]
+
+
+def test_failed_disk_is_offered_for_replacement_once(qtbot: QtBot) -> None:
+    with demo_window(qtbot) as demo:
+        demo.workspace.run_action("page:gluster")
+        banner = demo.shown(VolumeProblemBanner)
+        assert [button.text() for button in visible_widgets(banner, QPushButton)] == ["Replace failed disk…"]

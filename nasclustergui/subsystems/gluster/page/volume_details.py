@@ -21,6 +21,8 @@ from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, CopyableLine, Problem
 
 _MIN_WIDTH_FOR_COLUMNS = 860
 
+_REPLACE_FAILED_DISK = f"gluster.{VolumeAction.REPLACE_FAILED_DISK}"
+
 
 class VolumeProblemBanner(ProblemBanner):
     """Shows a volume's most urgent problem with the same first step as the Overview."""
@@ -43,11 +45,15 @@ class VolumeProblemBanner(ProblemBanner):
     def show_volume(self, view: SectionData) -> None:
         assert view.volume is not None
         self._volume_name = view.volume.name
-        self.failed_disk_button.setVisible(has_failed_disk(view.volume, view.state) and not view.stale_label)
+        offers_replacement = has_failed_disk(view.volume, view.state) and not view.stale_label
+        self.failed_disk_button.setVisible(offers_replacement)
         self.show_problem(view.problem)
+        remedy = view.problem.action if view.problem is not None else None
+        if offers_replacement and remedy is not None and remedy.id == _REPLACE_FAILED_DISK:
+            self._action_button.hide()  # It would be the same button twice.
 
     def _on_failed_disk(self) -> None:
-        self.action_requested.emit(f"gluster.{VolumeAction.REPLACE_FAILED_DISK}:{self._volume_name}")
+        self.action_requested.emit(f"{_REPLACE_FAILED_DISK}:{self._volume_name}")
 
 
 class VolumeDetailsPane(DetailsPane):

@@ -171,7 +171,7 @@ def test_volume_removal_is_retried_until_tasks_have_stopped(monkeypatch: pytest.
     answers = [Result(1, "", "Error: remove db: volume is in use - [c1]"), Result(0, "db")]
     slept: list[float] = []
     node = SimpleNamespace(run=lambda _command, _job: answers.pop(0))
-    manager = DockerManager(cast(Any, SimpleNamespace(nodes={"node1": node}, profile=PROFILE)))
+    manager = DockerManager(cast(Any, SimpleNamespace(nodes={"node1": node}, profile=PROFILE, playback=None)))
     monkeypatch.setattr(Job, "sleep", lambda _job, seconds: slept.append(seconds))
     assert manager.run("node1", docker("volume", "rm", "db"), Job("remove")).stdout == "db"
     assert len(slept) == 1

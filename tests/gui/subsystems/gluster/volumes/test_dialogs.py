@@ -178,7 +178,9 @@ def test_footer_shows_next_missing_input(dialog: CreateVolumeDialog) -> None:
     assert dialog.hint.text() == "node1 is already in every set; to add a second brick on it, drag the disk to a slot"
 
 
-def test_set_editor_supports_arrows_enter_and_delete(dialog: CreateVolumeDialog) -> None:
+def test_set_editor_supports_arrows_enter_and_delete(dialog: CreateVolumeDialog, qtbot: QtBot) -> None:
+    dialog.resize(1200, dialog.height())  # All slots of a set fit in one row.
+    qtbot.waitUntil(lambda: dialog.set_editor.width() > 600)
     editor = dialog.set_editor
     editor.setFocus()
     dialog.disk_tree.select_key("node5:/bricks/sdc")
