@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtGui import QFocusEvent, QKeyEvent
-from PySide6.QtWidgets import QComboBox, QHBoxLayout, QLineEdit, QPlainTextEdit, QSizePolicy, QWidget
+from PySide6.QtWidgets import QComboBox, QHBoxLayout, QLineEdit, QPlainTextEdit, QWidget
 
 from nasclustergui import deprecated_names
 from nasclustergui.ui.accessibility import announce_to_screen_reader
@@ -48,8 +48,6 @@ class Field(QWidget):
         note.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
         self._note_row = as_widget(note)
         self.column_layout = col(self.label, editor, self._note_row, gap=4)
-        if editor.sizePolicy().verticalPolicy() == QSizePolicy.Policy.Fixed:
-            self.column_layout.setAlignment(Qt.AlignmentFlag.AlignTop)  # In line with a neighbour that has a note
         self.setLayout(self.column_layout)
         self.set_error_text("")
 

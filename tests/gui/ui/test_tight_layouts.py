@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
-from PySide6.QtWidgets import QApplication, QLineEdit, QWidget
+from PySide6.QtWidgets import QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.ui.charts.strip_chart import visible_ticks
 from nasclustergui.ui.widgets.folding_row import FoldingRow
-from nasclustergui.ui.widgets.parts import Field, as_widget, row
+from nasclustergui.ui.widgets.parts import as_widget, row
 
 
 def test_row_folds_and_unfolds(qtbot: QtBot) -> None:
@@ -23,17 +23,6 @@ def test_row_folds_and_unfolds(qtbot: QtBot) -> None:
     qtbot.waitUntil(lambda: second.x() == first.x() and second.y() > first.y())
     window.resize(500, 100)
     qtbot.waitUntil(lambda: second.x() > first.x() and second.y() == first.y())
-
-
-def test_field_stays_in_line_with_a_neighbour_that_shows_an_error(qtbot: QtBot) -> None:
-    valid = Field("Time", QLineEdit())
-    invalid = Field("Count", QLineEdit())
-    invalid.set_error_text("The limit is too low for this schedule. " * 4)
-    window = as_widget(row(valid, invalid))
-    qtbot.addWidget(window)
-    window.show()
-    QApplication.processEvents()
-    assert valid.editor.geometry().top() + valid.y() == invalid.editor.geometry().top() + invalid.y()
 
 
 @pytest.mark.parametrize(("plot_height", "ticks"), [(28, (0, 1, 2)), (27, (0, 2)), (14, (0, 2)), (8, (2,))])

@@ -10,9 +10,8 @@ from nasclustergui.core.units import DASH, NBSP, format_count, format_decimal, f
 from nasclustergui.machines.details.model import Hardware, MachineDetails, MachineFacts, Sensor
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
-from nasclustergui.ui.pages.summary import SummaryCardGrid
 from nasclustergui.ui.widgets.facts import Fact, FactCard
-from nasclustergui.ui.widgets.parts import col
+from nasclustergui.ui.widgets.parts import row, stretched
 
 TEMPERATURE_MARGIN = 5.0  # °C below a sensor's critical value at which it is highlighted
 
@@ -23,7 +22,15 @@ class HardwareView(QWidget):
         self.machine = FactCard(_("Machine"))
         self.processor_card = FactCard(_("CPU and memory"))
         self.temperature_card = FactCard(_("Temperatures"))
-        self.setLayout(col(SummaryCardGrid([self.machine, self.processor_card, self.temperature_card])))
+        self.setLayout(
+            row(
+                stretched(self.machine),
+                stretched(self.processor_card),
+                stretched(self.temperature_card),
+                gap=12,
+                margins=(12, 12, 12, 4),
+            )
+        )
 
     def show_reading(
         self, _state: ClusterState, node: NodeState, _reading: MachineDetails, facts: MachineFacts
