@@ -66,7 +66,6 @@ class StoryButton(ActionsButton):
     ) -> None:
         super().__init__(self._menu_groups, _("Demo story"))
         self.set_icon("milestone")
-        self.set_text(self.text(), tip=introduction())
         self._moments = moments
         self._workspace = workspace
         self._seek = seek

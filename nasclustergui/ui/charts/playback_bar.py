@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from PySide6.QtCore import Qt, Signal
-from PySide6.QtGui import QFocusEvent, QKeyEvent, QKeySequence
+from PySide6.QtGui import QFocusEvent, QKeyEvent, QKeySequence, QResizeEvent
 from PySide6.QtWidgets import QLineEdit, QToolTip
 
 from nasclustergui.core.errors import NasError
@@ -23,6 +23,7 @@ from nasclustergui.ui.widgets.labels import Label
 from nasclustergui.ui.widgets.layout import col, row, stretched
 
 SPEEDS = (1, 10, 60, 600)
+_MIN_WIDTH_FOR_TEXTS = 900  # pixels at the normal text size
 
 
 class PlaybackTimeField(QLineEdit):
@@ -116,6 +117,7 @@ class PlaybackBar(BackgroundWidget):
         self.speed_combo.setToolTip(_("Seconds of the recording played per second"))
         self.compare_button = button(_("Compare…"), icon="git-compare", small=True)
         self.close_button = _icon_button("x", _("Close recording"), keys="")
+        self._button_texts = {self.compare_button: self.compare_button.text()}
         self.running = False
         title = col(Label(_("Recording"), "strong"), self._day_label, gap=0)
         transport = row(self.previous_button, self.play_button, self.next_button, gap=2)
@@ -134,6 +136,18 @@ class PlaybackBar(BackgroundWidget):
 
     def add_button(self, control: Button) -> None:
         self._row.insertWidget(self._row.indexOf(self.compare_button), control)
+        self._button_texts[control] = control.text()
+        self._fit_buttons()
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        self._fit_buttons()
+        super().resizeEvent(event)
+
+    def _fit_buttons(self) -> None:
+        """Show only the buttons' icons while the bar is narrow."""
+        is_narrow = self.width() < theme.px(_MIN_WIDTH_FOR_TEXTS)
+        for control, text in self._button_texts.items():
+            control.set_text("" if is_narrow else text, tip=text)
 
     def _connect(self) -> None:
         for moved in (self.slider.seek_requested, self.previous_button.clicked, self.next_button.clicked):

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.k3s.page.detail import ObjectDetail
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.tables.delegate import needed_width
 from nasclustergui.ui.tables.tree import Tree
+from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder
 from tests.gui.demo_window import demo_window
 from tests.gui.walk import visible_widgets
@@ -71,3 +72,13 @@ def test_failed_disk_is_offered_for_replacement_once(qtbot: QtBot) -> None:
         demo.workspace.run_action("page:gluster")
         banner = demo.shown(VolumeProblemBanner)
         assert [button.text() for button in visible_widgets(banner, QPushButton)] == ["Replace failed disk…"]
+
+
+def test_playback_bar_shows_only_icons_with_large_text(qtbot: QtBot) -> None:
+    set_language("de")
+    theme.apply_theme("light", text_scale=2.0)
+    with demo_window(qtbot) as demo:
+        player = demo.opener.player
+        assert [button.text() for button in (player.story, player.bar.compare_button)] == ["", ""]
+        assert player.story.accessibleName() == "Demo-Geschichte"
+        assert player.bar.layout().minimumSize().width() <= 1366
