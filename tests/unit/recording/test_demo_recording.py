@@ -35,6 +35,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.scaling.subsystem import SCALING
+from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.demo.office.scale_up import multiply
 from tests.unit.recording.test_secrets import all_contents
 
@@ -181,6 +182,7 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     assert state.state_of(MONITORING).targets
     assert state.state_of(MONITORING).rules
     assert state.state_of(SCALING).decisions
+    assert {each.user for each in state.state_of(SHARE).sessions} == {"anna", "ben"}
     query = session.require_manager(MONITORING).recorded_queries()[0]
     assert session.require_manager(MONITORING).run_query(query, 900, Job("query")).series
     drifts = read_drift(session, state, Job("compare")).drifts
