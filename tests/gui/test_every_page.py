@@ -98,6 +98,7 @@ def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: s
 
 @pytest.mark.qt_no_exception_capture
 @pytest.mark.qt_log_ignore("does not support grabbing the keyboard", extend=True)
+@pytest.mark.long
 @pytest.mark.parametrize("language", ["de"], indirect=True)
 def test_largest_text_on_a_small_screen(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: str) -> None:
     """Texts may be elided here, but every window fits the screen and every table shows a row."""

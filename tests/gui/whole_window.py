@@ -13,6 +13,7 @@ import shiboken6
 from PySide6.QtCore import QEvent, QSize, QTimer
 from PySide6.QtWidgets import QApplication, QFileDialog
 
+import nasclustergui.subsystems.terminal.page.window  # noqa: F401  # It must be loaded to be patched.
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.settings import LaunchOptions, Settings
