@@ -55,12 +55,12 @@ class LifecycleSteps(NamedTuple):
 
 def concatenate_steps(parts: list[LifecycleSteps]) -> LifecycleSteps:
     return LifecycleSteps(
-        tuple(step for part in parts for step in part.steps),
-        tuple(line for part in parts for line in part.consequences),
-        tuple(problem for part in parts for problem in part.blockers),
-        tuple(pair for part in parts for pair in part.required_ports),
-        tuple(setting for part in parts for setting in part.settings_set_before_drain),
-        tuple(service for part in parts for service in part.joined_services),
+        steps=tuple(step for part in parts for step in part.steps),
+        consequences=tuple(line for part in parts for line in part.consequences),
+        blockers=tuple(problem for part in parts for problem in part.blockers),
+        required_ports=tuple(pair for part in parts for pair in part.required_ports),
+        settings_set_before_drain=tuple(setting for part in parts for setting in part.settings_set_before_drain),
+        joined_services=tuple(service for part in parts for service in part.joined_services),
     )
 
 

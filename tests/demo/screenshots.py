@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 
 from PySide6.QtCore import QEventLoop, QTimer
 from PySide6.QtTest import QTest
-from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QTabBar, QWidget
+from PySide6.QtWidgets import QAbstractButton, QApplication, QTabBar, QWidget
 
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO_RECORDING_NAME
@@ -27,6 +27,7 @@ from nasclustergui.ui.widgets.parts import Tree
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.main_window import MainWindow
 from tests.demo.scenes import SCENES, DemoScene, Moment
+from tests.demo.walk.waiting import open_dialogs
 from tests.gui.walk import visible_widgets
 from tests.tools.shrink_pictures import IMAGES, shrink
 
@@ -71,10 +72,6 @@ def opened_demo() -> Iterator[ClusterOpener]:
     finally:
         opener.close()
         window.hide()
-
-
-def open_dialogs() -> list[QDialog]:
-    return [each for each in QApplication.topLevelWidgets() if isinstance(each, QDialog) and each.isVisible()]
 
 
 def front_window(opener: ClusterOpener) -> QWidget:

@@ -73,20 +73,22 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
             text, hint=_("Check its options for read-only, root squash, WORM, trash and geo-replication.")
         )
     node = _measuring_node(state, volume, node_name)
-    root = volume_root(node, volume)
+    directory = f"{volume_root(node, volume)}/{PROBE_DIRECTORY}/{TEST_DIRECTORY}"
     address = state.addresses_on(node.name)[0]
     clients: dict[str, Mapping[str, object]] = {}
     smb_parameters = {}
     if share := state.find_share(name):
         _require_smb_login(node, share)
         clients["smb"] = {"host": address, "port": smb_port(node), "share": TEST_SHARE, "account": PROBE_ACCOUNT}
-        smb_parameters = _test_share_parameters(share, root)
+        smb_parameters = _test_share_parameters(share, directory)
     if state.nfs.config and any(export.volume == volume for export in state.nfs.config.probe_exports):
         export = {"export": f"/{probe_share_name(volume)}", "directory": TEST_DIRECTORY}
         clients["nfs"] = {"host": address, "port": NFS_PORT, "mount_port": MOUNT_PORT, **export}
     if not clients:
         raise _no_round_trips_error()
-    return BenchmarkTarget(volume, node.name, f"{root}/{PROBE_DIRECTORY}/{TEST_DIRECTORY}", clients, smb_parameters)
+    return BenchmarkTarget(
+        volume=volume, node=node.name, directory=directory, clients=clients, smb_parameters=smb_parameters
+    )
 
 
 def measuring_nodes(state: ShareState, volume: str) -> list[ShareNode]:
@@ -120,8 +122,7 @@ def _no_round_trips_error() -> InvalidInput:
     return InvalidInput(text, hint=_("Enable round trips on the Probes page, or with “probe setup”."))
 
 
-def _test_share_parameters(share: SmbShare, root: str) -> dict[str, str]:
+def _test_share_parameters(share: SmbShare, directory: str) -> dict[str, str]:
     own = {name: value for name, value in share.parameters.items() if _COPIED_PARAMETERS.fullmatch(name)}
     modules = (module for module in share.vfs_modules if module not in _OMITTED_MODULES)
-    path = f"{root}/{PROBE_DIRECTORY}/{TEST_DIRECTORY}"
-    return own | probe_share_parameters(path) | {"vfs objects": " ".join(modules)}
+    return own | probe_share_parameters(directory) | {"vfs objects": " ".join(modules)}
