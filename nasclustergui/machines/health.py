@@ -24,6 +24,7 @@ def problems(state: NodesState, powered_on: Collection[str] = ()) -> tuple[Probl
     for node in state.nodes:
         node_problems.extend(_connection_problems(node))
         if node.online:
+            node_problems.extend(_sudo_problems(node))
             node_problems.extend(_disk_problems(node))
             node_problems.extend(_memory_problems(node))
     return tuple(node_problems)
@@ -142,8 +143,28 @@ def connection_refusal_title(nodes: Sequence[NodeState]) -> str:
 
 def _error_text(node: NodeState) -> str:
     """Return the node's error message without the leading node name."""
-    text = node.error.removeprefix(f"{node.name}: ")
+    return _without_node_name(node.error, node.name)
+
+
+def _without_node_name(message: str, node: str) -> str:
+    text = message.removeprefix(f"{node}: ")
     return text[:1].upper() + text[1:]
+
+
+def _sudo_problems(node: NodeState) -> Iterator[Problem]:
+    if (refusal := node.sudo_refusal) is None:
+        return
+    consequence = _("Checks that need root did not run there, so faults may go unnoticed.")
+    yield Problem(
+        key=f"nodes/{node.name}/sudo",
+        severity=Severity.WARN,
+        title=_("sudo on {node} refuses commands").format(node=node.name),
+        text=join_sentences(_without_node_name(refusal.message, node.name), consequence),
+        advice=(refusal.hint,) if refusal.hint else (),
+        action=Action("nodes.retry", node.name, _("Connect now")),
+        subject=node.name,
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS,
+    )
 
 
 def _disk_problems(node: NodeState) -> Iterator[Problem]:

@@ -145,7 +145,13 @@ class NodesManager:
             cores=feed.facts.cores,
             is_unresponsive=isinstance(reported_error, Unresponsive),
             host_key_untrusted=isinstance(error, HostKeyUnknown | HostKeyChanged),
+            sudo_refusal=self._nodes[name].sudo_refusals.current,
         )
+
+    def with_sudo_refusals(self, state: NodesState) -> NodesState:
+        """Return the state with the refusals that other readings have met since it was read."""
+        nodes = tuple(replace(node, sudo_refusal=self._nodes[node.name].sudo_refusals.current) for node in state.nodes)
+        return replace(state, nodes=nodes, by_name={node.name: node for node in nodes})
 
     def survey_disks(self, node: str, job: Job) -> DiskSurvey:
         """Examine what each disk of the node holds. Raises NasError."""

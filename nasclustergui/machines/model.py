@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from nasclustergui import deprecated_names
 from nasclustergui.core.metrics import FileSystem, NodeMetricsSample
 from nasclustergui.remote.ssh.link import LinkState
+from nasclustergui.remote.ssh.sudo_refusals import SudoRefusal
 
 Link = LinkState  # The earlier name.
 
@@ -27,6 +28,7 @@ class NodeState:
         kernel: Kernel release.
         is_unresponsive: The node accepts connections, but none of its services responds.
         host_key_untrusted: The host key of the node or of a jump host is unknown, changed or revoked.
+        sudo_refusal: Why sudo has lately refused a command, or None.
     """
 
     name: str
@@ -42,6 +44,7 @@ class NodeState:
     cores: int = 0
     is_unresponsive: bool = False
     host_key_untrusted: bool = False
+    sudo_refusal: SudoRefusal | None = None
 
     @property
     def online(self) -> bool:

@@ -96,7 +96,8 @@ class PlaybackNode(SshNode):
         # A command that takes a cluster-wide lock, such as gluster's, gives the same response on every node.
         recorded = self.playback.node_answer(self.name, command_key(command), any_node=bool(command.lock_name))
         note_response_timestamp(recorded.until)
-        return replace(deserialize_result_or_raise(recorded.body), at=recorded.until)
+        with self.sudo_refusals.watch(command):
+            return replace(deserialize_result_or_raise(recorded.body), at=recorded.until)
 
     def stream(
         self, command: Command, handler: StreamHandler, job: Job, input_ready: WakeupEvent | None = None

@@ -310,7 +310,7 @@ class Session:
         discovery = scan if isinstance(scan, DiscoveryState) else DiscoveryState()
         state = ClusterState(
             profile=self.profile,
-            nodes=nodes_state,
+            nodes=self.nodes_manager.with_sudo_refusals(nodes_state),
             states_by_subsystem=states,
             read_errors=errors,
             read_at=read_at,

@@ -22,6 +22,7 @@ from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
 from tests.lab.cluster import Lab, take_down
 from tests.lab.netns import on_hub
+from tests.lab.program import PROGRAM
 from tests.lab.requirements import lab_name, require_lab
 
 pytestmark = pytest.mark.lab
@@ -129,6 +130,20 @@ def test_wrong_sudo_password(connect: Callable[..., SshNodes]) -> None:
     with pytest.raises(SudoRefused, match="sudo password for admin was rejected"):
         node.run(Command(("true",)))
     assert node.run(Command(("true",), needs_root=False)).status == 0
+
+
+def test_cluster_is_not_healthy_while_one_node_refuses_sudo(two: Lab) -> None:
+    profile = two.profile_path.with_name("admin.toml")
+    profile.write_text(two.profile_path.read_text().replace('user = "root"', 'user = "admin"'))
+    rule = "/etc/sudoers.d/zz-free"
+    two.sh(1, f"echo 'admin ALL=(ALL) NOPASSWD: ALL' > {rule}")
+    two.sh(2, f"echo 'admin ALL=(ALL) !ALL' > {rule}")
+    try:
+        result = two.hub(*PROGRAM, "--cluster", str(profile), "status", "--check", check=False)
+    finally:
+        for n in (1, 2):
+            two.exec(n, "rm", rule)
+    assert (result.returncode, "sudo on node2 refuses commands" in result.stdout) == (1, True), result.stdout
 
 
 def test_user_not_in_sudoers(connect: Callable[..., SshNodes], two: Lab) -> None:

@@ -21,6 +21,7 @@ from nasclustergui.machines.details.model import (
 )
 from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.remote.ssh.link import LinkState
+from nasclustergui.remote.ssh.sudo_refusals import SudoRefusal
 from nasclustergui.session.probes.large_packets import LossyPath, lossy_paths_problem
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.endpoints import ipvs_problem
@@ -168,6 +169,7 @@ def _nodes() -> Iterator[tuple[str, ClusterState]]:
     silent = tuple(replace(each, connection_state=LinkState.LOST, error="no route") for each in healthy.nodes.nodes)
     yield "all nodes are silent", replace(healthy, nodes=replace(healthy.nodes, nodes=silent))
     yield "a node refuses us", node(connection_state=LinkState.REFUSED, error="wrong password")
+    yield "sudo refuses us", node(sudo_refusal=SudoRefusal("sudo requires a terminal"))
     full = FileSystem("/dev/sda1", "ext4", "/", 100, 4)
     yield (
         "a disk is full",

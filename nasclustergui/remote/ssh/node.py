@@ -17,6 +17,7 @@ from nasclustergui.local.credentials import CredentialCache
 from nasclustergui.remote.ssh.link import NodeLink
 from nasclustergui.remote.ssh.sessions import SessionPool
 from nasclustergui.remote.ssh.sudo import StderrPrompt, Sudo
+from nasclustergui.remote.ssh.sudo_refusals import SudoRefusals
 
 if TYPE_CHECKING:
     from nasclustergui.remote.recorders import NodeRecorder
@@ -36,6 +37,7 @@ class SshNode:
         self.name = profile.name
         self.host = profile.host
         self._sudo = Sudo(profile.name, credentials)
+        self.sudo_refusals = SudoRefusals()
         self._keepalive_pool = keepalive_pool
         self._sessions = SessionPool(profile.name, self._on_abandoned)
         self._kill_sessions = SessionPool(
@@ -47,6 +49,7 @@ class SshNode:
     def retry_now(self) -> None:
         """Reconnect at the user's request, forgetting earlier refusals."""
         self._sudo.forget_refusal()
+        self.sudo_refusals.forget()
         self.link.retry_now()
 
     def prepare_for_polling(self) -> None:
@@ -62,7 +65,8 @@ class SshNode:
         if any("\0" in argument for argument in command.argv):
             raise InvalidInput(_("a command cannot contain a null byte"))
         try:
-            result = self._run_with_timeout(command, job)
+            with self.sudo_refusals.watch(command):
+                result = self._run_with_timeout(command, job)
         except NodeError as error:
             # A lost connection is recorded by the link.
             if self.recorder is not None and self.link.current_transport() is not None:

@@ -141,10 +141,12 @@ class VantagePoints:
     def _memory_key(self, vantage: str, probe: Probe) -> tuple[str, str]:
         """Name the vantage point and the service.
 
-        A node's own addresses say nothing about whether it reaches those of other nodes.
+        A node's own addresses say nothing about whether it reaches those of other nodes, nor IPv4 about IPv6.
         """
         if vantage == WORKSTATION:
             place = workstation_name(self._source_address)
         else:
             place = f"{vantage} itself" if vantage == probe.node else vantage
+        if ":" in str(probe.arguments.get("host", "")):
+            place += " over IPv6"
         return place, probe.service or probe.key

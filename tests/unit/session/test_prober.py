@@ -146,6 +146,13 @@ def test_what_was_reached_before_is_remembered_until_the_workstation_moves(netwo
     assert network.failures() == set()
 
 
+def test_what_was_reached_over_ipv4_says_nothing_about_ipv6(network: Network) -> None:
+    network.probe()
+    network.probes = tuple(replace(probe, arguments={"host": f"fd00::{n}"}) for n, probe in enumerate(SMB, 1))
+    network.fault = closed_to_workstation
+    assert network.failures() == set()
+
+
 def test_a_service_that_nobody_ever_reached_is_probed_on_its_own_node(network: Network) -> None:
     network.fault = lambda _vantage, _probe: FailureKind.UNREACHABLE
     assert network.failures() == {(name, name) for name in NAMES}

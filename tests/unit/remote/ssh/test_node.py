@@ -269,6 +269,22 @@ class TestSudo:
             connect(sshd, user="admin")["nas-1"].run(Command((command,)))
         assert "sudoers" in caught.value.hint
 
+    def test_refusal_is_remembered_although_other_commands_work(
+        self, sshd: FakeSshd, connect: Callable[..., SshNodes], monkeypatch: pytest.MonkeyPatch
+    ) -> None:
+        node = connect(sshd, user="admin")["nas-1"]
+        with pytest.raises(NasError):
+            node.run(Command(("forbidden",)))
+        node.run(Command(("true",)))
+        assert "not allowed" in node.sudo_refusals.current.message
+        with node.sudo_refusals.watch(Command(("forbidden",))):
+            pass
+        assert node.sudo_refusals.current is None
+        with pytest.raises(NasError):
+            node.run(Command(("forbidden",)))
+        monkeypatch.setattr("nasclustergui.remote.ssh.sudo_refusals.REFUSAL_LIFETIME", 0.0)
+        assert node.sudo_refusals.current is None
+
     def test_cancel_kills_root_command_with_sudo(self, connect: Callable[..., SshNodes]) -> None:
         sshd = FakeSshd(sudo_password="geheim")
         node = connect(sshd, user="admin", sudo_password="geheim")["nas-1"]
