@@ -34,7 +34,8 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.bootstrap.model import EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
-from nasclustergui.subsystems.gluster.client_access import ALLOW_OPTION, MANAGED_OPTION, managed_allow_list
+from nasclustergui.subsystems.gluster.client_access import ALLOW_OPTION, managed_allow_list
+from nasclustergui.subsystems.gluster.model import MANAGED_OPTION
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.setup.read import read_smb_facts

@@ -21,14 +21,6 @@ from nasclustergui.subsystems.balancer.model import (
 )
 
 
-def status_json(state: BalancerState | None) -> dict[str, Any]:
-    """Return the JSON data. The values are null if the state could not be read or the cluster has no load
-    balancers.
-    """
-    names = {"balancers": "balancers", "balancer_hosts": "hosts", "virtual_addresses": "virtual_ips"}
-    return {name: state and [to_json(item) for item in getattr(state, attribute)] for name, attribute in names.items()}
-
-
 def to_json(item: Balancer | Certificate | Frontend | HaproxyNode | VirtualIp) -> dict[str, Any]:
     """Convert an object to a dict, without file contents and the fields that only plans need."""
     return {name: value for name, value in to_json_data(item).items() if name not in ("text", "variables", "listening")}

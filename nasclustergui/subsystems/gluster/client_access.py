@@ -12,13 +12,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystems.gluster.checks import VolumeExists
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, GlusterState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is
 
 ALLOW_OPTION = "auth.allow"
-MANAGED_OPTION = "user.nascluster-access"
 MAX_CLIENT_PATTERNS = 256  # glusterd stores the list as one line, and a brick logs each entry that it compares
 _NO_CLIENTS = ("127.0.0.1",)  # The list cannot be empty.
 

@@ -29,6 +29,7 @@ class VolumeType(StrEnum):
 
 
 REPLICATED_TYPES = frozenset({VolumeType.REPLICATE, VolumeType.ARBITER})
+MANAGED_OPTION = "user.nascluster-access"  # marks a volume whose `auth.allow` the application maintains
 
 
 class VolumeStatus(StrEnum):

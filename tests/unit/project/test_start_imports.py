@@ -44,3 +44,12 @@ def test_first_paint_does_not_load_openssl() -> None:
     program = "import sys, nasclustergui.app; print([name for name in ('_hashlib', '_ssl') if name in sys.modules])"
     done = subprocess.run((sys.executable, "-P", "-c", program), capture_output=True, text=True, check=True)
     assert done.stdout.strip() == "[]"
+
+
+def test_registry_loads_no_plans_and_nothing_of_subsystems_that_a_cluster_may_lack() -> None:
+    program = "import sys; from nasclustergui import registry; registry.subsystems(); print(*sys.modules)"
+    done = subprocess.run((sys.executable, "-P", "-c", program), capture_output=True, text=True, check=True)
+    loaded = [name.split(".")[2:] for name in done.stdout.split() if name.startswith("nasclustergui.subsystems.")]
+    optional = ("balancer", "ceph", "consul", "drbd", "k3s", "share")
+    assert [parts for parts in loaded if parts[0] in optional and parts[1:] not in ([], ["subsystem"])] == []
+    assert [parts for parts in loaded if "plans" in parts] == []

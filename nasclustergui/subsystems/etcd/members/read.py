@@ -14,8 +14,6 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
 from nasclustergui.remote.node import run_checked
-from nasclustergui.subsystems.etcd.diagnosis.model import MemberCondition
-from nasclustergui.subsystems.etcd.diagnosis.read import diagnose_members
 from nasclustergui.subsystems.etcd.model import Member
 from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_DATA_DIR, ENVIRONMENT_FILE, parse_environment_file
 from nasclustergui.subsystems.etcd.store import EtcdHandle
@@ -80,6 +78,10 @@ def read_members_awaiting_quorum(store: EtcdHandle, job: Job) -> tuple[Member, .
 
     Members that have their data and wait for a quorum count as online. The IDs are placeholders.
     """
+    # Slow to import, and not needed while etcd responds.
+    from nasclustergui.subsystems.etcd.diagnosis.model import MemberCondition
+    from nasclustergui.subsystems.etcd.diagnosis.read import diagnose_members
+
     # A node that does not respond may be a member.
     settings = gather_outcomes({node: partial(read_settings, store, node) for node in store.nodes}, job)
     candidates = [node for node, found in settings.items() if isinstance(found, EtcdNodeSettings | NodeError)]
