@@ -12,7 +12,7 @@ from statistics import median
 from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.text import rate_text, workload_title
 from tests.bench.measure import Figure
-from tests.bench.share_servers import OURS, PLAIN, STOCK, ShareServer, start_servers
+from tests.bench.share_servers import OFFICE, OURS, PLAIN, STOCK, ShareServer, start_servers
 from tests.lab.cluster import Lab
 from tests.lab.delay import delayed_links
 from tests.lab.requirements import unavailable_reason
@@ -26,6 +26,8 @@ LAB = True
 TIMEOUT = 3600
 TINY = {"SETTINGS": ShareBenchmarkSettings(file_size_mib=1, small_files=10, entries=10), "ROUNDS": 1}
 
+Results = Mapping[ShareServer, Sequence[ProtocolRates]]  # one entry for each round
+
 
 def run() -> Iterator[Figure]:
     if reason := unavailable_reason():
@@ -36,10 +38,10 @@ def run() -> Iterator[Figure]:
 
 
 def compare(lab: Lab) -> Iterator[Figure]:
-    direct = measure_in_turns(lab, [OURS, STOCK, PLAIN])
+    direct = measure_in_turns(lab, [OURS, STOCK, OFFICE, PLAIN])
     yield from figures(direct, condition="")
     with delayed_links(lab, DELAY_SECONDS):
-        delayed = measure_in_turns(lab, [OURS, STOCK])
+        delayed = measure_in_turns(lab, [OURS, STOCK, OFFICE])
     yield from figures({**direct, **delayed}, condition=f", {DELAY_SECONDS * 1000:g} ms")
 
 
@@ -51,19 +53,24 @@ def measure_in_turns(lab: Lab, servers: Sequence[ShareServer]) -> dict[ShareServ
     return results
 
 
-def figures(results: Mapping[ShareServer, Sequence[ProtocolRates]], condition: str) -> Iterator[Figure]:
+def figures(results: Results, condition: str) -> Iterator[Figure]:
     for protocol in OURS.clients:
         for workload in ShareWorkload:
-            rates = {server: [run[protocol][workload] for run in runs] for server, runs in results.items()}
-            ours, stock, plain = (median(rates[server]) for server in (OURS, STOCK, PLAIN))
-            ratios = [own / other for own, other in zip(rates[OURS], rates[STOCK], strict=True)]
-            goal = 1 if workload.is_sequential or workload is ShareWorkload.RANDOM_WRITE else 2
-            spread = f"rounds {min(ratios):.2f}–{max(ratios):.2f} ×"
-            absolute = " / ".join(rate_text(workload, rate) for rate in (ours, stock, plain))
-            yield Figure(
-                title=f"{protocol.upper()}{condition}: {workload_title(workload)} / stock settings",
-                value=f"{ours / stock:.2f} ×",
-                goal=f"≥ {goal} ×",
-                met=ours >= goal * stock,
-                detail=f"{spread}; {ours / plain:.3f} × the single server; {absolute}",
-            )
+            yield figure(results, OURS, protocol, workload, condition)
+    yield figure(results, OFFICE, "smb", ShareWorkload.LISTING, f"{condition}, office profile")
+
+
+def figure(results: Results, server: ShareServer, protocol: str, workload: ShareWorkload, condition: str) -> Figure:
+    rates = {each: [run[protocol][workload] for run in results[each]] for each in (server, STOCK, PLAIN)}
+    ours, stock, plain = map(median, rates.values())
+    ratios = [own / other for own, other in zip(rates[server], rates[STOCK], strict=True)]
+    goal = 1 if workload.is_sequential or workload is ShareWorkload.RANDOM_WRITE else 2
+    spread = f"rounds {min(ratios):.2f}–{max(ratios):.2f} ×"
+    absolute = " / ".join(rate_text(workload, rate) for rate in (ours, stock, plain))
+    return Figure(
+        title=f"{protocol.upper()}{condition}: {workload_title(workload)} / stock settings",
+        value=f"{ours / stock:.2f} ×",
+        goal=f"≥ {goal} ×",
+        met=ours >= goal * stock,
+        detail=f"{spread}; {ours / plain:.3f} × the single server; {absolute}",
+    )

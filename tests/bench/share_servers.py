@@ -1,4 +1,4 @@
-"""The three servers that `bench_share` compares. All of them serve from node 1 and its first disk."""
+"""The servers that `bench_share` compares. All of them serve from node 1 and its first disk."""
 
 from __future__ import annotations
 
@@ -66,14 +66,14 @@ class ShareServer:
     smb_port: int = 445
     nfs_port: int = OTHER_NFS_PORT
     mount_port: int = OTHER_MOUNT_PORT
+    has_nfs: bool = True
 
     @property
     def clients(self) -> Mapping[str, Mapping[str, object]]:
         ports = {"port": self.nfs_port, "mount_port": self.mount_port}
-        return {
-            "smb": {"host": HOST, "port": self.smb_port, "share": self.name, "account": SMB_USER},
-            "nfs": {"host": HOST, **ports, "export": f"/{self.name}", "directory": "test"},
-        }
+        smb = {"host": HOST, "port": self.smb_port, "share": self.name, "account": SMB_USER}
+        nfs = {"host": HOST, **ports, "export": f"/{self.name}", "directory": "test"}
+        return {"smb": smb, "nfs": nfs} if self.has_nfs else {"smb": smb}
 
     def measure(self, lab: Lab, settings: ShareBenchmarkSettings) -> ProtocolRates:
         """Run the program of `share benchmark`. The folder for listings stays for the next call."""
@@ -84,12 +84,13 @@ class ShareServer:
 
 
 OURS = ShareServer("ours", MOUNT_POINT, nfs_port=NFS_PORT, mount_port=MOUNT_PORT)
+OFFICE = ShareServer("office", MOUNT_POINT, has_nfs=False)  # the same files, with the profile for office files
 STOCK = ShareServer("stock", STOCK_ROOT)
 PLAIN = ShareServer("plain", PLAIN_ROOT, smb_port=OTHER_SMB_PORT)
 
 
 def start_servers(lab: Lab) -> None:
-    """Set up all three in a lab of three nodes that has `shares_installed`."""
+    """Set up all of them in a lab of three nodes that has `shares_installed`."""
     if lab.spec.os == NodeOS.DEBIAN13:
         add_backports(lab)
     run_app(lab, *SETUP, "--yes")
@@ -120,7 +121,9 @@ def _create_directories(lab: Lab, root: str) -> None:
 
 def _share_ours(lab: Lab) -> None:
     _create_directories(lab, MOUNT_POINT)
-    run_app(lab, "share", "create", OURS.name, VOLUME, f"--directory={TEST_DIRECTORY}", "--yes")
+    for server in (OURS, OFFICE):
+        run_app(lab, "share", "create", server.name, VOLUME, f"--directory={TEST_DIRECTORY}", "--yes")
+    run_app(lab, "share", "tune", OFFICE.name, "office", "--no-benchmark", "--yes")
     squash = ("--squash=all", f"--anonymous-uid={USER_ID}", f"--anonymous-gid={USER_ID}")
     export = (f"--volume={VOLUME}", f"--directory={SMB_USER}", f"--rw={HOST}", "--versions=3", *squash)
     run_app(lab, "share", "nfs", "create", OURS.name, *export, "--yes")

@@ -28,6 +28,8 @@ _OWN_OPTIONS = {
     "performance.md-cache-timeout": "1",
     # With it, a mount can keep serving a file that a rebalance has moved as empty and unreadable.
     "performance.parallel-readdir": "off",
+    # Samba opens a folder to create a file in it, and with read-ahead that starts to list the folder.
+    "performance.readdir-ahead": "off",
     **FAILOVER_OPTIONS,
 }
 
