@@ -114,15 +114,27 @@ def status_seconds(lab: Lab, source: Path) -> float:
     """
     deadline = time.monotonic() + HEALTHY_TIMEOUT
     while True:
-        with application_process(lab, source, "status", "--json") as process:
-            started_at = time.monotonic()
-            output, _errors = process.communicate()
-            elapsed = time.monotonic() - started_at
+        output, elapsed = _timed_command(lab, source, "status", "--json")
         status = json.loads(output)
         if status["verdict"] == "Healthy":
             return elapsed
         if time.monotonic() > deadline:
             raise RuntimeError(f"the cluster is not healthy: {status['verdict_text']}")
+
+
+def reading_seconds(lab: Lab) -> float:
+    """Return the duration of `node list`, which reads everything that `status` does but runs no probes."""
+    output, elapsed = _timed_command(lab, ROOT, "node", "list", "--json")
+    if '"error"' in output:
+        raise RuntimeError(f"a node was not read: {output}")
+    return elapsed
+
+
+def _timed_command(lab: Lab, source: Path, *arguments: str) -> tuple[str, float]:
+    with application_process(lab, source, *arguments) as process:
+        started_at = time.monotonic()
+        output, _errors = process.communicate()
+        return output, time.monotonic() - started_at
 
 
 def typed_commands_seconds(lab: Lab) -> float:

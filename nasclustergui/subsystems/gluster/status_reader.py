@@ -50,7 +50,7 @@ UNTRACKED_BRICK_DELAY = 15.0  # seconds that glusterd may need to register a bri
 PROGRESS_RUN_TIME_FRACTION = 0.05  # poll a task's progress after this fraction of its run time
 PROGRESS_INTERVAL_RANGE = (3.0, 15.0)  # lower and upper bound of that interval, in seconds
 
-MAX_SAMPLE_AGE = 1.0  # seconds of reading under the lock after which the samples' heal indices are read again
+MAX_SAMPLE_AGE = 1.0  # seconds of reading under the lock after which the nodes are sampled again
 SETTLE_TIME = 60.0  # seconds after a change during which daemons that are not yet online are re-checked
 
 Fingerprint = tuple[object, ...]  # differs whenever `volume status` may have changed
@@ -168,8 +168,9 @@ class StatusReader:
         self._retry_failed_nodes(job)
         progress = self._read_progress(reading.reports, before.task_progress, job)
         lock_seconds = time.monotonic() - started_at
-        current_samples = samples if lock_seconds < MAX_SAMPLE_AGE else {}
-        backlog, heal_errors = read_heal_backlog(self._client, started, reading.reports, current_samples, job)
+        if samples and lock_seconds >= MAX_SAMPLE_AGE:  # A sample finds empty heal indices without a process per brick.
+            samples = self._sample_nodes(started, reading, job)
+        backlog, heal_errors = read_heal_backlog(self._client, started, reading.reports, samples, job)
         reading = replace(
             reading, heal_backlog=backlog, previous_heal_backlog=before.heal_backlog, heal_errors=heal_errors
         )
