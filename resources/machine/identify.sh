@@ -3,7 +3,11 @@
 echo "@hostname $(uname -n)"
 echo "@boot $(cat /proc/sys/kernel/random/boot_id 2>/dev/null)"
 for name do
-    echo "@resolved $name $(timeout 3 getent ahosts "$name" | head -n 1 | cut -d ' ' -f 1)" &
+    {
+        address=$(timeout 3 getent ahosts "$name" | head -n 1 | cut -d ' ' -f 1)
+        echo "@resolved $name $address"
+        [ -z "$address" ] || echo "@aliases $(timeout 1 getent hosts "$address" | head -n 1)"
+    } &
 done
 wait
 echo @end

@@ -6,8 +6,9 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from types import ModuleType
 
-from nasclustergui.core.errors import Cancelled, HostKeyUnknown, NasError, Unreachable
+from nasclustergui.core.errors import Cancelled, HostKeyUnknown, NasError, NodeError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.job import Job
@@ -16,12 +17,14 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.profile_validation import is_host
 from nasclustergui.core.resources import load_script
 from nasclustergui.local.credentials import Credentials
-from nasclustergui.machines.daemons.detection import ServiceDetection, is_loopback_or_wildcard
+from nasclustergui.machines.daemons.detection import DetectedPeer, ServiceDetection, is_loopback_or_wildcard
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
+from nasclustergui.remote.ssh.host_keys import SSH_PORT
 from nasclustergui.remote.ssh.nodes import SshNodes
+from nasclustergui.remote.ssh.route import SshConfig
 from nasclustergui.session.discovery import discovery_modules, known_services
 
 MAX_MACHINES = 250
@@ -37,11 +40,13 @@ class NodeCandidate:
         hosts: Its names and addresses.
         found_by_service: The name of the service.
         is_current_member: Whether it is a current member. False if it only appears in a configuration file.
+        aliases: Its member name and further names of its addresses. They are never connected to.
     """
 
     hosts: tuple[str, ...]
     found_by_service: str
     is_current_member: bool = True
+    aliases: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -70,9 +75,23 @@ class DiscoveredMachine:
     neighbours: tuple[NodeCandidate, ...] = ()
 
     @property
+    def name_in_error(self) -> str:
+        """Return the name with which the error's message starts. It is provisional for a machine that was found."""
+        return self.error.node if isinstance(self.error, NodeError) else self.node.name
+
+    @property
+    def has_borrowed_hostname(self) -> bool:
+        """Return whether its services list another machine under its host name, as on a clone that was not renamed."""
+        own = {self.node.host, *self.daemon_scan.addresses}
+        namesakes = (entry.hosts for entry in self.neighbours if self.hostname.lower() in map(str.lower, entry.hosts))
+        return any(own.isdisjoint(hosts) and any(map(is_ip_address, hosts)) for hosts in namesakes)
+
+    @property
     def names_and_addresses(self) -> set[str]:
         """Return every name and address by which a service may refer to this machine."""
-        hosts = {self.node.host, self.node.name, self.hostname, *self.daemon_scan.addresses}
+        hosts = {self.node.host, self.node.name, *self.daemon_scan.addresses}
+        if not self.has_borrowed_hostname:
+            hosts.add(self.hostname)
         hosts.update(self.source_candidate.hosts if self.source_candidate else ())
         return {host.lower() for host in hosts if host}
 
@@ -90,7 +109,7 @@ def discover_machines(
     visited = [machine for machine in machines if machine.error is None]
     if not visited:
         return tuple(machines)
-    login = _LoginTemplate(visited[0].node, nodes)
+    login = _LoginTemplate(visited[0].node, nodes, SshConfig(profile.ssh))
     while candidates := _new_candidates(machines):
         if len(machines) + len(candidates) > MAX_MACHINES:
             text = _("The services list more than {n} machines.").format(n=MAX_MACHINES)
@@ -107,24 +126,27 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
     failures: dict[str, str] = {}
     candidates: list[NodeCandidate] = []
     for subsystem, module in discovery_modules():
-        if not hasattr(module, "detect") or not any(scan.daemons_of(service.id) for service in module.SERVICES):
-            continue
-        try:
-            detection: ServiceDetection = module.detect(node, scan, job)
-        except NasError as error:
-            reason = error.message_with_hint.removeprefix(f"{node.name}: ")
-            failures[subsystem.id] = f"{subsystem.name}: {reason}"
-            continue
-        detections[subsystem.id] = detection
-        for peer in detection.peers:
+        if hasattr(module, "detect") and any(scan.daemons_of(service.id) for service in module.SERVICES):
+            try:
+                detections[subsystem.id] = module.detect(node, scan, job)
+            except NasError as error:
+                reason = error.message_with_hint.removeprefix(f"{node.name}: ")
+                failures[subsystem.id] = f"{subsystem.name}: {reason}"
+        if subsystem.id in detections:
+            peers = detections[subsystem.id].peers
+        elif peers := _stored_peers(module, node, scan, job):
+            failures.setdefault(subsystem.id, _("{service} is set up, but not running.").format(service=subsystem.name))
+        for peer in peers:
             hosts = tuple(host for host in peer.hosts if is_host(host) and not is_loopback_or_wildcard(host))
-            candidates.append(NodeCandidate(hosts, subsystem.name, peer.is_current_member))
-    names = sorted({host for candidate in candidates for host in candidate.hosts if not is_ip_address(host)})
+            labels = (peer.member_name,) if is_host(peer.member_name) else ()
+            candidates.append(NodeCandidate(hosts, subsystem.name, peer.is_current_member, aliases=labels))
+    names = sorted({host for candidate in candidates for host in candidate.hosts})
     result = node.run(replace(shell(_IDENTIFY_SCRIPT, *names), needs_root=False, include_in_recording=False), job)
     tags = parse_tagged_lines(result)
     if not tags.get("hostname") or not tags.get("boot"):
         raise unexpected_output_error(node.name, result)
     resolved = dict(line.partition(" ")[::2] for line in tags.get("resolved", ()))
+    aliases = {words[0]: words[1:] for words in map(str.split, tags.get("aliases", ())) if words}
     return DiscoveredMachine(
         node=node.profile,
         hostname=tags["hostname"][0],
@@ -132,8 +154,18 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
         daemon_scan=scan,
         detections=detections,
         detection_errors=failures,
-        neighbours=tuple(_with_addresses(candidate, resolved) for candidate in candidates if candidate.hosts),
+        neighbours=tuple(_with_lookups(candidate, resolved, aliases) for candidate in candidates if candidate.hosts),
     )
+
+
+def _stored_peers(module: ModuleType, node: Node, scan: NodeDaemons, job: Job) -> tuple[DetectedPeer, ...]:
+    """Return the members in the files of a service that cannot be asked. Empty if those cannot be read either."""
+    if scan.is_unconfigured or not hasattr(module, "read_stored_peers"):
+        return ()
+    try:
+        return tuple(module.read_stored_peers(node, job))
+    except NasError:
+        return ()
 
 
 def unused_node_name(host: str, used_names: Iterable[str]) -> str:
@@ -148,7 +180,8 @@ def unused_node_name(host: str, used_names: Iterable[str]) -> str:
 class _LoginTemplate:
     """Derives the login settings for neighbours from those of the first node."""
 
-    def __init__(self, first: NodeProfile, nodes: SshNodes) -> None:
+    def __init__(self, first: NodeProfile, nodes: SshNodes, config: SshConfig) -> None:
+        self._config = config
         self._by_name = replace(first, rack="", role="")
         self._by_address = self._by_name
         self._prefers_addresses = is_ip_address(first.host)
@@ -163,9 +196,22 @@ class _LoginTemplate:
     def attempts(self, candidate: NodeCandidate, name: str) -> list[NodeProfile]:
         """Return the login settings to try, starting with the address style of the first node."""
         hosts = sorted(candidate.hosts, key=lambda host: is_ip_address(host) != self._prefers_addresses)
-        return [
-            replace(self._by_address if is_ip_address(host) else self._by_name, name=name, host=host) for host in hosts
-        ]
+        attempts = []
+        for host in hosts:
+            login = replace(self._by_address if is_ip_address(host) else self._by_name, name=name, host=host)
+            attempts.append(login)
+            if self._has_other_configured_port(login):
+                attempts.append(replace(login, port=0))
+        return attempts
+
+    def _has_other_configured_port(self, login: NodeProfile) -> bool:
+        """Return whether the SSH settings have a port for this host, which the first node's port overrides."""
+        if not login.port:
+            return False
+        try:
+            return self._config.route(replace(login, port=0)).target.port not in (login.port, SSH_PORT)
+        except Unreachable:  # The attempt with the first node's port reports this.
+            return False
 
 
 def _visit_all(nodes: SshNodes, profiles: Sequence[NodeProfile], job: Job) -> list[DiscoveredMachine]:
@@ -192,7 +238,8 @@ def _new_candidates(machines: Sequence[DiscoveredMachine]) -> list[NodeCandidate
             continue
         hosts = tuple(dict.fromkeys(host for other in (*overlapping, candidate) for host in other.hosts))
         confirmed = any(other.is_current_member for other in (*overlapping, candidate))
-        merged[merged.index(overlapping[0])] = NodeCandidate(hosts, overlapping[0].found_by_service, confirmed)
+        aliases = tuple(dict.fromkeys(alias for other in (*overlapping, candidate) for alias in other.aliases))
+        merged[merged.index(overlapping[0])] = NodeCandidate(hosts, overlapping[0].found_by_service, confirmed, aliases)
         merged = [other for other in merged if other not in overlapping[1:]]
     return merged
 
@@ -209,7 +256,7 @@ def _visit_candidates(
     for candidate in candidates:
         by_name[unused_node_name(candidate.hosts[0], by_name)] = candidate
     attempts = {name: login.attempts(candidate, name) for name, candidate in by_name.items()}
-    results: dict[str, DiscoveredMachine] = {}
+    results: dict[str, list[DiscoveredMachine]] = {}
     while batch := tuple(remaining.pop(0) for remaining in attempts.values() if remaining):
         nodes = SshNodes(replace(profile, nodes=batch), credentials)
         try:
@@ -218,12 +265,24 @@ def _visit_candidates(
             nodes.close()
         for machine in machines:
             name = machine.node.name
-            earlier = results.get(name)
-            if earlier is None or _attempt_progress(machine) > _attempt_progress(earlier):
-                results[name] = replace(machine, source_candidate=by_name[name])
+            results.setdefault(name, []).append(replace(machine, source_candidate=by_name[name]))
             if not isinstance(machine.error, Unreachable | HostKeyUnknown):
                 attempts[name].clear()
-    return list(results.values())
+    return _best_attempts(list(results.values()))
+
+
+def _best_attempts(attempts_by_machine: Sequence[Sequence[DiscoveredMachine]]) -> list[DiscoveredMachine]:
+    """Return the attempt at each machine that got furthest.
+
+    A machine that is down keeps its name or its address, whichever has led to the others.
+    """
+    answered = (attempt for attempts in attempts_by_machine for attempt in attempts if _attempt_progress(attempt))
+    working_styles = {is_ip_address(attempt.node.host) for attempt in answered}
+
+    def rank(attempt: DiscoveredMachine) -> tuple[int, bool]:
+        return _attempt_progress(attempt), is_ip_address(attempt.node.host) in working_styles
+
+    return [max(attempts, key=rank) for attempts in attempts_by_machine]
 
 
 def _attempt_progress(machine: DiscoveredMachine) -> int:
@@ -245,10 +304,14 @@ def _add_machine(machines: list[DiscoveredMachine], new: DiscoveredMachine) -> N
     machines.append(new)
 
 
-def _with_addresses(candidate: NodeCandidate, resolved: Mapping[str, str]) -> NodeCandidate:
+def _with_lookups(
+    candidate: NodeCandidate, resolved: Mapping[str, str], aliases: Mapping[str, Sequence[str]]
+) -> NodeCandidate:
     addresses = (resolved.get(host, "") for host in candidate.hosts)
     usable = (address for address in addresses if is_ip_address(address) and not is_loopback_or_wildcard(address))
-    return replace(candidate, hosts=tuple(dict.fromkeys((*candidate.hosts, *usable))))
+    hosts = tuple(dict.fromkeys((*candidate.hosts, *usable)))
+    names = (name for host in hosts for name in aliases.get(host, ()) if is_host(name))
+    return replace(candidate, hosts=hosts, aliases=tuple(dict.fromkeys((*candidate.aliases, *names))))
 
 
 def _bracketed(host: str) -> str:

@@ -8,7 +8,8 @@ from dataclasses import replace
 from itertools import count
 from typing import NamedTuple
 
-from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, discover_machines, unused_node_name
+from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, discover_machines
+from nasclustergui.cluster.discovery.names import preferred_node_name
 from nasclustergui.cluster.discovery.survey import DiscoveryResult, build_discovery_result
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.job import Job
@@ -73,7 +74,7 @@ def named_after_hostname(
 ) -> tuple[Profile, tuple[DiscoveredMachine, ...]]:
     """Name a new profile's first node after its host name, and the cluster after that node unless a name was given."""
     first, *others = machines
-    node = replace(first.node, name=unused_node_name(first.hostname, ()))
+    node = replace(first.node, name=preferred_node_name(first, machines))
     named = replace(profile, name=name or f"{node.name}-cluster", nodes=(node,))
     return named, (replace(first, node=node), *others)
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, unused_node_name
+from nasclustergui.cluster.discovery.names import preferred_node_name
 from nasclustergui.core.errors import HostKeyUnknown
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.profile import NodeProfile, Profile
@@ -47,7 +48,7 @@ class DiscoveryResult:
 
 def build_discovery_result(profile: Profile, machines: Sequence[DiscoveredMachine]) -> DiscoveryResult:
     """Extend the profile with what runs on the machines. Never removes anything. No I/O."""
-    named = _assign_names(_without_duplicates(machines))
+    named = _assign_names(_with_confirmed_members(_without_duplicates(machines)))
     new = [
         machine
         for machine in named
@@ -116,12 +117,25 @@ def _without_duplicates(machines: Sequence[DiscoveredMachine]) -> list[Discovere
     ]
 
 
+def _with_confirmed_members(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachine]:
+    """Count a machine that was first found in a file as a member if a running service lists it too."""
+    entries = (entry for machine in machines for entry in machine.neighbours if entry.is_current_member)
+    member_hosts = {host for entry in entries for host in entry.hosts}
+    return [
+        replace(machine, source_candidate=replace(machine.source_candidate, is_current_member=True))
+        if machine.source_candidate is not None and not member_hosts.isdisjoint(machine.source_candidate.hosts)
+        else machine
+        for machine in machines
+    ]
+
+
 def _assign_names(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachine]:
     """Name the new machines after their host names and sort them by name."""
     named = [machine for machine in machines if machine.source_candidate is None]
     discovered = (machine for machine in machines if machine.source_candidate is not None)
-    for machine in sorted(discovered, key=lambda candidate: candidate.hostname or candidate.node.name):
-        name = unused_node_name(machine.hostname or machine.node.name, (candidate.node.name for candidate in named))
+    proposals = ((preferred_node_name(machine, machines), machine) for machine in discovered)
+    for preferred_name, machine in sorted(proposals, key=lambda proposal: proposal[0]):
+        name = unused_node_name(preferred_name, (candidate.node.name for candidate in named))
         named.append(replace(machine, node=replace(machine.node, name=name)))
     return named
 
@@ -132,7 +146,7 @@ def _machine_notes(machine: DiscoveredMachine) -> list[str]:
     note = _("{service} lists {node}, which could not be scanned: {error}")
     if not machine.source_candidate.is_current_member:
         note = _("{service} lists {node}, which could not be scanned and was left out: {error}")
-    error = str(machine.error).removeprefix(f"{machine.node.name}: ")
+    error = str(machine.error).removeprefix(f"{machine.name_in_error}: ")
     return [note.format(service=machine.source_candidate.found_by_service, node=_node_label(machine.node), error=error)]
 
 

@@ -18,10 +18,12 @@ class DetectedPeer:
     Attributes:
         hosts: Its host names and addresses, as known to the service.
         is_current_member: False if it only appears in a configuration file, which may be outdated.
+        member_name: The service's label for it, if that need not be a host name.
     """
 
     hosts: tuple[str, ...]
     is_current_member: bool = True
+    member_name: str = ""
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ import json
 from base64 import b64decode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import SplitResult, urlsplit
 
 from nasclustergui.core.command import Command
@@ -49,6 +49,12 @@ echo @end
 """
 # Configuration file section → prefix of the corresponding command-line flags.
 _TLS_SECTIONS = {"client-transport-security": "", "peer-transport-security": "peer-"}
+
+
+class _ListedMember(NamedTuple):
+    name: str
+    peer_urls: Sequence[str]
+    client_urls: Sequence[str] = ()
 
 
 def find_gaps(state: EtcdState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
@@ -98,12 +104,12 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     confirmed = bool(members)
     if not members:
         entries = (entry.partition("=") for entry in _split(options.get("initial-cluster", "")))
-        members = [([url], []) for _name, _equals, url in entries]
+        members = [_ListedMember(name, peer_urls=[url]) for name, _equals, url in entries]
     own_peer_urls = _split(options.get("initial-advertise-peer-urls", ""))
-    peer_urls = [*own_peer_urls, *(url for peers, _clients in members for url in peers)]
+    peer_urls = [*own_peer_urls, *(url for member in members for url in member.peer_urls)]
     endpoints = [
         _reachable_url(advertised, options, node.host),
-        *(_reachable_url(clients) for _peers, clients in members),
+        *(_reachable_url(member.client_urls) for member in members),
     ]
     # etcd requires a client certificate as soon as a trusted CA is configured.
     needs_certificate = _is_true(options.get("client-cert-auth", "")) or bool(options.get("trusted-ca-file"))
@@ -114,7 +120,9 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
         "ca_file": options.get("trusted-ca-file", ""),
         "client_certificate": "required" if needs_certificate else "not-required",
     }
-    neighbours = (DetectedPeer(_hosts((*clients, *peers)), confirmed) for peers, clients in members)
+    neighbours = (
+        DetectedPeer(_hosts((*member.client_urls, *member.peer_urls)), confirmed, member.name) for member in members
+    )
     return ServiceDetection(peers=tuple(neighbour for neighbour in neighbours if neighbour.hosts), settings=settings)
 
 
@@ -176,10 +184,8 @@ def process_file_path(pid: int, path: str) -> str:
     return f"/proc/{pid}/root{path}" if path.startswith("/") else f"/proc/{pid}/cwd/{path}"
 
 
-def _list_members(
-    node: Node, pid: int, options: Mapping[str, str], endpoint: str, job: Job
-) -> list[tuple[list[str], list[str]]]:
-    """Return the peer and client URLs of each member, or an empty list if etcd cannot be queried from the node."""
+def _list_members(node: Node, pid: int, options: Mapping[str, str], endpoint: str, job: Job) -> list[_ListedMember]:
+    """Return the members, or an empty list if etcd cannot be queried from the node."""
     argv = ["env", "ETCDCTL_API=3", "NO_PROXY=*", "etcdctl"]
     argv += [f"--endpoints={endpoint}", "--command-timeout=3s", "--write-out=json"]
     if endpoint.startswith("https://"):
@@ -192,7 +198,14 @@ def _list_members(
             Command((*argv, "member", "list"), timeout=10.0, include_in_recording=False, read_only=True), job
         )
         members = json.loads(result.stdout)["members"]
-        return [([*map(str, member["peerURLs"])], [*map(str, member.get("clientURLs", ()))]) for member in members]
+        return [
+            _ListedMember(
+                name=str(member.get("name", "")),
+                peer_urls=[*map(str, member["peerURLs"])],
+                client_urls=[*map(str, member.get("clientURLs", ()))],
+            )
+            for member in members
+        ]
     except (NodeError, KeyError, TypeError, ValueError, AttributeError):
         return []
 

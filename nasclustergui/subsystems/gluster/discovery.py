@@ -21,6 +21,7 @@ from nasclustergui.machines.daemons.coverage import (
 )
 from nasclustergui.machines.daemons.detection import DetectedPeer, ProfileProposal, ServiceDetection
 from nasclustergui.machines.daemons.model import NodeDaemons
+from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.gluster.commands import pool_list
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_peers
@@ -29,6 +30,12 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 
 SERVICES = (GLUSTERFS,)
 _STANDALONE_SERVICES = frozenset({"ceph", "drbd", "kubernetes"})  # Clusters of these often have no GlusterFS.
+_STORED_PEERS_SCRIPT = r"""
+for file in /var/lib/glusterd/peers/*; do
+    [ ! -f "$file" ] || echo "@peer $(sed -n 's/^hostname[0-9]*=//p' "$file" | tr '\n' ' ')"
+done
+echo @end
+"""
 
 
 def find_gaps(state: GlusterState | None, inventory: DaemonInventory) -> Iterator[CoverageGap]:
@@ -88,3 +95,9 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> ServiceDetection:
     return ServiceDetection(
         peers=tuple(DetectedPeer(peer.hostnames) for peer in peers if LOCALHOST not in peer.hostnames)
     )
+
+
+def read_stored_peers(node: Node, job: Job) -> tuple[DetectedPeer, ...]:
+    """Read the peers from glusterd's files. They are outdated if the pool has changed since glusterd stopped."""
+    lines = run_tagged_script(node, job, _STORED_PEERS_SCRIPT).get("peer", ())
+    return tuple(DetectedPeer(tuple(line.split()), is_current_member=False) for line in lines if line)

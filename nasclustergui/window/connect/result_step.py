@@ -56,7 +56,7 @@ def _machine_row(machine: DiscoveredMachine, result: DiscoveryResult) -> QWidget
         services = ", ".join(service.name for service, nodes in result.services() if node.name in nodes)
         text = services or _("No cluster services found")
     else:
-        failure = failure_result(node.name, machine.error)
+        failure = failure_result(machine.name_in_error, machine.error)
         badge = Badge(failure.state, failure.label)
         is_member = node in result.profile.nodes
         outcome = _("The node is added anyway.") if is_member else _("It may be a former member, and is left out.")

@@ -25,7 +25,7 @@ from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import ask_secret, error_data, print_json, print_line, print_stderr
 from nasclustergui.core import profile_validation
-from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NameTaken
+from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NameTaken, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile, with_node
 from nasclustergui.local import profile_edit, profiles
@@ -41,6 +41,9 @@ def discover(options: Namespace) -> Exit:
     stored = profiles.load_profile(file) if file is not None else None
     profile, first = _starting_profile(stored, options)
     machines = _crawl_with_host_keys(profile, options.trust)
+    if (corrected := _with_corrected_port(profile, machines, options.host)) is not None:
+        profile = corrected
+        machines = _crawl_with_host_keys(profile, options.trust)
     for machine in machines:
         if machine.node.name == first and machine.source_candidate is None and machine.error is not None:
             if isinstance(machine.error, HostKeyUnknown):
@@ -86,6 +89,19 @@ def _starting_profile(stored: Profile | None, options: Namespace) -> tuple[Profi
     profile = replace(profile, ssh=ssh, etcd=etcd)
     profile_validation.validate_profile(profile)
     return profile, node.name
+
+
+def _with_corrected_port(profile: Profile, machines: Sequence[DiscoveredMachine], host: str) -> Profile | None:
+    """Return the profile with HOST's port, if its only node at that address is unreachable on another port."""
+    destination = parse_destination(host)
+    matches = [machine for machine in machines if machine.node.host == destination.host]
+    if not destination.port or len(matches) != 1:
+        return None
+    node = matches[0].node
+    if node.port == destination.port or not isinstance(matches[0].error, Unreachable):
+        return None
+    nodes = (replace(node, port=destination.port) if other == node else other for other in profile.nodes)
+    return replace(profile, nodes=tuple(nodes))
 
 
 def _absolute(path: str) -> str:

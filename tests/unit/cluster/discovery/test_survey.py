@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from base64 import b64encode
 from collections.abc import Mapping, Sequence
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -14,6 +15,7 @@ import pytest
 
 from nasclustergui.cluster.discovery import crawl as crawling
 from nasclustergui.cluster.discovery.crawl import DiscoveredMachine, NodeCandidate, discover_machines, unused_node_name
+from nasclustergui.cluster.discovery.names import preferred_node_name
 from nasclustergui.cluster.discovery.survey import DiscoveryResult, build_discovery_result
 from nasclustergui.core import profile_validation
 from nasclustergui.core.command import Command, Result
@@ -137,6 +139,78 @@ def test_the_login_of_an_ssh_alias_is_used_for_addresses(survey_of: Any, tmp_pat
     assert survey.profile.nodes[1] == NodeProfile("nas2", "10.1.0.2", user="ops", port=2200)
 
 
+def test_a_port_from_the_ssh_configuration_is_tried_after_that_of_the_first_node(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    config = tmp_path / "config"
+    config.write_text("Host 10.1.0.2\n Port 2223\n")
+    profile = replace(PROFILE, ssh=SshDefaults(config=str(config)))
+    tried = []
+
+    def visit(node: Any, _job: Job) -> DiscoveredMachine:
+        tried.append((node.host, node.profile.port))
+        if node.host == FIRST.host:
+            return machine(1, peer("10.1.0.2"), peer("10.1.0.3"))
+        if node.profile.port:
+            raise Unreachable(node.name, "nothing is listening")
+        return replace(machine(2), node=node.profile)
+
+    monkeypatch.setattr(crawling, "visit", visit)
+    monkeypatch.setattr(SshNodes, "connect_all", lambda _nodes: None)
+    with closing(SshNodes(profile)) as nodes:
+        survey = build_discovery_result(profile, discover_machines(profile, nodes, None, JOB))
+    assert {node.name: node.port for node in survey.profile.nodes} == {"nas1": 2222, "nas2": 0, "10.1.0.3": 2222}
+    assert ("10.1.0.3", 0) not in tried
+
+
+@pytest.mark.parametrize("hostname", ["nas2", "nas2.example.org", "localhost.localdomain"])
+def test_clones_with_one_host_name_are_all_found_and_named_as_listed(survey_of: Any, hostname: str) -> None:
+    entries = {n: peer(f"nas{n}.example.org", f"nas{n}", f"10.1.0.{n}") for n in (1, 2, 3)}
+    network = {
+        f"10.1.0.{n}": replace(machine(n, *(entries[other] for other in entries if other != n)), hostname=hostname)
+        for n in entries
+    }
+    survey = survey_of(network)
+    assert [(node.name, node.host) for node in survey.profile.nodes] == [(f"nas{n}", f"10.1.0.{n}") for n in entries]
+    assert preferred_node_name(survey.machines[0], survey.machines) == "nas1"
+
+
+def test_a_clone_does_not_take_the_name_of_a_peer_that_is_down(survey_of: Any) -> None:
+    survey = survey_of({"10.1.0.1": replace(machine(1, peer("nas2", "10.1.0.2")), hostname="nas2")})
+    assert [preferred_node_name(found, survey.machines) for found in survey.machines] == ["10.1.0.1", "nas2"]
+
+
+def test_a_node_that_is_down_gets_a_name_and_a_host_like_the_others(survey_of: Any) -> None:
+    down = replace(peer("store3", "10.1.0.3"), aliases=("store3", "nas3.example.org"))
+    network = {"nas1": machine(1, peer("store2", "10.1.0.2"), down), "10.1.0.2": machine(2)}
+    survey = survey_of(network, replace(PROFILE, nodes=(NodeProfile("nas1", "nas1"),)))
+    assert survey.profile.nodes[1:] == (NodeProfile("nas2", "10.1.0.2"), NodeProfile("nas3", "10.1.0.3"))
+    assert survey.notes == ("GlusterFS lists nas3 (10.1.0.3), which could not be scanned: no route",)
+
+
+@pytest.mark.parametrize(
+    ("daemons", "note"),
+    [((), "GlusterFS is set up, but not running."), ((Daemon(GLUSTERFS.id, "glusterd"),), "GlusterFS: no answer")],
+)
+def test_peers_are_read_from_files_if_glusterd_cannot_be_asked(
+    survey_of: Any, monkeypatch: pytest.MonkeyPatch, daemons: tuple[Daemon, ...], note: str
+) -> None:
+    def run(command: Command, _job: Job) -> Result:
+        if command.argv[0] != "sh":
+            raise NasError("no answer")
+        if "/var/lib/glusterd/peers" in command.argv[2]:
+            return Result(0, "@peer store2\n@peer 10.1.0.3\n@peer 10.1.0.9\n@peer \n@end\n")
+        return Result(0, "@hostname nas1\n@boot 1\n@resolved store2 10.1.0.2\n@aliases 10.1.0.2 nas2\n@end\n")
+
+    monkeypatch.setattr(crawling, "read_daemons", lambda *_args: NodeDaemons(daemons))
+    node: Any = SimpleNamespace(name="nas1", profile=FIRST, run=run)
+    first = crawling.visit(node, JOB)
+    assert first.neighbours[0] == NodeCandidate(("store2", "10.1.0.2"), "GlusterFS", False, aliases=("nas2",))
+    survey = survey_of({"10.1.0.1": first, "10.1.0.2": machine(2, peer("10.1.0.1"), peer("10.1.0.3"))})
+    assert {node.host for node in survey.profile.nodes} == {"10.1.0.1", "10.1.0.2", "10.1.0.3"}
+    assert survey.service_notes == (f"nas1: {note}",)
+
+
 def test_a_complete_profile_gets_no_additions(survey_of: Any) -> None:
     profile = replace(PROFILE, nodes=(FIRST, NodeProfile("two", "10.1.0.2")), balancers=("two",))
     network = {"10.1.0.1": machine(1, peer("10.1.0.2")), "10.1.0.2": machine(2, services=["haproxy"])}
@@ -174,7 +248,7 @@ def test_etcd_flags_override_its_environment() -> None:
     node = etcd_node("etcd --advertise-client-urls https://10.1.0.1:4001 --client-cert-auth", environment)
     found = etcd.detect(node, ETCD_SCAN, JOB)
     assert (found.settings["endpoints"], found.settings["client_certificate"]) == ("https://10.1.0.1:4001", "required")
-    assert found.peers == (DetectedPeer(("10.1.0.2",), is_current_member=False),)
+    assert found.peers == (DetectedPeer(("10.1.0.2",), is_current_member=False, member_name="a"),)
 
 
 def test_etcd_with_a_configuration_file_ignores_its_environment() -> None:
