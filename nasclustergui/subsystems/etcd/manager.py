@@ -17,6 +17,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.execution.checks import BaseDriver
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, NodeRecords
 from nasclustergui.keyvalue.nodes.read import refresh_records
+from nasclustergui.machines.daemons.detection import is_loopback_or_wildcard
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
@@ -155,9 +156,9 @@ class EtcdManager(BaseDriver):
             _host_and_port(status.endpoint) for status in statuses
         }
         urls = [
-            info.client_urls[0]
+            client_urls[0]
             for info in infos
-            if info.client_urls and not known & {info.id, *map(_host_and_port, info.client_urls)}
+            if (client_urls := _remote_client_urls(info)) and not known & {info.id, *map(_host_and_port, client_urls)}
         ]
         valid_urls = [url for url in urls if _host_and_port(url)]
         return member_queries.read_statuses(self.store, tuple(valid_urls), job) if valid_urls else ()
@@ -212,10 +213,27 @@ def _host_and_port(url: str) -> str:
         return ""
 
 
+def _remote_client_urls(info: MemberInfo) -> tuple[str, ...]:
+    """Return the member's client URLs, with its peer address where it advertises localhost or 0.0.0.0.
+
+    Such a URL would lead to this workstation.
+    """
+    try:
+        clients = [parse_endpoint(url) for url in info.client_urls]
+        peer_hosts = [parse_endpoint(url).host for url in info.peer_urls]
+    except InvalidInput:
+        return info.client_urls
+    own_host = next((host for host in peer_hosts if not is_loopback_or_wildcard(host)), "")
+    return tuple(
+        replace(client, host=own_host).url if own_host and is_loopback_or_wildcard(client.host) else url
+        for client, url in zip(clients, info.client_urls, strict=True)
+    )
+
+
 def _status_of(info: MemberInfo, statuses: tuple[MemberStatus, ...]) -> MemberStatus | None:
     """Return the member's own status, or else the failed request to one of its addresses."""
     answer = next((status for status in statuses if status.member_id == info.id and not status.error), None)
-    addresses = {_host_and_port(url) for url in info.client_urls}
+    addresses = {_host_and_port(url) for url in _remote_client_urls(info)}
     return answer or next((status for status in statuses if _host_and_port(status.endpoint) in addresses), None)
 
 

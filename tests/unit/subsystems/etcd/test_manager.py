@@ -179,6 +179,16 @@ def test_members_outside_the_profile_are_queried_at_advertised_urls() -> None:
     assert state.quorum.online_voters == 1
 
 
+@pytest.mark.parametrize("host", ["localhost", "0.0.0.0"])
+def test_member_that_advertises_a_local_url_is_queried_at_its_peer_address(host: str) -> None:
+    infos = tuple(replace(info, client_urls=(f"https://{host}:2379",)) for info in recorded_members())
+    client = FakeClient(with_offline(recorded_statuses()[:2], 1), infos)
+    members = {member.node: member for member in read(client).members}
+    assert client.asked == [(), ("https://10.243.0.13:2379",)]
+    assert members["node2"].endpoint == "https://10.243.0.12:2379"
+    assert members["node2"].error == "connection refused: etcd is not running"
+
+
 def test_endpoint_alias_is_matched_to_its_member() -> None:
     first, *others = recorded_statuses()
     client = FakeClient((replace(first, endpoint="https://node1.example.org:2379"), *others))
