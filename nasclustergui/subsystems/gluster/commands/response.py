@@ -110,6 +110,7 @@ def raise_if_glusterd_down(response: GlusterResponse) -> None:
         if DAEMON_DOWN.search(text):
             hint = _(
                 "Start and enable it on the node: systemctl enable --now glusterd. "
+                "If it runs but cannot be reached, use “nasclustergui gluster peer restart NODE”. "
                 "Its log is /var/log/glusterfs/glusterd.log."
             )
             raise ServiceDown(

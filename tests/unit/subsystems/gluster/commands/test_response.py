@@ -56,6 +56,7 @@ def test_stopped_glusterd_is_recognized(place: str) -> None:
     assert isinstance(error, ServiceDown)
     assert str(error) == "node1: glusterd is not running"
     assert "systemctl enable --now glusterd" in error.hint
+    assert "gluster peer restart" in error.hint
 
 
 def test_missing_gluster_is_recognized() -> None:
