@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 
 MAX_SUGGESTIONS = 4
 MIN_SIMILARITY = 0.7
+MIN_ABBREVIATION_LENGTH = 3  # Among all nested commands, anything shorter matches too many.
 # Verbs that mean the same in other programs.
 _SYNONYMS = (
     ("list", "ls"),
@@ -22,18 +23,26 @@ _SYNONYMS = (
 
 
 def similar_words(word: str, candidates: Collection[str]) -> list[str]:
-    """Return the candidates with the same meaning, or else those with a similar spelling."""
+    """Return the candidates with the same meaning, or else those that the word abbreviates or resembles."""
     synonyms = [verb for verbs in _SYNONYMS if word in verbs for verb in verbs if verb in candidates]
-    return synonyms[:1] or get_close_matches(word.lower(), candidates, n=2, cutoff=MIN_SIMILARITY)
+    abbreviated = [candidate for candidate in candidates if word and candidate.startswith(word.lower())]
+    return (
+        synonyms[:1]
+        or abbreviated[:MAX_SUGGESTIONS]
+        or get_close_matches(word.lower(), candidates, n=2, cutoff=MIN_SIMILARITY)
+    )
 
 
 def similar_commands(word: str, subparsers: Any) -> list[str]:
-    """Return the commands that resemble the word, or else the nested ones that have this name."""
+    """Return the commands that resemble the word, or else the nested ones whose name it is or abbreviates."""
     if similar := similar_words(word, listed_commands(subparsers)):
         return similar
     names = (word, word.removesuffix("s"))
-    paths = sorted((path for path in _command_paths(subparsers) if path[-1] in names), key=len)
-    return [" ".join(path) for path in paths[:MAX_SUGGESTIONS]]
+    paths = sorted(_command_paths(subparsers), key=len)
+    matches = [path for path in paths if path[-1] in names]
+    if not matches and len(word) >= MIN_ABBREVIATION_LENGTH:
+        matches = [path for path in paths if path[-1].startswith(word)]
+    return [" ".join(path) for path in matches[:MAX_SUGGESTIONS]]
 
 
 def _command_paths(subparsers: Any) -> Iterator[Sequence[str]]:

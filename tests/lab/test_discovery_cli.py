@@ -75,6 +75,12 @@ def test_profile_discovered_from_one_address_is_healthy_and_gets_go(cluster: Lab
     assert (status, answer["answer"]) == (0, "go"), answer
 
 
+def test_volume_info_without_a_name_shows_all_volumes(cluster: Lab) -> None:
+    status, volumes = run_cli(cluster, "gluster", "volume", "info", profile=cluster.profile_path)
+    assert (status, [volume["name"] for volume in volumes]) == (0, ["data"])
+    assert volumes[0]["options"]
+
+
 def test_etcd_missing_from_profile_prevents_go(cluster: Lab, tmp_path: Path) -> None:
     profile = changed_profile(cluster, tmp_path, etcd=EtcdProfile())
     cluster.exec(2, "systemctl", "stop", "etcd")

@@ -23,6 +23,7 @@ def add(parser: argparse.ArgumentParser) -> None:
         add_commands(volume)
     _add_benchmark_commands(volume)
     _add_peer_commands(_add_group(subparsers, "peer", _("manage peers: list, probe, detach, repair …")))
+    subparsers.choices["pool"] = subparsers.choices["peer"]  # for GlusterFS's own `pool list`
     _add_snapshot_commands(_add_group(subparsers, "snapshot", _("manage snapshots: list, create, restore, schedule …")))
     _add_thin_pool_commands(_add_group(subparsers, "thin-pool", _("manage the LVM thin pools below the bricks")))
 
@@ -48,10 +49,10 @@ def _add_volume_command(
 
 def _add_volume_commands(group: CommandGroup) -> None:
     group.add_command("list", _("list all volumes"), "volumes.cli:run")
-    name = {"name": _("volume name")}
-    group.add_command("show", _("show a volume and its bricks"), "volumes.cli:run", name, aliases=("info",))
+    show = group.add_command("show", _("show a volume and its bricks"), "volumes.cli:run", aliases=("info",))
     status = group.add_command("status", _("list the bricks with their processes and free space"), "volumes.cli:status")
-    status.add_argument("name", nargs="?", default="all", metavar="NAME", help=_("volume name (default: all)"))
+    for parser in (show, status):
+        parser.add_argument("name", nargs="?", default="all", metavar="NAME", help=_("volume name (default: all)"))
     create = _add_volume_command(group, "create", _("create and start a volume"))
     shape = "[replica N [arbiter 1 | thin-arbiter 1] | disperse N redundancy N] NODE:/PATH … [force]"
     create.add_argument("words", nargs="+", metavar="ARGUMENT", help=shape)

@@ -268,10 +268,23 @@ def _directory_consequences(
 
 
 def _show_info(state: GlusterState, options: Namespace) -> Exit:
-    volume = require_volume(state, options.name)
+    """Show one volume, or all of them as `gluster volume info` does."""
+    shows_all = options.name == "all"
+    volumes = state.volumes if shows_all else (require_volume(state, options.name),)
     if options.json:
-        print_json(volume_json(volume) | {"options": dict(volume.options)})
+        data = [volume_json(volume) | {"options": dict(volume.options)} for volume in volumes]
+        print_json(data if shows_all else data[0])
         return Exit.OK
+    if not volumes:
+        print_line(_("The pool has no volumes."))
+    for index, volume in enumerate(volumes):
+        if index:
+            print_line()
+        _print_volume(volume)
+    return Exit.OK
+
+
+def _print_volume(volume: Volume) -> None:
     print_volume_table((volume,))
     status_labels = {True: _("online"), False: _("offline"), None: _("unknown")}
     for number, brick_set in enumerate(volume.brick_sets, 1):
@@ -281,4 +294,3 @@ def _show_info(state: GlusterState, options: Namespace) -> Exit:
                 f"  {brick.name}  {status_labels[brick.online]}  "
                 + _("pending heal: {n}").format(n=format_count(brick.heal_pending))
             )
-    return Exit.OK
