@@ -18,7 +18,8 @@ from nasclustergui.local.profiles import list_profiles
 
 
 def print_script(options: Namespace) -> Exit:
-    script = argcomplete.shellcode(["nasclustergui"], shell=options.shell)
+    # With its defaults, Bash offers file names wherever there is no candidate, such as for the name of a volume.
+    script = argcomplete.shellcode(["nasclustergui"], shell=options.shell, use_defaults=False)
     return print_message(options, {"script": script}, script)
 
 
@@ -33,9 +34,10 @@ def complete_and_exit() -> None:
 def _prepare(parser: CommandParser) -> None:
     """Remove the earlier names of commands, and mark the arguments that are paths or profiles."""
     for action in parser._actions:
-        if action.metavar in ("FILE", "FOLDER"):
+        placeholder = str(action.metavar or action.dest.upper())
+        if placeholder in ("FILE", "FOLDER") or placeholder.endswith("_FILE"):
             action.completer = _complete_path  # type: ignore[attr-defined]
-        elif action.metavar == "PROFILE":
+        elif placeholder == "PROFILE":
             action.completer = _complete_profile  # type: ignore[attr-defined]
     if parser.commands is not None:
         parser.commands.required = False  # the line is unfinished

@@ -32,6 +32,12 @@ def test_script_is_printed_without_a_profile(shell: str, capsys) -> None:
     assert "_ARGCOMPLETE" in capsys.readouterr().out
 
 
+def test_bash_does_not_fall_back_to_file_names(capsys) -> None:
+    assert main(["completion", "bash"]) == 0
+    (registration,) = (line for line in capsys.readouterr().out.splitlines() if line.strip().startswith("complete "))
+    assert "default" not in registration.split()
+
+
 @pytest.mark.skipif(sys.platform != "linux" or not shutil.which("bash"), reason="needs a current Bash")
 @pytest.mark.parametrize(
     ("line", "expected"),
@@ -40,6 +46,9 @@ def test_script_is_printed_without_a_profile(shell: str, capsys) -> None:
         ("etcd del", {"delete", "delete-prefix"}),
         ("etcd put key --dr", {"--dry-run"}),
         ("setup off", {"office.toml"}),
+        ("audit list --file off", {"office.toml"}),
+        ("certificates import-ca ca.crt off", {"office.toml"}),
+        ("gluster volume show off", set()),
         ("--cluster off", {"offsite"}),
         ("status --cluster ./off", {"./office.toml"}),
     ],

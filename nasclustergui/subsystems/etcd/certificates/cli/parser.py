@@ -26,13 +26,14 @@ def add_commands(parser: argparse.ArgumentParser) -> None:
         {"name": _("the name in the certificate"), "folder": _("the folder to create")},
         runs_plan=True,
     )
-    group.add_command(
+    import_ca = group.add_command(
         "import-ca",
         _("store an existing CA on this workstation, such as from a backup"),
         "run:import_authority",
-        {"certificate": _("the certificate file"), "key": _("the private key of that certificate")},
         runs_plan=True,
     )
+    import_ca.add_argument("certificate", metavar="CERTIFICATE_FILE", help=_("the certificate file"))
+    import_ca.add_argument("key", metavar="KEY_FILE", help=_("the private key of that certificate"))
     _add_step_commands(group)
 
 
