@@ -99,7 +99,10 @@ OFFERS = (
         title=N_("Windows shares (SMB, Samba)"),
         icon="share-2",
         purpose=N_("Shares folders with Windows, macOS and Linux computers, also for Time Machine."),
-        keywords=N_("samba cifs ctdb windows share file server network drive folder mac macos time machine"),
+        keywords=N_(
+            "samba cifs ctdb windows share file server network drive folder "
+            "mac macos osx time machine clients access mount"
+        ),
         subsystem_id="share",
         is_found=lambda state: state.clustered_nodes,
         action_id="share.setup",

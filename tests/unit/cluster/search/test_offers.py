@@ -25,7 +25,10 @@ PROFILE = Profile("lab", cluster_scenes.PROFILE.nodes)
 READINGS = {"gluster": storage_scenes.pool(), "backup": BackupState(), "monitoring": MonitoringState()}
 GLUSTER_ONLY = ClusterState(PROFILE, states_by_subsystem=READINGS)
 ENGLISH_QUERIES = {
-    "smb": ("smb", "samba", "cifs", "windows share", "time machine", "file server", "set up samba"),
+    "smb": (
+        *("smb", "samba", "cifs", "windows share", "time machine", "file server", "set up samba"),
+        *("windows client", "mac client", "windows access", "mount windows"),
+    ),
     "nfs": ("nfs",),
     "domain": ("active directory", "windows domain"),
     "backup": ("backup", "restic"),
