@@ -26,7 +26,12 @@ if sys.platform == "win32":
 
     def _lock(handle: int, acquire: bool) -> None:
         os.lseek(handle, 0, os.SEEK_SET)
-        msvcrt.locking(handle, msvcrt.LK_NBLCK if acquire else msvcrt.LK_UNLCK, 1)
+        try:
+            msvcrt.locking(handle, msvcrt.LK_NBLCK if acquire else msvcrt.LK_UNLCK, 1)
+        except OSError as error:
+            if error.errno == 0:  # Wine sets no error number if the file is locked.
+                raise BlockingIOError from error
+            raise
 
 else:
     import fcntl

@@ -84,11 +84,16 @@ def _describe_package(distribution: metadata.Distribution) -> LicensedComponent:
     if not licence or "\n" in licence or len(licence) > _MAX_NAME_LENGTH:
         named = (_LICENCE_CLASSIFIER.match(line) for line in info.get_all("Classifier") or ())
         licence = ", ".join(match[1] for match in named if match) or licence.partition("\n")[0][:_MAX_NAME_LENGTH]
-    files = [file for file in distribution.files or () if ".dist-info" in str(file) and _LICENCE_FILE.search(file.name)]
+    files = [file for file in distribution.files or () if _is_licence_file(file)]
     text = _join_texts(map(_read, files)) or _join_texts(_standard_texts(licence))
     return LicensedComponent(
         name=distribution.name, version=distribution.version, licence=licence, text=text, home_page=_home_page(info)
     )
+
+
+def _is_licence_file(file: metadata.PackagePath) -> bool:
+    """Qt's wheels for Windows include only the commercial licence, under which the application does not use it."""
+    return ".dist-info" in str(file) and bool(_LICENCE_FILE.search(file.name)) and "Qt-Commercial" not in file.name
 
 
 def _metadata_field(info: metadata.PackageMetadata, key: str) -> str:

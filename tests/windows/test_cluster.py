@@ -128,7 +128,7 @@ def test_creates_a_volume_and_opens_a_terminal_with_a_password(app: Installation
     in_volume(lab, "echo kept > file")
     for n in NUMBERS:
         assert lab.exec(n, "cat", "/bricks/sdb/projects/file").stdout == "kept\n"
-    assert "projects" in app.run("--cluster", file, "gluster", "list").stdout, "the password was not remembered"
+    assert "projects" in app.run("--cluster", file, "gluster", "volume", "list").stdout, "the password was forgotten"
 
 
 def test_restores_the_workstation_and_the_nodes_from_a_backup(app: Installation, lab: Lab) -> None:

@@ -16,6 +16,9 @@ from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Environment, NodeProfile, Profile, SshDefaults
 from nasclustergui.core.script import EXIT_REFUSED, ssh_destination, to_script
 from nasclustergui.machines.files import replace_file_step
+from tests.support.platforms import needs_posix
+
+pytestmark = needs_posix("a POSIX shell")
 
 FAKE_SSH = """#!/bin/sh
 # Like ssh: options and a host up to "--", then ONE word for the remote shell.

@@ -25,6 +25,7 @@ from nasclustergui.recording.etcd_recorder import ETCD_SOURCE
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
+from tests.support.platforms import needs_posix
 from tests.unit.recording.test_secrets import all_contents
 
 PROFILE = Profile("Meyer", (NodeProfile("fra-a", "192.168.7.11"), NodeProfile("fra-b", "192.168.7.12")))
@@ -173,6 +174,7 @@ def test_full_disk_is_reported(draft: BundleDraft, tmp_path: Path, monkeypatch: 
         draft.save(tmp_path / "sent.nasrec")
 
 
+@needs_posix("the variable HOME")
 def test_workstation_paths_and_certificates_are_removed(
     source: Path, audit: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -78,7 +78,7 @@ def test_other_content_is_rejected(tmp_path: Path, content: bytes) -> None:
 def test_missing_file_directory_and_foreign_database(tmp_path: Path) -> None:
     with closing(sqlite3.connect(tmp_path / "mail.db")) as db, db:
         db.execute("CREATE TABLE mail (text TEXT)")
-    assert open_error(tmp_path / "mail.db") == f"{tmp_path}/mail.db is not a recording."
+    assert open_error(tmp_path / "mail.db") == f"{tmp_path / 'mail.db'} is not a recording."
     assert "cannot be read: No such file" in open_error(tmp_path / "gone.nasrec")
     assert "cannot be read: Is a directory" in open_error(tmp_path)
 
@@ -101,7 +101,7 @@ def test_unreadable_file(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_empty_recording(tmp_path: Path) -> None:
     RecordingFile.create(tmp_path / "new.nasrec", ABOUT).close()
-    assert open_error(tmp_path / "new.nasrec") == f"{tmp_path}/new.nasrec is empty."
+    assert open_error(tmp_path / "new.nasrec") == f"{tmp_path / 'new.nasrec'} is empty."
 
 
 def test_damaged_file_becomes_gap(path: Path, tmp_path: Path) -> None:

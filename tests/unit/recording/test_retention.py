@@ -18,12 +18,30 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.recording import retention
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.retention import DailyFiles, cluster_recordings
-from tests.support.platforms import is_private
+from tests.support.platforms import is_private, needs_posix
 
 PROFILE = Profile("Büro 1/2", (NodeProfile("nas1", "10.0.0.1"),))
 DAY = 86400.0
 NOON = datetime(2026, 12, 20, 12).timestamp()
 MAX_BYTES = 1 << 30
+
+
+class ClosingDailyFiles(DailyFiles):
+    """Closes the files that it has handed out, as a recorder does. Windows cannot delete open ones."""
+
+    current = None
+
+    def __call__(self, now: float):
+        file = super().__call__(now)
+        if self.current not in (None, file):
+            self.current.close()
+        self.current = file
+        return file
+
+    def close(self) -> None:
+        if self.current is not None:
+            self.current.close()
+        super().close()
 
 
 @pytest.fixture(autouse=True)
@@ -34,7 +52,7 @@ def data(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.fixture
 def keeper() -> Iterator[DailyFiles]:
-    with closing(DailyFiles(PROFILE, 3, MAX_BYTES)) as made:
+    with closing(ClosingDailyFiles(PROFILE, 3, MAX_BYTES)) as made:
         yield made
 
 
@@ -70,7 +88,7 @@ def test_oldest_days_are_deleted(keeper: DailyFiles) -> None:
 def test_size_limit_applies_to_all_clusters() -> None:
     other = Profile("Archive", PROFILE.nodes)
     room = 800_000
-    with closing(DailyFiles(other, 30, room)) as first, closing(DailyFiles(PROFILE, 30, room)) as second:
+    with closing(ClosingDailyFiles(other, 30, room)) as first, closing(ClosingDailyFiles(PROFILE, 30, room)) as second:
         for day in range(5):
             write(first, NOON + day * DAY, 90_000)
             write(second, NOON + day * DAY, 90_000)
@@ -79,7 +97,7 @@ def test_size_limit_applies_to_all_clusters() -> None:
 
 
 def test_large_day_continues_in_another_file() -> None:
-    with closing(DailyFiles(PROFILE, 3, 800_000)) as keeper:
+    with closing(ClosingDailyFiles(PROFILE, 3, 800_000)) as keeper:
         for minute in range(12):
             write(keeper, NOON + 60 * minute, 110_000)
     assert names()[-1] == "2026-12-20-12.nasrec", "sorted by number"
@@ -96,7 +114,7 @@ def test_clock_jump_deletes_at_most_oldest_day(keeper: DailyFiles) -> None:
 
 
 def test_one_instance_records_and_next_takes_over(keeper: DailyFiles) -> None:
-    second = DailyFiles(PROFILE, 3, MAX_BYTES)
+    second = ClosingDailyFiles(PROFILE, 3, MAX_BYTES)
     path = write(keeper, NOON)
     assert second(NOON) is None
     keeper.close()
@@ -105,6 +123,7 @@ def test_one_instance_records_and_next_takes_over(keeper: DailyFiles) -> None:
     second.close()
 
 
+@needs_posix("deletion of open files")
 def test_deleted_file_is_recreated(keeper: DailyFiles) -> None:
     path = write(keeper, NOON)
     path.unlink()
@@ -122,7 +141,9 @@ def test_damaged_file_is_replaced_by_new_one(keeper: DailyFiles) -> None:
 def test_changed_profile_starts_new_file(keeper: DailyFiles) -> None:
     write(keeper, NOON)
     keeper.close()
-    with closing(DailyFiles(Profile(PROFILE.name, (*PROFILE.nodes, NodeProfile("nas2", "b"))), 3, MAX_BYTES)) as grown:
+    with closing(
+        ClosingDailyFiles(Profile(PROFILE.name, (*PROFILE.nodes, NodeProfile("nas2", "b"))), 3, MAX_BYTES)
+    ) as grown:
         assert write(grown, NOON + 60).name == "2026-12-20-2.nasrec"
 
 

@@ -35,6 +35,7 @@ from nasclustergui.remote.keyvalue.types import KeyValue, Put
 from nasclustergui.subsystems.etcd.changes.driver import run_txn
 from tests.recorded.plan_text import to_json
 from tests.support.etcd_history_store import HistoryStore
+from tests.support.platforms import is_private
 
 PREFIX = b"/cluster/config/"
 PROFILE = Profile("lab", (NodeProfile("node1", "10.0.0.1"),))
@@ -139,7 +140,7 @@ def test_newer_format_and_key_outside_the_prefix_are_rejected() -> None:
 def test_files_are_private_and_named_after_cluster_and_prefix(tmp_path: Path) -> None:
     path = tmp_path / "new" / "x.json"
     save_archive(path, build_archive([], b"/", "lab", 5, 0.0))
-    assert path.stat().st_mode & 0o077 == 0
+    assert is_private(path)
     assert load_archive(path).unleased_keys == ()
     name = suggest_file_name("my lab", b"/cluster/config/", 0.0)
     assert name.startswith("my-lab-cluster-config-")
