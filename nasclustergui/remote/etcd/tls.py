@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import os
 import socket
 import ssl
@@ -77,7 +78,7 @@ def _create_context(profile: EtcdProfile, ca: bytes | None) -> ssl.SSLContext:
     context.set_alpn_protocols(["h2"])
     try:
         if ca is not None:
-            # `cadata` must be ASCII, but a bundle may have a BOM or accented names in its comments.
+            # `cadata` must be ASCII, but a bundle may have accented names in its comments.
             context.load_verify_locations(cadata=ca.decode("ascii", "ignore"))
     except ssl.SSLError as error:
         raise _file_error(profile.ca, "ca", _("its certificate cannot be read"), str(error)) from error
@@ -109,10 +110,12 @@ def _read_pem(text: str, field: str, kind: bytes) -> bytes | None:
         raise _file_error(text, field, os_error_text(error)) from error
     except (ValueError, RuntimeError) as error:  # A NUL in the name, or an unknown ~user.
         raise _file_error(text, field, str(error)) from error
+    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        raise _file_error(text, field, _("it is saved as UTF-16, but must be UTF-8"))
     if b"-----BEGIN " not in content or kind + b"-----" not in content:
         reason = _("it contains no certificate in PEM format")
         raise _file_error(text, field, _("it contains no private key in PEM format") if field == "key" else reason)
-    return content
+    return content.replace(codecs.BOM_UTF8, b"")  # OpenSSL skips a byte order mark, but gRPC does not.
 
 
 def _file_error(path: str, field: str, reason: str, details: str = "") -> InvalidInput:

@@ -94,7 +94,9 @@ def check_for_updates(port: int, _ca: str) -> None:
 
 
 def connect_to_consul(port: int, ca: str) -> None:
-    node: Any = SimpleNamespace(run=lambda _command, _job: SimpleNamespace(status=0, stdout=Path(ca).read_text()))
+    node: Any = SimpleNamespace(
+        run=lambda _command, _job: SimpleNamespace(status=0, stdout=Path(ca).read_text("utf-8"))
+    )
     context = connect._read_tls_context(node, ConsulProfile(tls=True, ca_file=ca), None)
     with request_deadline(TIMEOUT, None), closing(DirectConnection(HOST, port)) as connection:
         TlsConnection(connection, context, HOST)
@@ -152,6 +154,15 @@ def test_unknown_ca_is_rejected(client: Connect, tmp_path: Path) -> None:
 def test_ca_of_the_profile_is_the_only_trusted_one(client: Connect, tmp_path: Path) -> None:
     assert is_accepted(client, "own", tmp_path, profile_ca="own")
     assert not is_accepted(client, "system", tmp_path, profile_ca="own")
+
+
+@pytest.mark.parametrize("client", CLIENTS_WITH_CA_SETTING)
+def test_ca_file_may_have_a_byte_order_mark(client: Connect, tmp_path: Path) -> None:
+    ca_file = tmp_path / "saved in Notepad.pem"
+    ca_file.write_text(example_authority("own").certificate.decode(), encoding="utf-8-sig", newline="\r\n")
+    server = grpc_server if client is call_etcd else https_server
+    with server(example_authority("own"), tmp_path, HOST) as port:
+        client(port, str(ca_file))
 
 
 def test_grpc_keeps_its_own_setting(monkeypatch: pytest.MonkeyPatch) -> None:

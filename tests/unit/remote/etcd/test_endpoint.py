@@ -128,6 +128,12 @@ def test_invalid_tls_file_is_named_in_the_error(
     assert str(caught.value).isprintable()
 
 
+def test_tls_file_in_utf16_is_explained(tmp_path: Path) -> None:
+    (tmp_path / "ca").write_text(PEM, encoding="utf-16")
+    with pytest.raises(InvalidInput, match="saved as UTF-16"):
+        load_tls(EtcdProfile(("10.0.0.1:2379",), ca=str(tmp_path / "ca")))
+
+
 def test_system_trust_store_is_used_without_files() -> None:
     tls = load_tls(EtcdProfile(("10.0.0.1:2379",)))
     assert (tls.ca, tls.cert, tls.key) == (None, None, None)
