@@ -83,7 +83,20 @@ def temporary_sibling(path: Path, suffix: str) -> Path:
 
 def replace_file(source: Path, target: Path) -> None:
     """Atomically put a file in the place of another. Raises OSError."""
-    retry_while_in_use(lambda: os.replace(source, target))
+    try:
+        retry_while_in_use(lambda: os.replace(source, target))
+    except OSError as error:
+        if not _may_be_in_use(error) or os.path.isdir(target):
+            raise
+        raise FileInUse(error.errno, _("It is open in another program, or write-protected")) from error
+
+
+class FileInUse(PermissionError):
+    """Windows refuses to replace a file. It reports an open file in the same way as a protected one."""
+
+
+def _may_be_in_use(error: OSError) -> bool:
+    return getattr(error, "winerror", None) in _IN_USE_WINDOWS_ERRORS
 
 
 def retry_while_in_use(operation: Callable[[], object]) -> None:
@@ -95,7 +108,7 @@ def retry_while_in_use(operation: Callable[[], object]) -> None:
         try:
             operation()
         except OSError as error:
-            if getattr(error, "winerror", None) not in _IN_USE_WINDOWS_ERRORS:
+            if not _may_be_in_use(error):
                 raise
             time.sleep(pause)
         else:

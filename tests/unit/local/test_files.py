@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from nasclustergui.core.errors import NasError
 from nasclustergui.local import files
 from nasclustergui.local.new_files import write_verified
 from tests.support.platforms import is_private, needs_windows
@@ -81,3 +82,11 @@ def test_file_is_replaced_once_its_reader_has_closed_it(tmp_path: Path, monkeypa
         files.write_private(profile, "new")
         assert scanner.closed
     assert profile.read_text() == "new"
+
+
+def test_file_that_stays_open_is_reported_as_such(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pauses: list[float]
+) -> None:
+    fail_to_replace(monkeypatch, [sharing_violation()] * 100)
+    with pytest.raises(NasError, match="open in another program"):
+        files.save_text(tmp_path / "volumes.csv", "new")
