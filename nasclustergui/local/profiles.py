@@ -14,7 +14,10 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.local.paths import clusters_dir
 from nasclustergui.local.profile_edit import updated_profile_text
 from nasclustergui.local.profile_toml import profile_from
-from nasclustergui.local.toml_files import display_path, file_error, read_toml, write_text
+from nasclustergui.local.toml_files import display_path, file_error, read_text, read_toml, windows_path_hint, write_text
+
+# Windows reserves these names even with an extension. They are avoided everywhere, since profiles are passed on.
+_WINDOWS_DEVICE_NAME = re.compile(r"con|prn|aux|nul|(?:com|lpt)[0-9]")
 
 
 @dataclass(frozen=True)
@@ -36,7 +39,7 @@ def load_profile(path: Path) -> Profile:
     profile = read_profile(path)
     for problem in profile_validation.profile_errors(profile):
         text = _("{file}: {key}: {problem}").format(file=display_path(path), key=problem.field, problem=problem)
-        raise InvalidInput(text, field=problem.field, hint=problem.hint)
+        raise InvalidInput(text, field=problem.field, hint=windows_path_hint(read_text(path)) or problem.hint)
     return profile
 
 
@@ -75,7 +78,7 @@ def find_profile(name: str, folder: Path | None = None) -> Path:
     Raises InvalidInput unless there is exactly one match.
     """
     if os.sep in name or (os.altsep and os.altsep in name) or name.endswith(".toml"):
-        return Path(name).expanduser() if name.startswith("~/") else Path(name)
+        return Path(name).expanduser() if name.startswith(("~/", f"~{os.sep}")) else Path(name)
     stored = list_profiles(folder)
     matches = [entry for entry in stored if entry.profile and entry.profile.name == name]
     if not matches:
@@ -110,7 +113,7 @@ def save_profile(profile: Profile, path: Path | None = None, *, folder: Path | N
 
 def new_profile_file(name: str, folder: Path) -> Path:
     stem = re.sub(r"[^a-z0-9]+", "-", name.casefold()).strip("-") or "cluster"
-    number = 1
+    number = 2 if _WINDOWS_DEVICE_NAME.fullmatch(stem) else 1
     while (path := folder / (f"{stem}.toml" if number == 1 else f"{stem}-{number}.toml")).exists():
         number += 1
     return path

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -17,6 +16,7 @@ from nasclustergui.local import certificates
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.local.files import read_file
 from nasclustergui.local.system_trust import system_ca_certificates
+from nasclustergui.local.text_encoding import to_utf8
 
 
 @dataclass(frozen=True)
@@ -70,10 +70,7 @@ def _errors_of_field(field: str) -> Iterator[None]:
 
 def _read_pem(path: str) -> bytes:
     """Read a file that an editor on Windows may have saved."""
-    content = read_file(path)
-    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        content = content.decode("utf-16", "replace").encode()
-    return content.replace(codecs.BOM_UTF8, b"").replace(b"\r\n", b"\n")
+    return to_utf8(read_file(path)).replace(b"\r\n", b"\n")
 
 
 def _parse_key(content: bytes) -> bytes:

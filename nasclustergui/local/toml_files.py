@@ -13,6 +13,7 @@ from nasclustergui.core.json_limits import check_json_limits
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.units import format_size
 from nasclustergui.local.files import FileRefused, read_limited, write_private
+from nasclustergui.local.text_encoding import to_utf8
 
 MAX_FILE_BYTES = 1024 * 1024
 MAX_KEY_PARTS = 16
@@ -25,6 +26,7 @@ STRING_OR_COMMENT = re.compile(
     r"|#[^\n]*+",
     re.DOTALL,
 )
+_UNESCAPED_WINDOWS_PATH = re.compile(r'"(?:[A-Za-z]:|~|\\\\[^\\]+)\\[^\\]')  # from a drive, the home or a server
 _LONG_KEY = re.compile(rf"(?:\.[^.=,\n]*+){{{MAX_KEY_PARTS}}}")
 
 
@@ -47,7 +49,7 @@ def read_text(path: Path) -> str:
     except (OSError, ValueError) as error:
         raise file_error(_("{file} cannot be read: {reason}."), path, error) from error
     try:
-        return data.decode("utf-8-sig")
+        return to_utf8(data).decode()
     except UnicodeDecodeError as error:
         hint = _("The first invalid byte is at position {position}.").format(position=error.start + 1)
         raise InvalidInput(_("{file} is not a UTF-8 text file.").format(file=display_path(path)), hint=hint) from error
@@ -92,8 +94,15 @@ def parse_toml(text: str, source: str) -> dict[str, Any]:
         return tomllib.loads(text)
     except (ValueError, RecursionError) as error:  # ValueError covers TOMLDecodeError and numbers with 5,000 digits.
         message = _("{file} is not valid TOML: {reason}.").format(file=source, reason=str(error).rstrip("."))
-        hint = _("Correct the line, or save the file again from the application.")
+        hint = windows_path_hint(text) or _("Correct the line, or save the file again from the application.")
         raise InvalidInput(message, hint=hint) from error
+
+
+def windows_path_hint(text: str) -> str:
+    """Return a hint if the text has a path in double quotes whose backslashes TOML takes for escapes, or else ""."""
+    if any(_UNESCAPED_WINDOWS_PATH.match(found[0]) for found in STRING_OR_COMMENT.finditer(text)):
+        return _("Put a path with backslashes in single quotes.")
+    return ""
 
 
 def _check_nesting(text: str) -> None:

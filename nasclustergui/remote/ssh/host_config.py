@@ -20,7 +20,8 @@ DEFAULT_KEYS = tuple(
 )
 DEFAULT_KNOWN_HOSTS = ("~/.ssh/known_hosts", "~/.ssh/known_hosts2")
 _TOKEN_PATTERN = re.compile(r"%(.)|\$\{(\w+)\}")
-_SPACE_BEFORE_PATH = re.compile(r"\s+(?=[/~]|[A-Za-z]:[\\/])")
+_PATH_START = re.compile(r"[/~]|[A-Za-z]:[\\/]|__PROGRAMDATA__")
+_SPACE_BEFORE_PATH = re.compile(rf"\s+(?={_PATH_START.pattern})")
 
 
 def local_user() -> str:
@@ -168,4 +169,4 @@ class HostConfig:
 
 def split_paths(text: str) -> tuple[str, ...]:
     """Split the paths on a line of `ssh -G`, which does not quote paths that contain spaces."""
-    return tuple(_SPACE_BEFORE_PATH.split(text)) if text.startswith(("/", "~")) or ":" in text[:2] else (text,)
+    return tuple(_SPACE_BEFORE_PATH.split(text)) if _PATH_START.match(text) else (text,)

@@ -18,11 +18,13 @@ from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, InvalidInp
 from nasclustergui.core.i18n import _
 from nasclustergui.local.files import FileRefused, ensure_private_file, make_private_dir, read_limited
 from nasclustergui.local.paths import config_dir
+from nasclustergui.local.text_encoding import to_utf8
 from nasclustergui.local.toml_files import read_text, write_text
+from nasclustergui.remote.ssh.config_files import SYSTEM_SSH_DIR
 
 SSH_PORT = 22
 MAX_SIZE = 16 * 2**20  # In bytes, per known_hosts file.
-SYSTEM_KNOWN_HOSTS = Path("/etc/ssh/ssh_known_hosts")
+SYSTEM_KNOWN_HOSTS = SYSTEM_SSH_DIR / "ssh_known_hosts"
 _KEY_FILE_TYPES = {"ssh-rsa": "rsa", "ssh-dss": "dsa", "ssh-ed25519": "ed25519"}
 
 
@@ -128,7 +130,7 @@ class HostKeys:
             stamp = (status.st_mtime_ns, status.st_size)
             if file in self._cache and self._cache[file][0] == stamp:
                 return self._cache[file][1]
-            entries = parse_known_hosts(file, read_limited(file, MAX_SIZE).decode("utf-8", "replace"))
+            entries = parse_known_hosts(file, to_utf8(read_limited(file, MAX_SIZE)).decode("utf-8", "replace"))
         except FileRefused as error:  # Skipping the file could hide a changed or revoked key.
             raise InvalidInput(_("{file} cannot be read ({reason})").format(file=file, reason=error)) from error
         except OSError:

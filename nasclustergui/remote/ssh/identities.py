@@ -16,6 +16,7 @@ from paramiko.message import Message
 
 from nasclustergui.core.i18n import _
 from nasclustergui.local.files import read_limited
+from nasclustergui.local.text_encoding import to_utf8
 from nasclustergui.remote.ssh.agent import SshAgent
 from nasclustergui.remote.ssh.keys import KeyFiles, KeyProblem
 from nasclustergui.remote.ssh.route import Hop
@@ -159,7 +160,7 @@ def key_type_of(blob: bytes) -> str:
 
 def _read(path: Path) -> bytes:
     try:
-        return read_limited(path, MAX_KEY_FILE_BYTES).strip()
+        return to_utf8(read_limited(path, MAX_KEY_FILE_BYTES)).strip()
     except OSError:
         return b""
 

@@ -29,6 +29,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.local.credentials import CredentialCache
 from nasclustergui.local.files import DEFAULT_MAX_FILE_BYTES, read_limited
+from nasclustergui.local.text_encoding import to_utf8
 
 
 class KeyProblem(Exception):
@@ -115,7 +116,7 @@ def _check_file(path: Path) -> tuple[int, int]:
 
 def _parse(path: Path, passphrase: Secret | None) -> paramiko.PKey:
     """Parse a key file. Raises KeyProblem, or PasswordRequiredException if it needs a passphrase."""
-    data = read_limited(path, DEFAULT_MAX_FILE_BYTES)
+    data = to_utf8(read_limited(path, DEFAULT_MAX_FILE_BYTES))
     if not data.lstrip().startswith(b"-----BEGIN"):
         raise _not_private_problem(path, data.lstrip())
     load = load_ssh_private_key if b"OPENSSH PRIVATE KEY" in data else load_pem_private_key
@@ -154,4 +155,6 @@ def _not_private_problem(path: Path, head: bytes) -> KeyProblem:
     if head.startswith(b"PuTTY-User-Key-File"):
         message = _("the key file {file} is in PuTTY format")
         hint = _("Convert it: puttygen {file} -O private-openssh -o NEW")
+        if sys.platform == "win32":  # There, PuTTYgen has no such options.
+            hint = _("Load it into Pageant, or convert it in PuTTYgen with Conversions → Export OpenSSH key.")
     return KeyProblem(message, hint, file=path)

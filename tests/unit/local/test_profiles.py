@@ -370,3 +370,28 @@ def test_a_broken_profile_is_listed_with_its_error(tmp_path: Path) -> None:
     inventory.remove_profile(good.path)
     inventory.remove_profile(good.path)
     assert len(inventory.list_profiles(tmp_path)) == 1
+
+
+def test_profile_written_by_windows_powershell(file: Path) -> None:
+    file.write_text(SMALL, encoding="utf-16", newline="\r\n")
+    assert inventory.load_profile(file) == parse_profile(SMALL, "x")
+
+
+@pytest.mark.parametrize("path", [r"C:\Users\admin\id", r"C:\temp\nas", r"~\.ssh\id", r"\\files\keys\id"])
+def test_windows_path_in_double_quotes_is_explained(file: Path, path: str) -> None:
+    file.write_text(f'{SMALL}identity_files = ["{path}"]\n')
+    with pytest.raises(InvalidInput) as caught:
+        inventory.load_profile(file)
+    assert "single quotes" in caught.value.hint
+
+
+def test_escaped_windows_path_is_not_blamed(file: Path) -> None:
+    file.write_text(SMALL + r'identity_files = ["C:\\Users\\admin\\id", "\\\\files\\keys\\id"]' + "\nport = \n")
+    with pytest.raises(InvalidInput) as caught:
+        inventory.load_profile(file)
+    assert "single quotes" not in caught.value.hint
+
+
+@pytest.mark.parametrize(("name", "stem"), [("AUX", "aux-2"), ("com1", "com1-2"), ("console", "console")])
+def test_file_name_is_not_a_windows_device(tmp_path: Path, name: str, stem: str) -> None:
+    assert inventory.new_profile_file(name, tmp_path).stem == stem

@@ -175,3 +175,17 @@ class TestAlias:
 def test_revoked_under_the_plain_name(tmp_path: Path) -> None:
     with pytest.raises(HostKeyChanged, match="revoked"):
         keys(tmp_path, line("nas1") + "@revoked " + line("nas1")).check("n", "nas1", 2222, "ssh-ed25519", KEY)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_file_written_by_windows_powershell(tmp_path: Path, encoding: str) -> None:
+    file = tmp_path / "known_hosts"
+    file.write_text(line("nas1"), encoding=encoding, newline="\r\n")
+    known = HostKeys([], file)
+    with pytest.raises(HostKeyUnknown) as unknown:
+        known.check("n", "nas2", 22, "ssh-ed25519", KEY)
+    known.accept(unknown.value)
+    with pytest.raises(HostKeyChanged) as changed:
+        known.check("n", "nas1", 22, "ssh-ed25519", OTHER)
+    known.replace(changed.value)
+    assert [(entry.patterns, entry.key) for entry in known.entries()] == [("nas2", KEY), ("nas1", OTHER)]

@@ -25,6 +25,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, LoginRefused, NasError, Unreachable
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.remote.ssh import connect as ssh_connect
+from nasclustergui.remote.ssh.identities import public_key
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
 from tests.support.platforms import is_private, needs_posix
@@ -109,6 +110,18 @@ class TestKeys:
         nodes, credentials = cluster(sshd.node(identity_files=(str(tmp_path / "id"),)), known=sshd.known_hosts())
         assert nodes["nas-1"].run(Command(("echo", "hi"))).stdout == "hi"
         assert (credentials.asked, sshd.logins) == ([], [])
+
+    @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+    def test_key_saved_on_windows(
+        self, servers: Callable[..., FakeSshd], cluster: ClusterFactory, tmp_path: Path, encoding: str
+    ) -> None:
+        path = tmp_path / "id"
+        key = write_key(path)
+        path.write_text(path.read_text(), encoding=encoding, newline="\r\n")
+        sshd = servers(authorized={key.asbytes()})
+        nodes, _person = cluster(sshd.node(identity_files=(str(path),)), known=sshd.known_hosts())
+        assert nodes["nas-1"].run(Command(("echo", "hi"))).stdout == "hi"
+        assert public_key(path) == key.asbytes()
 
     def test_passphrase_is_requested_once(
         self, servers: Callable[..., FakeSshd], cluster: ClusterFactory, tmp_path: Path

@@ -8,6 +8,7 @@ import pytest
 
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.profile import NodeProfile, SshDefaults
+from nasclustergui.remote.ssh.host_config import split_paths
 from nasclustergui.remote.ssh.route import Route, SshConfig
 
 
@@ -204,3 +205,14 @@ def test_changed_file_is_reloaded(tmp_path: Path) -> None:
     assert config.route(NodeProfile("n", "h")).target.port == 1
     file.write_text("Host h\n Port 1234\n")
     assert config.route(NodeProfile("n", "h")).target.port == 1234
+
+
+def test_section_appended_by_windows_powershell(tmp_path: Path) -> None:
+    config = tmp_path / "config"
+    config.write_bytes(b"Host other\r\n" + "Host nas\r\n  HostName 10.0.0.1\r\n".encode("utf-16-le"))
+    assert SshConfig(SshDefaults(config=str(config))).route(NodeProfile("n", "nas")).target.host == "10.0.0.1"
+
+
+def test_system_files_of_openssh_for_windows_are_split() -> None:
+    files = (r"__PROGRAMDATA__\ssh/ssh_known_hosts", r"__PROGRAMDATA__\ssh/ssh_known_hosts2")
+    assert split_paths(" ".join(files)) == files
