@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import getpass
 import json
 import os
@@ -37,6 +38,8 @@ def guard_output() -> Iterator[None]:
     except BrokenPipeError:
         raise
     except OSError as error:
+        if sys.platform == "win32" and error.errno == errno.EINVAL:  # how Windows reports a closed pipe
+            raise BrokenPipeError from error
         text = _("The output could not be written: {reason}.").format(reason=os_error_text(error))
         hint = _("Any changes that the command made are still in effect. Free up space or redirect the output.")
         raise OutputError(text, hint=hint) from error

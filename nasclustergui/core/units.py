@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import time
+from datetime import UTC, datetime, timedelta
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, language
@@ -115,11 +116,19 @@ def estimate_text(low: float, likely: float, high: float) -> str:
     return text
 
 
+def to_local_time(at: float) -> time.struct_time:
+    """Like `time.localtime`, but in UTC for the years before 1970 and after 3000, which Windows cannot convert."""
+    try:
+        return time.localtime(at)
+    except OSError:
+        return (datetime(1970, 1, 1, tzinfo=UTC) + timedelta(seconds=at)).timetuple()
+
+
 def short_time(at: float | None, now: float | None = None) -> str:
     """Format a local time compactly: "03:02:17" today, "21 Nov 03:02" this year, otherwise "2025-11-21"."""
     if at is None:
         return DASH
-    local_time = time.localtime(at)
+    local_time = to_local_time(at)
     today = time.localtime(wall_time() if now is None else now)
     if (local_time.tm_year, local_time.tm_yday) == (today.tm_year, today.tm_yday):
         return time.strftime("%H:%M:%S", local_time)
@@ -132,7 +141,7 @@ def exact_time(at: float | None, now: float | None = None) -> str:
     """Format a local time to the second: "03:02:17", "21 Nov 03:02:17" or "2025-11-21 03:02:17"."""
     if at is None:
         return DASH
-    local_time = time.localtime(at)
+    local_time = to_local_time(at)
     today = time.localtime(wall_time() if now is None else now)
     clock_time = time.strftime("%H:%M:%S", local_time)
     if local_time.tm_year != today.tm_year:
@@ -152,7 +161,7 @@ def format_day_and_time(at: float) -> str:
 
 def format_date(at: float) -> str:
     """Format a local date as "12 Mar", or "12 Mar 2025" if it is not in the current year."""
-    local_time = time.localtime(at)
+    local_time = to_local_time(at)
     text = format_day_month(local_time)
     return text if local_time.tm_year == time.localtime().tm_year else f"{text} {local_time.tm_year}"
 

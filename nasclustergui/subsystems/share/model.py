@@ -380,6 +380,11 @@ class SmbShare:
     is_on_local_disk: bool = False
 
     def parameter_value(self, parameter: str, default: str = "") -> str:
+        """Return the share's own or inherited value. Like Samba, ignore spaces and case in a module's option."""
+        if ":" in parameter and parameter not in self.parameters:
+            for name, value in self.parameters.items():
+                if name.replace(" ", "").lower() == parameter.replace(" ", "").lower():
+                    return value
         return self.parameters.get(parameter, self.inherited_parameters.get(parameter, default))
 
     @property

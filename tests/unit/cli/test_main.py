@@ -405,7 +405,8 @@ def test_unencodable_names_are_escaped() -> None:
 def test_closed_pipe_exits_without_message(tmp_path: Path) -> None:
     code = (
         "import sys\nfrom nasclustergui.cli import main, files\nfrom argparse import Namespace\n"
-        "def loud(options):\n    for n in range(100000): print(n)\n"
+        "from nasclustergui.console.terminal import print_line\n"
+        "def loud(options):\n    for n in range(100000): print_line(str(n))\n"
         "files.audit = loud\nsys.exit(main.run(Namespace(command='audit', json=False, recording='', at='')))"
     )
     reader = subprocess.Popen(

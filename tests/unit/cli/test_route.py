@@ -9,6 +9,9 @@ import pytest
 
 from nasclustergui import __main__ as program
 from nasclustergui.console.exit_codes import Exit
+from tests.support.platforms import needs_posix
+
+pytestmark = needs_posix("OpenSSH's client")
 
 CONFIG = """\
 Host nas1

@@ -8,6 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from nasclustergui.core import i18n, units
+from nasclustergui.core.units import to_local_time
 
 
 @pytest.fixture
@@ -114,3 +115,14 @@ def test_days_in_german() -> None:
         assert units.format_day_and_time(at).endswith(" 03:12:40")
     finally:
         i18n.set_language("en")
+
+
+def test_dates_that_windows_cannot_convert(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Certificates without an expiry end in the year 9999."""
+
+    def refuse(_at: float) -> None:
+        raise OSError(22, "Invalid argument")
+
+    monkeypatch.setattr("time.localtime", refuse)
+    assert to_local_time(253402300799)[:3] == (9999, 12, 31)
+    assert to_local_time(-86400)[:3] == (1969, 12, 31)

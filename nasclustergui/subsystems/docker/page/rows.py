@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, language
-from nasclustergui.core.units import exact_time, format_date, format_duration
+from nasclustergui.core.units import exact_time, format_date, format_duration, to_local_time
 from nasclustergui.subsystems.docker.badges import (
     OBJECT_ICONS,
     PROBLEM_STATES,
@@ -61,7 +61,7 @@ def status_cell(badge_state: str, text: str, error: str, stale: bool) -> Cell:
 
 def format_date_time(at: float) -> str:
     """Format a local time to the minute, such as "12 Mar 03:12"."""
-    return f"{format_date(at)} {time.strftime('%H:%M', time.localtime(at))}"
+    return f"{format_date(at)} {time.strftime('%H:%M', to_local_time(at))}"
 
 
 def age_cell(at: float, stale: bool) -> Cell:

@@ -15,7 +15,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.units import format_duration
+from nasclustergui.core.units import format_duration, to_local_time
 from nasclustergui.local import files
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, FileUpload, PreflightFinding
@@ -207,7 +207,7 @@ def _issue_pair(choice: CertificateChoice, pair: KeyPairPaths, context: Certific
 
 def format_time(timestamp: float) -> str:
     """Format a time for display, in local time."""
-    return time.strftime("%Y-%m-%d %H:%M", time.localtime(timestamp))
+    return time.strftime("%Y-%m-%d %H:%M", to_local_time(timestamp))
 
 
 def read_local_file(path: str, field: str, label: str) -> bytes:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import DASH, format_count, format_size
+from nasclustergui.core.units import DASH, format_count, format_size, to_local_time
 from nasclustergui.subsystems.gluster.split_brain.decode import NS_PER_SECOND
 from nasclustergui.subsystems.gluster.split_brain.model import (
     AfrChangelog,
@@ -142,7 +142,7 @@ def file_type_label(kind: FileType | None) -> str:
 def format_time_ns(nanoseconds: int) -> str:
     """Format a local time with nanoseconds, since copies may differ by less than a second."""
     seconds, rest = divmod(nanoseconds, NS_PER_SECOND)
-    return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(seconds)) + f".{rest:09d}"
+    return time.strftime("%Y-%m-%d %H:%M:%S", to_local_time(seconds)) + f".{rest:09d}"
 
 
 def summary_text(split_brains: SplitBrainList) -> str:

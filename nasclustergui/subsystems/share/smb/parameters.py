@@ -112,7 +112,7 @@ def preset_modules(share: SmbShare) -> set[str]:
 
 def has_standard_recycle_bin(share: SmbShare) -> bool:
     """Return whether the bins are where the timer looks for them."""
-    is_standard = share.parameters.get("recycle:repository") == _RECYCLE_BIN["recycle:repository"]
+    is_standard = share.parameter_value("recycle:repository") == _RECYCLE_BIN["recycle:repository"]
     return is_standard and bool(share.volume) and not share.uses_libgfapi and "%" not in share.parameter_value("path")
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import stat
 import time
 from pathlib import Path
 from unittest.mock import Mock
@@ -21,6 +20,7 @@ from nasclustergui.local.audit_reader import AuditedChange
 from nasclustergui.local.timeline_store import TimelineSegment, delete_old_segments, read_segments, write_segment
 from nasclustergui.recording.event_stream import EventBatch, read_batch, serialize_batch
 from tests.support import cluster_scenes
+from tests.support.platforms import is_private
 
 NODES = EventNodeMatcher(cluster_scenes.PROFILE)
 ALL_RESOLVED = Event(20, Severity.OK, "Tous les problèmes sont résolus", kind=TimelineEventKind.ALL_RESOLVED)
@@ -115,7 +115,7 @@ def test_segment_is_private_and_read_back_whole(tmp_path: Path) -> None:
     )
     write_segment(tmp_path / "cluster", segment)
     assert read_segments(tmp_path / "cluster") == (segment,)
-    assert [stat.S_IMODE(path.stat().st_mode) for path in (tmp_path / "cluster").iterdir()] == [0o600]
+    assert [is_private(path) for path in (tmp_path / "cluster").iterdir()] == [True]
 
 
 @pytest.mark.parametrize(

@@ -24,6 +24,7 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.certificates.plans import plan_import_authority
 from tests.support.cluster_backups import BACKUP, PROFILE, SAMPLE_FILE, SAMPLE_PASSPHRASE
+from tests.support.platforms import is_private, needs_posix
 
 
 def restore(backup=BACKUP, *, may_replace=False) -> Profile:
@@ -32,6 +33,7 @@ def restore(backup=BACKUP, *, may_replace=False) -> Profile:
         return load_profile(session.file)
 
 
+@needs_posix("OpenSSH's client")
 def test_another_home_needs_nothing_of_the_old_one(tmp_path, monkeypatch):
     ssh = Path.home() / ".ssh"
     save_text(ssh / "config", f"Host nas\n HostName 192.0.2.1\n Port 2222\n User anna\n IdentityFile {ssh}/nas\n")
@@ -86,7 +88,7 @@ def test_an_incomplete_backup_is_written_but_is_no_success(tmp_path, monkeypatch
         with pytest.raises(PostconditionFailed) as failure:
             session.executor.run(plan, Job(""))
     assert "No node3." in failure.value.message_with_hint
-    assert (tmp_path / "new").stat().st_mode & 0o777 == 0o600
+    assert is_private(tmp_path / "new")
     assert "incomplete" in reminder.reminder_data(ClusterState(PROFILE))["reminder"]
 
 

@@ -34,6 +34,7 @@ from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUna
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from tests.support import cluster_scenes
+from tests.support.platforms import needs_posix
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "machine"
 
@@ -224,6 +225,7 @@ def test_smart_report_lists_all_disks_or_missing_smartctl() -> None:
 # ---- Storage, network and kernels
 
 
+@needs_posix("the tools of a node")
 @pytest.mark.parametrize("column", ["MOUNTPOINT", "MOUNTPOINTS"])
 def test_disks_are_read_with_either_lsblk_mount_column(column: str, tmp_path: Path) -> None:
     """MOUNTPOINTS was added in util-linux 2.37, and since 2.40 `lsblk --help` no longer lists the columns."""
@@ -400,7 +402,7 @@ def test_failing_disk_alert_names_bricks_and_opens_wizard() -> None:
     healthy = cluster_scenes.healthy()
     brick = next(part for node in healthy.nodes.nodes for part in healthy.components_on(node.name) if part.path)
     node = brick.node
-    reading = MachineDetails(disk_of(str(Path(brick.path).parent)), 1.0, (smart("sata-failed"),), 1.0)
+    reading = MachineDetails(disk_of(brick.path.rpartition("/")[0]), 1.0, (smart("sata-failed"),), 1.0)
     (problem,) = machine_problems(state(**{node: reading}))
     assert problem.severity is Severity.CRITICAL
     assert f"sda in {node} is failing" in problem.title

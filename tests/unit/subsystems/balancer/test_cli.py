@@ -25,6 +25,7 @@ from nasclustergui.subsystems.balancer import cli, commands
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
 from tests.recorded.balancer_troubles import with_host
 from tests.support.balancer_scenes import FILE, PROFILE, busy, drifted, pending_confirmation
+from tests.support.platforms import needs_posix
 
 
 class FakeSession:
@@ -243,6 +244,7 @@ def test_statistics_commands(session: FakeSession, capsys: pytest.CaptureFixture
     assert json.loads(capsys.readouterr().out) == []
 
 
+@needs_posix("POSIX paths and file modes")
 def test_configuration_with_masked_secrets_is_not_applied(
     session: FakeSession, capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:

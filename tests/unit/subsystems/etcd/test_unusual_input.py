@@ -27,6 +27,7 @@ from nasclustergui.remote.etcd.errors import CallContext, RpcFailed, to_store_er
 from nasclustergui.remote.keyvalue.types import KeyValue, printable
 from nasclustergui.subsystems.etcd.members.plans import compact_step
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from tests.support.platforms import needs_posix
 
 
 def test_control_characters_are_escaped() -> None:
@@ -81,6 +82,7 @@ def test_infinite_revision_is_ignored() -> None:
     assert parse_archive(text, "x.json").revision == 0
 
 
+@needs_posix("POSIX paths and file modes")
 def test_export_does_not_replace_a_pipe(tmp_path: Path) -> None:
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)

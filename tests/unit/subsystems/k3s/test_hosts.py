@@ -18,6 +18,7 @@ from nasclustergui.subsystems.k3s.hosts.read import parse_host
 from nasclustergui.subsystems.k3s.install.plans import install_steps
 from nasclustergui.subsystems.k3s.model import CertificateExpiry, K3sState
 from tests.plans.k3s import BINARY, new_installation, server_host
+from tests.support.platforms import needs_posix
 
 
 def encoded(text: str) -> str:
@@ -106,6 +107,7 @@ def test_unread_node_does_not_count_as_renewed():
     assert not isinstance(refusal.value, AlreadyInEffect)
 
 
+@needs_posix("POSIX paths and file modes")
 def test_sqlite_snapshot_includes_the_write_ahead_log_and_is_never_partial(tmp_path):
     (tmp_path / "server/db").mkdir(parents=True)
     (tmp_path / "server/token").write_text("K10abc\n")

@@ -11,6 +11,9 @@ from typing import Any
 import pytest
 
 from nasclustergui.core.resources import bundled_path
+from tests.support.platforms import needs_posix
+
+pytestmark = needs_posix("the tools of a node")
 
 NODE = "6f2a"
 OTHER = "77bc"

@@ -15,6 +15,7 @@ from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState, ScrapingFacts
 from nasclustergui.subsystems.monitoring.scraping.access import allowlist_drift, allowlist_steps, parse_allowed_sources
 from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
+from tests.support.platforms import needs_posix
 
 EXPORTER = runpy.run_path(str(bundled_path("monitoring", "exporter.py")))
 FACTS = ScrapingFacts(("10.0.0.1",), allowed_node_addresses=("10.0.0.1", "10.0.0.2"))
@@ -58,6 +59,7 @@ def test_certificates_of_etcd_are_found(tmp_path: Path, environment: str, argume
     assert (settings["cert-file"], settings["peer-cert-file"]) == ("/a", "/b")
 
 
+@needs_posix("POSIX paths and file modes")
 def test_endpoint_of_a_subsystem_is_filtered(tmp_path: Path) -> None:
     (tmp_path / "metrics").write_text("# HELP toy_up Up\ntoy_up 1\ngo_threads 9\n")
     with HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:

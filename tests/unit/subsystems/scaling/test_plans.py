@@ -29,6 +29,9 @@ from nasclustergui.subsystems.scaling.model import (
     ServiceUsage,
 )
 from nasclustergui.subsystems.scaling.rules import simulate_policy
+from tests.support.platforms import needs_posix
+
+pytestmark = needs_posix("time.tzset")
 
 MONDAY = calendar.timegm((2026, 1, 5, 0, 0, 0))
 CPU = ScalingPolicy("web", high=70, low=25, seconds=60, cooldown=120, maximum=4)

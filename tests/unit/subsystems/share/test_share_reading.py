@@ -10,7 +10,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.share.guards import config_read_error, sessions_read_error
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.read import SambaReader
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -146,3 +146,9 @@ def test_registry_share_shows_what_a_section_in_smb_conf_adds() -> None:
         effective = node.outputs["config"]["samba"]["effective"]
         effective["stdout"] = effective["stdout"].replace("[team]\n", "[team]\n\tguest ok = Yes\n")
     assert share_spec(read(SambaReader(nodes)).require_share("team")).guest
+
+
+@pytest.mark.parametrize("name", ["glusterfs:volume", "glusterfs: volume", "GlusterFS : Volume"])
+def test_module_options_are_found_however_they_are_spelled(name: str) -> None:
+    share = SmbShare("sales", {"vfs objects": "glusterfs", name: "files"})
+    assert share.parameter_value("glusterfs:volume", share.name) == "files"

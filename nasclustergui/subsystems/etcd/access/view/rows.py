@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.units import to_local_time
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.remote.etcd.certs import EndpointTls, ProfileCertificate
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
@@ -114,7 +115,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
     def tip(entry: CertificateRow) -> str:
         if (certificate := entry.certificate) is None:
             return ""
-        until = time.strftime("%Y-%m-%d", time.localtime(certificate.not_after))
+        until = time.strftime("%Y-%m-%d", to_local_time(certificate.not_after))
         return _("Issued by {issuer}, valid until {date}").format(issuer=certificate.issuer, date=until)
 
     def days(entry: CertificateRow) -> int | None:

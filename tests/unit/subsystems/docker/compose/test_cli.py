@@ -11,6 +11,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotConfirmed, NotFound
 from nasclustergui.local.paths import data_dir
 from nasclustergui.subsystems.docker.compose.source import StackSource, load_stack_source, save_stack_source
+from tests.support.platforms import needs_posix
 from tests.support.stack_states import one_service, read_stack, swarm_running
 from tests.unit.subsystems.docker.test_cli import FakeSession, run
 
@@ -30,6 +31,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return project.resolve()
 
 
+@needs_posix("POSIX paths and file modes")
 def test_relative_mount_is_independent_of_how_file_is_named(
     session: FakeSession, folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -91,6 +93,7 @@ def test_text_that_is_in_no_file_cannot_be_redeployed(session: FakeSession, sour
         run(session, "stack redeploy wiki --yes")
 
 
+@needs_posix("POSIX paths and file modes")
 @pytest.mark.usefixtures("folder")
 @pytest.mark.parametrize("content", ["", "[]", '{"files": [1], "variables": {}, "secret_variables": [], "edited": 0}'])
 def test_a_damaged_record_is_refused(session: FakeSession, content: str) -> None:

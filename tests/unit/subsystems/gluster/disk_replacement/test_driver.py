@@ -28,6 +28,7 @@ from nasclustergui.subsystems.gluster.pool import Pool, shell_command
 from tests.recorded.pools import GIB, state, with_bricks
 from tests.support.disk_states import BRICK, DATA, DOWN, LINE, diagnosis_of
 from tests.support.gluster_checks import precondition_difference
+from tests.support.platforms import needs_posix
 
 
 @dataclass
@@ -189,6 +190,7 @@ def test_what_is_not_proved_is_an_error(
         driver.follow_disk_verify(fake_pool(newer_state(DATA), count_results(*numbers), summary=info), STEP, Job(""))
 
 
+@needs_posix("POSIX paths and file modes")
 def test_count_excludes_glusterfs_internal_entries(tmp_path: Path) -> None:
     (tmp_path / ".glusterfs" / "00").mkdir(parents=True)
     (tmp_path / ".glusterfs-anonymous-inode-x").mkdir()

@@ -6,8 +6,10 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.resources import resource_text
+from tests.support.platforms import needs_posix
 
 
+@needs_posix("the tools of a node")
 @pytest.mark.parametrize(
     ("line", "masked"),
     [
