@@ -94,7 +94,8 @@ def test_life_cycle(
         app.run_script("double_click.py", recording, output / f"windows-{name}-recording.png")
         assert not app.logged_bugs()
     registry = machine.registry()
-    assert len(re.findall(r'^"DisplayName"="NAS Cluster GUI"', registry, re.MULTILINE)) == 1
+    uninstall_keys = (key for key in registry.split("\n[") if "\\Uninstall\\" in key.partition("\n")[0])
+    assert sum('\n"DisplayName"="NAS Cluster GUI"' in key for key in uninstall_keys) == 1
     assert re.search(r'^"path"=.*NAS Cluster GUI', registry, re.MULTILINE | re.IGNORECASE)
     assert any(file.endswith("Start Menu/Programs/NAS Cluster GUI.lnk") for file in machine.files())
 

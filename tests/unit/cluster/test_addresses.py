@@ -41,7 +41,7 @@ from nasclustergui.subsystems.share import address_change as share
 from nasclustergui.subsystems.share.ctdb.address_plans import plan_change_floating_addresses
 from tests.plans.addresses import CHANGE, CTDB_NODES, FACTS, MOVE, OFFICE, PROFILE, REFERENCES
 from tests.recorded import pools
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_profile_edits():
     assert with_renamed_node(renamed, "node1", "attic") == renamed
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_only_whole_addresses_are_replaced(tmp_path):
     file = tmp_path / "hosts"
     file.write_text("10.0.0.3:80,10.0.0.3 10.0.0.33 110.0.0.3 10x0.0.3\n")
@@ -105,7 +105,7 @@ def test_only_whole_addresses_are_replaced(tmp_path):
     assert file.read_text() == "10.0.0.23:80,10.0.0.23 10.0.0.33 110.0.0.3 10x0.0.3\n"
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_the_new_name_is_added_to_the_hosts_once(tmp_path):
     file = tmp_path / "hosts"
     file.write_text("10.0.0.3 nas3.lan nas3 # nas3\n10.0.0.33 nas33\n127.0.1.1 nas3\n")
@@ -116,7 +116,7 @@ def test_the_new_name_is_added_to_the_hosts_once(tmp_path):
     assert file.read_text() == "10.0.0.3 nas3.lan nas3 attic.lan attic # nas3\n10.0.0.33 nas33\n127.0.1.1 nas3 attic\n"
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_a_brick_path_that_contains_the_address_stays(tmp_path):
     files = {
         "peers/a": "hostname1=HOST\nhostname2=10.0.0.33\n",
@@ -183,7 +183,7 @@ def test_bad_floating_addresses_are_refused(add, remove, message):
         plan_change_floating_addresses(OFFICE, CTDB_NODES, add, remove, "lab")
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_renaming_gives_the_settings_that_a_setup_would_write():
     def settings(name):
         prometheus = resource_text("monitoring", "prometheus.yml").replace("%NODE%", f'"{name}"')

@@ -12,7 +12,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.job import Job
 from nasclustergui.machines.config_copy import copy_steps, read_config_files, read_differing_files, replace_words
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 KEY = b"-----BEGIN PRIVATE KEY-----\n\xff"
 
@@ -25,7 +25,7 @@ def run(command: Command, _job: object = None) -> Result:
 NODE: Any = SimpleNamespace(name="node1", run=run)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_files_are_copied_exactly_and_keys_stay_secret(tmp_path: Path) -> None:
     contents = {"empty": b"", "with blank.cfg": b"text", "web.pem": KEY}
     for name, content in {**contents, ".web.pem.old~": b"backup"}.items():

@@ -14,13 +14,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import command_line
 from nasclustergui.machines.upload import run_with_file, upload_step
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 CONTENT = bytes(range(256))
 CHECKSUM = hashlib.sha256(CONTENT).hexdigest()
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize(("received", "expected"), [(CONTENT, CONTENT), (CONTENT[:9], b"old")], ids=["whole", "cut"])
 def test_only_a_complete_file_replaces_the_old_one(tmp_path: Path, received: bytes, expected: bytes) -> None:
     destination = tmp_path / "a b"

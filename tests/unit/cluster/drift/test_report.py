@@ -49,7 +49,7 @@ from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
 from nasclustergui.subsystems.scaling import drift as scaling
 from tests.recorded import pools
 from tests.support import balancer_scenes, monitoring_states, scaling_states
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 from tests.unit.subsystems.gluster.peers.test_plans import survey_with_node3_rejected
 from tests.unit.subsystems.logs.collect.test_plans import UNCONFIGURED, done
 
@@ -165,7 +165,7 @@ def test_drift_of_log_collection_scaling_engines_and_volumes() -> None:
 # ---- Node settings
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_settings_script_reports_the_time_zone() -> None:
     """Runs the script on the local machine."""
     words = node_settings.shell(node_settings._READ_SETTINGS_SCRIPT, "Europe/Berlin", *node_settings.PACKAGES).argv

@@ -41,7 +41,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, VolumeConfig
 from tests.recorded import pools
 from tests.recorded.joining import LOGIN, NODES, VERSIONS, inspection, machine, member, peer, verdict
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
 def worst(look: JoinFacts, check: JoinCheck) -> JoinFinding:
@@ -608,7 +608,7 @@ def test_names_ports_and_clocks_are_parsed() -> None:
         read.parse_clock("n", Result(0, "soon\n"), 100.0, 101.0)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_port_script_probes_real_ports() -> None:
     command = shell(read.PORTS_SCRIPT, "127.0.0.1", "1")
     done = subprocess.run(command.argv, capture_output=True, text=True, check=False)
@@ -623,7 +623,7 @@ def edited(script_of: tuple[str, ...], file: Path) -> None:
     subprocess.run(words, check=True)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_names_are_added_to_and_removed_from_hosts_file(tmp_path: Path) -> None:
     file = tmp_path / "node_addresses"
     before = "127.0.0.1 localhost\n10.0.0.9 node9 # by hand"

@@ -34,7 +34,7 @@ from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUna
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from tests.support import cluster_scenes
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "machine"
 
@@ -225,7 +225,7 @@ def test_smart_report_lists_all_disks_or_missing_smartctl() -> None:
 # ---- Storage, network and kernels
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("column", ["MOUNTPOINT", "MOUNTPOINTS"])
 def test_disks_are_read_with_either_lsblk_mount_column(column: str, tmp_path: Path) -> None:
     """MOUNTPOINTS was added in util-linux 2.37, and since 2.40 `lsblk --help` no longer lists the columns."""

@@ -12,12 +12,12 @@ from nasclustergui.machines.details import parse, scripts
 from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.recording.playback import Playback
 from nasclustergui.session.playback import playback_session
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 RECORDING = Path(__file__).parents[3] / "recorded" / "release_f3df4f8d" / "office.nasrec"
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize(
     ("program", "services"),
     [

@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.machines.heartbeat import commands, files
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
 from tests.recorded.plan_text import to_json
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 SETTINGS = HeartbeatSettings(
     "node5",
@@ -105,7 +105,7 @@ def service(tmp_path: Path) -> Iterator[HeartbeatProcess]:
         made.process.communicate()
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_script_registers_renews_and_unregisters(service: HeartbeatProcess) -> None:
     service.wait(lambda: service.read("calls").count("keep-alive --once 1") >= 2, "two renewals")
     said = service.stop()
@@ -118,7 +118,7 @@ def test_script_registers_renews_and_unregisters(service: HeartbeatProcess) -> N
     assert said == "registered as node5 with lease 1, 30 s\n"
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_node_reports_drained_while_drain_key_exists(service: HeartbeatProcess) -> None:
     service.wait(lambda: service.read("status") == "online\n", "online")
     (service.folder / "drain").touch()
@@ -127,7 +127,7 @@ def test_node_reports_drained_while_drain_key_exists(service: HeartbeatProcess) 
     service.wait(lambda: service.read("status") == "online\n", "online again")
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_expired_lease_is_replaced(service: HeartbeatProcess) -> None:
     service.wait(lambda: service.read("status"), "the first registration")
     (service.folder / "forget").touch()
@@ -137,7 +137,7 @@ def test_expired_lease_is_replaced(service: HeartbeatProcess) -> None:
     assert "no heartbeat: Error: etcdserver: requested lease not found" in service.stop()
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_etcd_outage_tries_all_members_and_is_logged_once(service: HeartbeatProcess) -> None:
     service.wait(lambda: service.read("status"), "the first registration")
     (service.folder / "down").touch()
@@ -154,7 +154,7 @@ def test_etcd_outage_tries_all_members_and_is_logged_once(service: HeartbeatProc
     assert "level" not in said
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_reload_publishes_new_settings_under_same_lease(service: HeartbeatProcess) -> None:
     service.wait(lambda: service.read("status"), "the first registration")
     settings = service.folder / "heartbeat.env"
@@ -191,7 +191,7 @@ def at(command_words: tuple[str, ...], place: Path, was: str) -> tuple[str, ...]
     return tuple(str(place) if word == was else word for word in command_words)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_file_is_written_atomically_and_can_be_restored(tmp_path: Path) -> None:
     place = tmp_path / "new" / "heartbeat.env"
     first_step = commands.write_settings_step("node5", SETTINGS)

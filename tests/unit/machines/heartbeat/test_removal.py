@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.machines.heartbeat.commands import REMOVE_SCRIPT
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("others", [[], ["loki.json"]])
 def test_only_the_files_of_the_heartbeat_are_deleted(tmp_path: Path, others: list[str]) -> None:
     folder = tmp_path / "etc/nascluster"

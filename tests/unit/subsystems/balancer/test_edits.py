@@ -16,7 +16,7 @@ from nasclustergui.subsystems.balancer.edits import add_server, change, create, 
 from nasclustergui.subsystems.balancer.presets import PRESETS, preset
 from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 from tests.unit.subsystems.balancer.generated_configs import generate_config, haproxy_errors
 
 NODES = Profile("nas", tuple(NodeProfile(f"node{number}", f"10.0.0.1{number}") for number in (1, 2)))
@@ -259,7 +259,7 @@ def test_comment_outside_file_encoding_is_rejected() -> None:
         create(raw, replace(WEB, comment="负载"))
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_haproxy_accepts_all_presets(tmp_path: Path) -> None:
     raw = b""
     for kind in PRESETS:
@@ -276,7 +276,7 @@ def test_haproxy_accepts_all_presets(tmp_path: Path) -> None:
     ]
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("seed", range(40))
 def test_edits_to_generated_files_affect_only_their_own_lines(seed: int, tmp_path: Path) -> None:
     raw = generate_config(seed).raw

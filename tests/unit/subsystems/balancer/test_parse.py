@@ -14,7 +14,7 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.balancer import commands, health
 from nasclustergui.subsystems.balancer.model import HaproxyLoad, PendingConfig, ServerStatus
 from nasclustergui.subsystems.balancer.parse import HaproxyReading, build_state, parse_reading
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 FILE = b"""\
 # gr\xfc\xdfe\r
@@ -164,7 +164,7 @@ def test_port_in_use_error_has_advice() -> None:
     assert "Choose another port" in error.hint
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("logged", ["[WARNING] (7) : Loading failure!", "[NOTICE] (7) : Failed to load worker!"])
 def test_failed_reload_is_detected_in_journal_before_and_after_haproxy_3_1(logged: str) -> None:
     """If the failure were missed, the stubbed hand-over would wait for the new worker until the test times out."""

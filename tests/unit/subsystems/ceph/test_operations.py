@@ -40,7 +40,7 @@ from nasclustergui.subsystems.ceph.pools.plans import plan_create_pool, plan_del
 from nasclustergui.subsystems.ceph.validation import parse_bytes
 from tests.plans.ceph_operations import BLANK_DISK, CLUSTER, SURVEY, examples
 from tests.recorded.ceph_states import GIB, NODES, degraded, healthy, without_manager
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 STATE = healthy()
 BASE_MAPPED = CephHost("node3", mappings=(ImageMapping("node3", "vms/base", "/dev/rbd0"),))
@@ -138,7 +138,7 @@ def test_osd_is_not_created_on_a_disk_with_data():
         plan_add_osds(STATE, (survey,), {"node1": ["sdd"]}, CLUSTER)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_rbdmap_keeps_other_entries(tmp_path):
     script = with_replace_file(load_compact_script("ceph", "rbdmap.sh"))
     file = tmp_path / "rbdmap"

@@ -23,9 +23,9 @@ from nasclustergui.subsystems.ceph.osds.disk_plans import plan_add_osds
 from nasclustergui.subsystems.ceph.osds.plans import plan_restart_osd
 from tests.plans.ceph_operations import CLUSTER, SURVEY
 from tests.recorded.ceph_states import healthy
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
-pytestmark = needs_posix("the tools of a node")
+pytestmark = needs_linux("the tools of a node")
 
 STATE = healthy()
 [CREATE] = plan_add_osds(STATE, (SURVEY,), {"node1": ["sdd"]}, CLUSTER).steps

@@ -13,7 +13,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import Pool
 from tests.recorded.ceph_states import healthy
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 STATE = replace(healthy(), fsid="aa-11", pools=(Pool(1, "old"), Pool(2, "vms", applications=("custom",))))
 
@@ -61,7 +61,7 @@ def test_image_in_a_group_keeps_its_snapshots():
         run_check("image.deletable", manager_with({"info vms/disk": {"group": "vms/database"}}), spec="vms/disk")
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_image_is_not_mapped_from_another_cluster():
     def check_with(configuration):
         manager = manager_with({})

@@ -49,7 +49,7 @@ from nasclustergui.subsystems.ceph.subsystem import CEPH
 from tests.plans.ceph_s3 import CLUSTER, NEW_KEY, examples
 from tests.recorded.ceph_states import GIB, healthy
 from tests.recorded.ceph_troubles.s3 import STORE, TROUBLES, WEB_KEY, with_bucket, with_missing_pool, with_store
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
 @pytest.mark.parametrize(
@@ -226,7 +226,7 @@ def test_commands_are_shown_and_exported_unmasked() -> None:
     assert [step.title for plan in examples() for step in plan.steps if step.command.has_secret] == []
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_no_step_prints_a_user() -> None:
     """`radosgw-admin` prints all secret keys after each change of a user or key."""
     commands = [
@@ -273,7 +273,7 @@ def test_round_trip_failure_is_classified(timeout: int, status: int, message: st
     assert caught.value.kind is expected
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_client_settings_can_be_parsed() -> None:
     state = replace(with_store(), gateway_service=GatewayService("https://s3.example.org", "PEM"))
     access = client_access(state, "Büro 1", "web", secret=Secret("a/b+c'$x"))

@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import CephProfile, NodeProfile, Profile
 from nasclustergui.subsystems.ceph.setup.model import CONFIGURATION_FILE, CephSetupFacts, CephSetupNode
 from nasclustergui.subsystems.ceph.setup.steps import ceph_setup_steps
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 NODES = tuple(CephSetupNode(f"node{n}", f"10.0.0.{n}", hostname=f"nas{n}", boot_id=str(n)) for n in range(1, 5))
 PROFILE = Profile(name="office", nodes=tuple(NodeProfile(node.name, node.address) for node in NODES))
@@ -59,7 +59,7 @@ def test_later_node_gets_the_same_configuration_and_no_monitor():
     assert not [step for step in steps if "monitor" in step.title]
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_keyring_is_replaced_only_by_a_complete_key_and_is_backed_up(tmp_path):
     keyring = tmp_path / "keyring"
     keyring.write_text("earlier")

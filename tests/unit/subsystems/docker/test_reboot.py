@@ -23,7 +23,7 @@ from nasclustergui.subsystems.docker.relocation import BindSource, ImageAccess, 
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from tests.recorded.docker_troubles import healthy, with_engine, with_member
 from tests.support.docker_states import PROFILE, container, service, task
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 DOCKERD = "/usr/sbin/dockerd -H fd://\n/etc/docker/daemon.json\n\n"  # no daemon.json exists
 CLUSTER: Any = SimpleNamespace(profile=PROFILE, nodes={"node2": Mock(run=Mock(return_value=Result(0, DOCKERD, "")))})
@@ -154,7 +154,7 @@ def test_unreachable_node_does_not_count_as_target() -> None:
     assert evaluate_relocation(healthy(web), web, {}, {"node1": ServiceDown("It hangs.")}, "lab").harm is Harm.UNKNOWN
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_bind_sources_script_classifies_paths(tmp_path: Path) -> None:
     (tmp_path / "a file").touch()
     (tmp_path / "void").mkdir()

@@ -42,7 +42,7 @@ from tests.support.docker_states import (
     task,
     with_service_changes,
 )
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 WARN = Severity.WARN
 CRITICAL = Severity.CRITICAL
@@ -355,7 +355,7 @@ CGROUP_FILES = {  # cgroup v2 and v1, with systemd's and Docker's own naming
 }
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("version", CGROUP_FILES)
 def test_usage_is_read_from_control_groups(version: str, tmp_path: Path) -> None:
     for name, text in CGROUP_FILES[version].items():

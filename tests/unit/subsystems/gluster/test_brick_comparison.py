@@ -10,9 +10,9 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.subsystems.gluster.rebuild.checks import BrickIsCurrent
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
-pytestmark = needs_posix("the tools of a node")
+pytestmark = needs_linux("the tools of a node")
 
 ROOT = "00000000-0000-0000-0000-000000000001"
 REPORT = "12345678-0000-4000-8000-000000000000"

@@ -11,9 +11,9 @@ from nasclustergui.subsystems.gluster.commands.heal import HealIndex
 from nasclustergui.subsystems.gluster.missing_changes import find_missing_changes
 from nasclustergui.subsystems.gluster.model import VolumeType
 from tests.recorded.pools import volume
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
-pytestmark = needs_posix("the tools of a node")
+pytestmark = needs_linux("the tools of a node")
 
 GFIDS = ("75854fde-c1de-435d-8dd1-481a2f74e30d", "d53b7782-3b8a-4a46-bf53-0d6863d33824")
 DIRTY = "trusted.ec.dirty=0x00000000000000010000000000000001"

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.placement import brick_on_disk, pool_host_
 from nasclustergui.subsystems.gluster.pool import gluster_change_command as change_of
 from nasclustergui.subsystems.gluster.volumes.plans import plan_create_volume
 from tests.recorded.fake_gluster import FakeNodes, Reply, make_response, ok
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 JOB = Job("test", unlisted=True)
 POOL = {"nas1": "files-a.example", "nas2": "files-b.example"}  # profile name → host name in the pool
@@ -193,7 +193,7 @@ def test_profile_name_is_accepted_as_brick_host() -> None:
     assert pool_host_name(state, "nas1") == "files-a.example"
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_own_names_exclude_loopback_and_foreign_names() -> None:
     """The script, run locally, prints neither loopback addresses nor names that do not resolve to this machine."""
     command = peer_resolver.own_names_command("127.0.0.1", "no-such-name.invalid")

@@ -8,10 +8,10 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.k3s.commands import kubectl_command
 from nasclustergui.subsystems.k3s.driver import run_kubectl
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_k3s_is_found_outside_the_secure_path(tmp_path: Path) -> None:
     program = tmp_path / "k3s"
     program.write_text('#!/bin/sh\necho "$3"; cat\n')

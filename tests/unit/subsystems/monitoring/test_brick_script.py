@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from nasclustergui.core.resources import bundled_path
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
-pytestmark = needs_posix("the tools of a node")
+pytestmark = needs_linux("the tools of a node")
 
 NODE = "6f2a"
 OTHER = "77bc"

@@ -10,7 +10,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 from tests.support.shares import NODES
 from tests.unit.subsystems.share.test_share_plans import create, stored
 
@@ -31,7 +31,7 @@ def test_invalid_age_is_refused(recycle_bin: bool, days: int) -> None:
         create(recycle_bin=recycle_bin, recycle_days=days)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_longest_age_of_a_directory_wins() -> None:
     shares = [("/a", "7"), ("/a/", "30"), ("/b", "7"), ("/b", ""), ("/c", "-1")]
     text = "".join(
@@ -41,7 +41,7 @@ def test_longest_age_of_a_directory_wins() -> None:
     assert SCRIPT["ages_by_path"](text) == {"/a": 30}
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_only_old_files_in_bins_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     attributes: dict[int, bytes] = {}
     monkeypatch.setattr(os, "getxattr", lambda file, _name: attributes.get(os.fstat(file).st_ino, b""))

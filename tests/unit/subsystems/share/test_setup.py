@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.setup.membership import join_steps, leave_st
 from nasclustergui.subsystems.share.setup.model import SambaFacts, SmbClusterSpec, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from tests.plans.smb_setup import CTDB, FRESH, OWN_SAMBA, SPEC, STANDALONE, TWO_MEMBERS, changed
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
 def nodes_files(steps: Iterable[Step]) -> dict[str, list[str]]:
@@ -122,7 +122,7 @@ def test_drain_never_disables_the_last_healthy_node(other_flags: tuple[CtdbFlag,
     assert [str(step.command) for step in lifecycle_steps(state, "node1", LifecycleEvent.DRAIN).steps] == commands
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_addresses_of_ctdb_are_not_taken_for_the_nodes_own(tmp_path: Path) -> None:
     file = tmp_path / "public_addresses"
     script = EXCLUDE_CTDB_IPS_SCRIPT.replace("/etc/ctdb/public_addresses", str(file))

@@ -30,7 +30,7 @@ from nasclustergui.subsystems.etcd.members.plans import (
 from nasclustergui.subsystems.etcd.members.recovery import plan_free_space
 from nasclustergui.subsystems.etcd.model import EtcdState
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, require_etcd, wait_for
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 QUOTA = 4 << 20
 
@@ -192,7 +192,7 @@ def run(command: Command) -> None:
     subprocess.run(command.argv, check=True, timeout=20)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_data_directory_is_moved_aside_and_restored(tmp_path: Path) -> None:
     data = tmp_path / "default"
     aside = tmp_path / "default.lost-1"
@@ -206,7 +206,7 @@ def test_data_directory_is_moved_aside_and_restored(tmp_path: Path) -> None:
     assert (tmp_path / "default.lost-1.new").is_dir()
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("before", ["A=1\nETCD_X=old\nB=2\n", "A=1\nB=2\nETCD_X=old", "A=1\nB=2\n"])
 def test_settings_are_changed_and_restored(tmp_path: Path, before: str) -> None:
     file = tmp_path / "etcd"

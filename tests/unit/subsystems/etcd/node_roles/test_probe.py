@@ -18,7 +18,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.etcd.node_roles import probe, read
 from nasclustergui.subsystems.etcd.node_roles.certificates import paths_needing_access
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, FileOwnership
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 OUTPUT = """\
 \x1eclock
@@ -150,7 +150,7 @@ def test_parse_listen_and_connect_output() -> None:
     assert probe.parse_connect(said) == {"10.0.0.4:2380": "", "10.0.0.4:2379": "timeout"}
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_ports_that_open_late_are_reached() -> None:
     """On a busy node, the listener starts later than the connecting side."""
     with socket.socket() as first, socket.socket() as second:
@@ -165,7 +165,7 @@ def test_ports_that_open_late_are_reached() -> None:
     assert probe.parse_connect(Result(0, said)) == dict.fromkeys(targets, "")
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_stray_etcd_clients_do_not_end_the_listener() -> None:
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.brick_paths.plans import RENAME_BACK_SCRIP
 from nasclustergui.subsystems.gluster.brick_paths.read import INSPECT_SCRIPT, parse_brick_paths
 from nasclustergui.subsystems.gluster.commands import heal_indices
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 OLD_VOLUME_ID = "36dc0ee5-d90b-4a7e-a4f8-bb1a4f3d8b0a"
 
@@ -33,7 +33,7 @@ def inspect(*paths: Path) -> tuple[BrickPath, ...]:
     return parse_brick_paths("node1", words, told.stdout)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_all_path_states_are_distinguished(tmp_path: Path) -> None:
     (tmp_path / "empty").mkdir()
     (tmp_path / "files").mkdir()
@@ -47,7 +47,7 @@ def test_all_path_states_are_distinguished(tmp_path: Path) -> None:
     assert [site.has_old_content for site in found] == [False, False, True, True, False, False]
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_directory_on_failing_disk_is_not_reported_empty(tmp_path: Path) -> None:
     index = tmp_path / "brick/.glusterfs/indices/xattrop"
     index.mkdir(parents=True)
@@ -134,7 +134,7 @@ def test_rename_steps_come_first_and_can_be_undone() -> None:
     assert "2 old directories are renamed" in made.consequences[-1].title
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_renames_never_overwrite(tmp_path: Path) -> None:
     old = tmp_path / "data"
     aside = tmp_path / "data.before"

@@ -35,7 +35,7 @@ from nasclustergui.subsystems.gluster.pool import Pool
 from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, ok, recorded, refused
 from tests.recorded.pools import state, volume, with_bricks
 from tests.support.gluster_checks import precondition_difference
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 RUNNING = recorded("remove-brick-status-inprogress")
 COMPLETED = recorded("remove-brick-status")
@@ -235,7 +235,7 @@ def test_uninspectable_brick_raises() -> None:
 # ---- Remaining files
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_script_counts_files_visible_to_clients(tmp_path: Path) -> None:
     brick = tmp_path / "brick"
     (brick / ".glusterfs" / "00").mkdir(parents=True)

@@ -59,7 +59,7 @@ from tests.support.disk_states import (
     ROOT,
     diagnosis_of,
 )
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 RECORDED = Path(__file__).parents[4] / "recorded" / "gluster"
 
@@ -130,7 +130,7 @@ def test_incomplete_output_raises(spoilt: Result) -> None:
         parse_storage("node2", ["/bricks/d1/data"], spoilt)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_inspection_script_runs_and_changes_nothing(tmp_path: Path) -> None:
     (tmp_path / "full" / ".glusterfs").mkdir(parents=True)
     (tmp_path / "full" / "a b").write_text("x")
@@ -412,7 +412,7 @@ def run_prepare(path: Path, mount: str, aside: str = "") -> subprocess.Completed
     return subprocess.run(argv, capture_output=True, text=True, check=False)
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_prepare_script_refuses_anything_but_expected_disk(tmp_path: Path) -> None:
     mount = subprocess.run(
         ["stat", "-c", "%m", str(tmp_path)], capture_output=True, text=True, check=True

@@ -38,7 +38,7 @@ from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_st
 from tests.recorded.fake_gluster import answer, make_response, xml
 from tests.recorded.plan_text import to_json
 from tests.recorded.pools import peer, state, volume
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 CONFIG = SnapshotConfig(256, 90, False, False, {"data": SnapshotLimits(256, 256)})
 SNAPSHOT = Snapshot(name="one", uuid="id-one", volume="data", active=False, created_at=1_000.0, description="first")
@@ -406,7 +406,7 @@ def run_script(folder: Path, me: str, *arguments: str) -> tuple[int, str, list[s
     return done.returncode, done.stdout + done.stderr, (folder / "list").read_text().split()
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_script_prunes_only_its_own_snapshots(tmp_path: Path) -> None:
     others = ["by-hand", "auto-data-daily_x", "auto-data-hourly_20260101-0000", "xauto-data-daily_20260101-0000"]
     scheduled = ["auto-data-daily_20260103-0100", "auto-data-daily_20260101-0100", "auto-data-daily_20260102-0100"]
@@ -423,7 +423,7 @@ def test_script_prunes_only_its_own_snapshots(tmp_path: Path) -> None:
     assert (tmp_path / "state/nasclustergui-snapshot-data-daily.result").read_text().splitlines()[1] == "left"
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_script_deletes_nothing_when_a_snapshot_fails(tmp_path: Path) -> None:
     scheduled = ["auto-data-daily_20260101-0100", "auto-data-daily_20260102-0100"]
     (tmp_path / "list").write_text("\n".join(scheduled) + "\n")

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.resources import resource_text
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize(
     ("line", "masked"),
     [

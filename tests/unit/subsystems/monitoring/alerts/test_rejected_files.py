@@ -14,7 +14,7 @@ from nasclustergui.subsystems.monitoring.alerts.receivers import load_receivers_
 from nasclustergui.subsystems.monitoring.alerts.rule_plans import load_rules_steps
 from nasclustergui.subsystems.monitoring.drift import plan_sync_rules
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Receivers
-from tests.support.platforms import needs_posix
+from tests.support.platforms import needs_linux
 from tests.unit.subsystems.monitoring.test_plans import configured_node
 
 
@@ -29,7 +29,7 @@ def run_on(file: Path, command: Command, tool_status: int) -> int:
     return subprocess.run(argv, input=command.stdin, env=environment, check=False).returncode
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 @pytest.mark.parametrize("previous", ["previous", None])
 @pytest.mark.parametrize("tool", ["promtool", "amtool"])
 def test_failed_check_keeps_the_file_with_or_without_rollback(tmp_path: Path, tool: str, previous: str | None) -> None:
@@ -46,7 +46,7 @@ def test_failed_check_keeps_the_file_with_or_without_rollback(tmp_path: Path, to
         assert (file.read_text() if file.exists() else None) == previous
 
 
-@needs_posix("the tools of a node")
+@needs_linux("the tools of a node")
 def test_configuration_that_was_cut_off_is_refused(tmp_path: Path) -> None:
     write, _reload = load_receivers_steps("node1", Receivers())
     file = tmp_path / "config.yml"
