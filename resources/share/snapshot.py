@@ -96,7 +96,7 @@ def without_passwords(path):
 
 def volumes():
     """Read glusterd's files, because its command line would take the pool's lock."""
-    wanted = ("status=", "features.", "server.", "geo-replication.", "performance.nl-", "performance.md-cache-")
+    wanted = ("status=", "features.", "server.", "geo-replication.", "performance.")
     return {
         path.split("/")[-2]: [line for line in read_lines(path) if line.startswith(wanted)]
         for path in sorted(glob.glob(f"{GLUSTERD}/vols/*/info"))

@@ -5,6 +5,7 @@ from dataclasses import replace
 from nasclustergui.subsystems.gluster.options.model import OptionSet
 from nasclustergui.subsystems.gluster.options.plans import OptionTarget
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
+from nasclustergui.subsystems.share.volume_options import SPEED_OPTIONS
 from tests.recorded.pools import state, volume
 from tests.support.nfs import CONFIG, SERVING, with_servers
 from tests.support.shares import NODES, WITH_ROUND_TRIPS
@@ -15,5 +16,5 @@ MEASURABLE = with_servers(
 
 
 def volume_options(options: dict[str, str] | None = None) -> OptionTarget:
-    files = replace(volume(), name="files", options=options or {})
+    files = replace(volume(), name="files", options={**SPEED_OPTIONS, **(options or {})})
     return OptionTarget(files, OptionSet("files"), state(files), "lab")

@@ -205,7 +205,7 @@ TROUBLES = {
     "Share scans is on each node's own disk": replace(
         OFFICE, shares=(SmbShare("scans", {"path": "/scans", "read only": "no"}, NODES, is_on_local_disk=True),)
     ),
-    "Renamed files of volume files can be missing or outdated on other nodes": with_nodes(
+    "Clients can see missing or outdated files on volume files": with_nodes(
         OFFICE, *NODES, volumes=(PoolVolume("files", caches_lookups=True),)
     ),
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,

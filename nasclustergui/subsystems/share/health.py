@@ -7,6 +7,7 @@ from collections.abc import Collection
 from nasclustergui.core.events import Problem, sort_by_severity
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.announcements.health import announcement_problems
+from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.domain.health import membership_problems, name_service_problems
 from nasclustergui.subsystems.share.model import ShareState
@@ -28,6 +29,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *membership_problems(state),
         *name_service_problems(state),
         *share_problems(state),
+        *cache_problems(state),
         *prerequisite_problems(state, state.shares),
         *size_limit_problems(state),
         *announcement_problems(state),

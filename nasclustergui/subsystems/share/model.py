@@ -80,6 +80,8 @@ class PoolVolume:
         lacks_snapshot_support: Whether a brick on this node rules out snapshots. A poll does not find that out.
         retains_writes: Whether a probe's file would outlast it: in the trash, as WORM or through geo-replication.
         resolves_groups: Its option `server.manage-gids`.
+        risky_cache_options: The options with which a client can miss a change by another.
+        caches_lookups: Whether there is such an option. Older recordings have only this.
     """
 
     name: str
@@ -92,6 +94,7 @@ class PoolVolume:
     retains_writes: bool = False
     resolves_groups: bool = False
     is_sharded: bool = False
+    risky_cache_options: tuple[str, ...] = ()
 
 
 class AnnouncerFault(StrEnum):

@@ -13,6 +13,7 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.model import PoolVolume, ShareState
 
 DEAD_PEER_SECONDS = 7
 # Bricks keep a dead node's locks, and clients wait for its bricks, until the TCP connection times out. Unlike with
@@ -22,16 +23,29 @@ FAILOVER_OPTIONS = {
     for side in ("server", "client")
     for option, seconds in (("tcp-user-timeout", DEAD_PEER_SECONDS), ("keepalive-time", 2), ("keepalive-interval", 1))
 }
-_OWN_OPTIONS = {
+_SAFE_CACHES = {
     # The group "samba" caches lookups for 10 minutes, and a rename on another node does not reliably invalidate them.
     "performance.nl-cache": "off",
     "performance.md-cache-timeout": "1",
     # With it, a mount can keep serving a file that a rebalance has moved as empty and unreadable.
     "performance.parallel-readdir": "off",
-    # Samba opens a folder to create a file in it, and with read-ahead that starts to list the folder.
-    "performance.readdir-ahead": "off",
-    **FAILOVER_OPTIONS,
 }
+# With these, NFS clients read files that are cut short or outdated.
+_SAFE_NFS_CACHES = {"performance.write-behind": "off", "performance.quick-read": "off"}
+# Samba opens a folder to create a file in it, and with read-ahead that starts to list the folder.
+SPEED_OPTIONS = {"performance.readdir-ahead": "off"}
+_OWN_OPTIONS = {**_SAFE_CACHES, **SPEED_OPTIONS, **FAILOVER_OPTIONS}
+
+
+def cache_corrections(state: ShareState, name: str) -> dict[str, str]:
+    """Return the options that the volume needs so that clients see the changes made through other nodes."""
+    volume = state.volumes.get(name, PoolVolume(name))
+    risky = volume.risky_cache_options or (tuple(_SAFE_CACHES) if volume.caches_lookups else ())
+    corrections = {option: value for option, value in _SAFE_CACHES.items() if option in risky}
+    is_exported = any(export.volume == name for export in state.nfs.exports)
+    if is_exported and any(name in server.caching_volumes for server in state.nfs.servers):
+        corrections |= _SAFE_NFS_CACHES
+    return corrections
 
 
 def volume_options_step(volume: str, node: str) -> Step:

@@ -81,6 +81,7 @@ class Shares(Service):
             return
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "group", "samba")
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.nl-cache", "off")
+        in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.parallel-readdir", "off")
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.md-cache-timeout", "1")
         script = f"""
             echo '{FSTAB_LINE}' >> /etc/fstab

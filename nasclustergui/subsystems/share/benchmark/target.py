@@ -110,7 +110,12 @@ def _measuring_node(state: ShareState, volume: str, name: str) -> ShareNode:
 
 def _require_smb_login(node: ShareNode, share: SmbShare) -> None:
     if share.uses_libgfapi:
-        raise InvalidInput(_("Only shares on a mounted volume can be measured."))
+        text = _("Share {name} uses the VFS module “glusterfs”, which the benchmark cannot measure.")
+        hint = _(
+            "Tune it without measuring (--no-benchmark), or measure another share: "
+            "those that are created here use the mounted volume."
+        )
+        raise InvalidInput(text.format(name=share.name), hint=hint)
     if obstacle := login_obstacle(node):
         raise InvalidInput(_("The probe cannot log in with “{setting}”.").format(setting=obstacle))
     if not node.has_probe_account or probe_share_name(share.volume) not in node.probe_shares:

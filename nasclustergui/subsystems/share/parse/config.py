@@ -32,6 +32,8 @@ _LOCAL_FILE_SYSTEMS = ("ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "ove
 _LOCAL_NAME_SERVICES = {"files", "compat", "systemd"}
 _LEVELS_ABOVE_NOTICE = ("emerg", "alert", "crit", "err", "warning", "0", "1", "2", "3", "4")
 _WRITE_RESTRICTIONS = ("features.read-only", "features.worm", "server.all-squash", "server.root-squash")
+_RISKY_CACHES = ("performance.nl-cache", "performance.parallel-readdir")
+_CACHE_TIMEOUT = "performance.md-cache-timeout"
 _RETAINING_OPTIONS = ("features.trash", "features.worm", "features.worm-file-level", "geo-replication.indexing")
 # From source3/lib/smbldap.c, which then retries until the listing times out.
 _LDAP_FAILURE = re.compile("failed to bind to server|Failed to issue the StartTLS instruction")
@@ -171,12 +173,15 @@ def _parse_directories(outcomes: Mapping[str, str | None]) -> Iterator[ShareDire
 def _parse_volume(name: str, lines: list[str], data: Mapping[str, Any]) -> PoolVolume:
     values = dict(line.split("=", 1) for line in lines)
     enabled = {option for option, value in values.items() if value == "enable" or parse_smb_bool(value)}
+    risky_caches = [option for option in _RISKY_CACHES if option in enabled]
+    if values.get(_CACHE_TIMEOUT, "1") not in ("0", "1"):
+        risky_caches.append(_CACHE_TIMEOUT)
     return PoolVolume(
         name,
         is_started=values.get("status") == "1",
         serves_snapshots="features.uss" in enabled,
-        caches_lookups="performance.nl-cache" in enabled
-        or values.get("performance.md-cache-timeout", "1") not in ("0", "1"),
+        caches_lookups=bool(risky_caches),
+        risky_cache_options=tuple(risky_caches),
         write_restrictions=tuple(option for option in _WRITE_RESTRICTIONS if option in enabled),
         is_sharded="features.shard" in enabled,
         resolves_groups="server.manage-gids" in enabled,

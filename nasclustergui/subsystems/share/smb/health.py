@@ -273,15 +273,6 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
 
 
 def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
-    if volume in state.volumes and state.volumes[volume].caches_lookups and len(state.clustered_nodes) > 1:
-        yield Problem(
-            key=f"share/volumes/{volume}/lookup-cache",
-            severity=Severity.WARN,
-            title=_("Renamed files of volume {volume} can be missing or outdated on other nodes").format(volume=volume),
-            advice=(_("Set performance.nl-cache to off and performance.md-cache-timeout to 1."),),
-            action=_show_action(shares[0]),
-            subject=volume,
-        )
     if servers := _uncoordinated_servers(state, shares):
         yield Problem(
             key=f"share/volumes/{volume}/unclustered",

@@ -21,6 +21,7 @@ from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.tuning import profiles
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
+from nasclustergui.subsystems.share.volume_options import SPEED_OPTIONS, cache_corrections
 
 
 @dataclass(frozen=True)
@@ -55,7 +56,8 @@ def plan_tune_share(state: ShareState, spec: TuningSpec, options: VolumeOptions,
 @rebuildable_from_fresh_state
 def _plan_change(state: ShareState, spec: TuningSpec, options: VolumeOptions, profile: Profile) -> Plan:
     volume = share_volume(state, spec.name)
-    volume_change = options.change_plan(profiles.volume_options(spec.workload))
+    values = {**cache_corrections(state, volume), **SPEED_OPTIONS, **profiles.volume_options(spec.workload)}
+    volume_change = options.change_plan(values)
     share_steps = tuple(_share_steps(state, spec))
     if volume_change is None and not share_steps:
         raise AlreadyInEffect(_("The share already has these settings."))

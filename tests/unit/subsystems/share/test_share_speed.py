@@ -70,6 +70,7 @@ def test_hidden_share_copies_what_affects_speed_but_grants_nothing() -> None:
     ("state", "settings", "message"),
     [
         (OFFICE, SETTINGS, "round trips"),
+        (with_team({"path": "/", "vfs objects": "glusterfs"}), SETTINGS, "VFS module “glusterfs”"),
         (MEASURABLE, replace(SETTINGS, file_size_mib=10**6), "file size"),
         (MEASURABLE, replace(SETTINGS, entries=0), "number of files"),
         (replace(MEASURABLE, ctdb=with_flag(CtdbFlag.DISABLED, "node3").ctdb), replace(SETTINGS, node="node3"), "node"),

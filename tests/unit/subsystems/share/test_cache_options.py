@@ -1,0 +1,54 @@
+"""Volume options that hide changes from the clients of other nodes are reported, and tuning corrects them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from nasclustergui.subsystems.share.cache_health import cache_problems
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.parse.config import _parse_volume
+from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
+from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
+from tests.support.nfs import with_servers
+from tests.support.share_speed import MEASURABLE, volume_options
+from tests.support.shares import NODES, PROFILE, with_nodes
+
+
+def with_option(name: str, value: str) -> ShareState:
+    return with_nodes(MEASURABLE, *NODES, volumes=(_parse_volume("files", ["status=1", f"{name}={value}"], {}),))
+
+
+@pytest.mark.parametrize("workload", WorkloadProfile)
+@pytest.mark.parametrize(
+    ("name", "value", "safe_value"),
+    [
+        ("performance.parallel-readdir", "enable", "off"),
+        ("performance.nl-cache", "on", "off"),
+        ("performance.md-cache-timeout", "600", "1"),
+    ],
+)
+def test_every_profile_corrects_what_is_reported(
+    workload: WorkloadProfile, name: str, value: str, safe_value: str
+) -> None:
+    state = with_option(name, value)
+    (problem,) = cache_problems(state)
+    assert problem.advice == (f"Tune a share or export of the volume, which sets {name} = {safe_value}.",)
+    spec = TuningSpec(problem.action.subject, workload, benchmark=None)
+    plan = plan_tune_share(state, spec, volume_options({name: value}), PROFILE)
+    assert f"set files {name} {safe_value}" in plan.steps[0].command_text
+
+
+def test_shorter_cache_is_not_reported() -> None:
+    assert not list(cache_problems(with_option("performance.md-cache-timeout", "0")))
+
+
+def test_volume_with_only_an_export_is_reported() -> None:
+    (problem,) = cache_problems(replace(with_option("performance.nl-cache", "on"), shares=()))
+    assert (problem.action.id, problem.action.subject) == ("share.nfs.tune", "/builds")
+
+
+def test_write_behind_counts_only_for_exported_volumes() -> None:
+    (problem,) = cache_problems(with_servers(MEASURABLE, "node2", caching_volumes=("files", "media")))
+    assert "performance.write-behind = off, performance.quick-read = off" in problem.advice[0]
