@@ -37,6 +37,14 @@ drop_packets() {
     done
 }
 
+# Arguments: ADDRESS…
+hold_clients() {
+    drop_packets syn "$@" || return
+    sleep 0.3 # new connections send their first request
+    drop_packets psh "$@" || return
+    sleep 1 # the requests are answered
+} </dev/null 2>/dev/null
+
 # Arguments: SECONDS ADDRESS…, after which a timer ends the hold even if the script was killed.
 start_hold() {
     limit=$1
@@ -45,10 +53,7 @@ start_hold() {
     end_hold
     systemd-run --quiet --collect --unit="$hold" --on-active="$limit" --timer-property=AccuracySec=1s \
         sh -c "$release; true" || return
-    drop_packets syn "$@" || return
-    sleep 0.3 # new connections send their first request
-    drop_packets psh "$@" || return
-    sleep 1 # the requests are answered
+    hold_clients "$@"
 } </dev/null 2>/dev/null
 
 end_hold() {

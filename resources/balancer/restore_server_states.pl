@@ -1,5 +1,5 @@
 # Wait for the new worker after a reload, and restore the servers' runtime states. Appended to service.pl and haproxy.pl.
-# Standard input is the old worker's reply to "show info;show servers state".
+# Standard input is the old worker's reply to "show info;show servers state". Without the first, any worker will do.
 
 $SIG{TERM} = "DEFAULT";
 # Bits of the columns srv_admin_state and srv_check_state.

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.balancer.specs import VirtualIpSpec
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip
 from tests.lab.balancer_helpers import ClientResults, client_traffic, run_plan
 from tests.lab.cluster import Lab
+from tests.lab.power import wait_until_off
 from tests.lab.procs import wait_until
 from tests.lab.rolling_maintenance import boot_id, maintain
 from tests.lab.smb_cluster import run_app
@@ -76,6 +77,23 @@ def test_drained_standby_does_not_get_the_virtual_ip(cluster: Lab) -> None:
     assert holders(cluster) == [1]
     for node in ("node1", "node2"):
         run_app(cluster, "node", "undrain", node, "--yes")
+
+
+def test_reboot_keeps_a_server_in_maintenance(cluster: Lab) -> None:
+    run_app(cluster, "balancer", "maint", "web", "node3", "--yes")
+    with client_traffic(cluster, ADDRESS) as clients:
+        maintain(cluster, "node1", "--reboot")
+    run_app(cluster, "balancer", "ready", "web", "node3", "--yes")
+    assert set(clients.answers) == {"node1", "node2"}
+
+
+def test_shutdown_of_the_holder_loses_no_request(cluster: Lab) -> None:
+    with client_traffic(cluster, ADDRESS) as clients:
+        run_app(cluster, "node", "shutdown", "node1", "--yes")
+        wait_until_off(cluster, 1)
+        assert wait_until(lambda: ADDRESS in cluster.exec(2, "hostname", "-I").stdout, 15)
+    cluster.poweron(1)
+    assert_no_loss(clients)
 
 
 def test_rolling_reboot_loses_no_request(cluster: Lab) -> None:

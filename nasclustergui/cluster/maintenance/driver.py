@@ -24,6 +24,8 @@ from nasclustergui.core.waiting import wait_for, wait_for_progress
 from nasclustergui.execution.checks import BaseDriver, CheckTable
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import NodeComponent
+from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.health import is_reachable
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.subsystem import ETCD
@@ -178,7 +180,7 @@ class MaintenanceDriver(BaseDriver):
         """Wait until everything that worked on the node works again and has caught up."""
         before = self.state_before
         self.state_before = None
-        working_before = working_components(before) if before is not None else {}
+        working_before = expected_components(before) if before is not None else {}
         failed = PersistentCondition()
 
         def find_pending() -> str:
@@ -242,6 +244,22 @@ def _refusal_error(decision: RebootDecision) -> PlanOutdated:
     effects = [reason.effect for reason in decision.reasons if answer_for_effect(reason.effect) is RebootAnswer.NO]
     text = join_sentences(decision.title, *(part for effect in effects[:3] for part in (effect.title, effect.text)))
     return PlanOutdated(text, hint=join_sentences(effects[0].advice, decision.remedy_hint, _("Then try again.")))
+
+
+def expected_components(before: ClusterState) -> ComponentNames:
+    """Return what must work after a maintenance, given the state before it."""
+    taken_out = {
+        (node.name, component.key)
+        for node in before.nodes.nodes
+        for component in before.components_on(node.name)
+        if _is_server_taken_out(component)
+    }
+    return {key: name for key, name in working_components(before).items() if key not in taken_out}
+
+
+def _is_server_taken_out(component: NodeComponent) -> bool:
+    """Its service may well be off. A restarted HAProxy then reports it as down until its state is restored."""
+    return component.key.startswith(f"{BALANCER.id}/") and component.row_severity == "drain"
 
 
 def working_components(state: ClusterState) -> ComponentNames:

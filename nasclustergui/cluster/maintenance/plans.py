@@ -51,6 +51,8 @@ from nasclustergui.remote.keyvalue.steps import store_write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystem import LifecycleEvent
+from nasclustergui.subsystems.balancer.runtime_states import save_states_steps
+from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_end_silence, plan_silence
@@ -244,7 +246,12 @@ def _node_steps(
             store=facts.store.label, nodes=summarize_names(nodes)
         )
         yield as_bookkeeping(store_write_step(facts.store, title, put))
-    temporary_steps = (*_drain_steps(facts, node, work), *map(as_bookkeeping, _silence_steps(facts, node, work)))
+    balancers = facts.state.fresh_state_of(BALANCER)
+    temporary_steps = (
+        *_drain_steps(facts, node, work),
+        *map(as_bookkeeping, _silence_steps(facts, node, work)),
+        *(save_states_steps(balancers, node) if balancers else ()),  # restored before the virtual IPs return
+    )
     until = _("Reverted when this node's maintenance ends")
     yield from (replace(step, undo_text=until) if step.undo_command is not None else step for step in temporary_steps)
     yield from _work_steps(facts, node, work)

@@ -27,6 +27,8 @@ from nasclustergui.machines.daemons.catalog import CEPH, GLUSTERFS
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.registry import subsystems
 from nasclustergui.subsystem.power import PowerStage, PowerTask
+from nasclustergui.subsystems.balancer.power import steps_around_power_off
+from nasclustergui.subsystems.balancer.subsystem import BALANCER
 
 ICON = "power-off"
 # The delay lets the command return, and reach all nodes even if one of them is the jump host.
@@ -176,6 +178,8 @@ def plan_node_shutdown(facts: ShutdownFacts, decision: RebootDecision) -> Plan:
         hint = decision.shutdown_hint or join_sentences(effects[0].advice, decision.remedy_hint)
         raise InvalidInput(join_sentences(answer, effects[0].title, effects[0].text), hint=hint, field="name")
     preparation = merge_node_shutdown_steps(facts.state.subsystem_states, node)
+    balancers = facts.state.fresh_state_of(BALANCER)
+    drain, end_of_drain = steps_around_power_off(balancers, node) if balancers else ((), ())
     power_off = with_preconditions(_power_off_step(node), MayPowerOff())
     text = _("It is not drained: the other nodes treat it as failed, and alerts are sent.")
     consequences = (
@@ -187,10 +191,11 @@ def plan_node_shutdown(facts: ShutdownFacts, decision: RebootDecision) -> Plan:
     return Plan(
         title=_("Shut down {node}").format(node=node),
         cluster=power.profile.name,
-        steps=(*store_mac_addresses_steps(power), *preparation.steps, power_off),
+        steps=(*store_mac_addresses_steps(power), *drain, *preparation.steps, power_off, *end_of_drain),
         consequences=consequences,
         undo_text=_("Switch it on, or start the cluster to wake it with Wake-on-LAN."),
         confirmation_name=node,
         locked_resources=("node",),  # No other node may go down between the check and the power-off.
         icon=ICON,
+        rollback_on_failure=bool(drain),
     )

@@ -33,6 +33,7 @@ exit 1;
 
 CHECKSUM_DIGITS = 12
 _STATE_DIR = "/var/lib/nascluster/haproxy"  # must match haproxy_config.sh
+SAVED_STATES_FILE = "/var/lib/nascluster/haproxy-server-states"
 # Exit statuses of the scripts in resources/balancer; `rejection_error` explains all of them.
 EXIT_CHANGED_SINCE_PLANNING = 3
 EXIT_WRITE_FAILED = 4
@@ -156,6 +157,16 @@ def legacy_recording_key(*args: str) -> Command:
 def send_to_socket(*lines: str) -> Command:
     """Send commands such as "set server web/node3 state drain" to HAProxy's stats socket. Any reply is an error."""
     return Command(("perl", "-e", _socket_script() + _SEND_SCRIPT, *lines), timeout=10.0)
+
+
+def save_server_states() -> Command:
+    return Command(("perl", "-e", _socket_script("save_server_states.pl"), SAVED_STATES_FILE), timeout=10.0)
+
+
+def restore_server_states() -> Command:
+    """Apply what `save_server_states` has saved, and delete the file."""
+    script = 'perl -e "$1" <"$2" && rm -- "$2"'
+    return shell(script, _socket_script("restore_server_states.pl"), SAVED_STATES_FILE, timeout=CHANGE_TIMEOUT)
 
 
 def read(previous_stamp: str = "", *, baseline: str = "", refresh_vrrp: bool = False) -> Command:

@@ -12,7 +12,7 @@ from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystem.lifecycle import concatenate_steps
 from nasclustergui.subsystems.balancer import edits, plans
-from nasclustergui.subsystems.balancer.model import AdminState, BalancerState
+from nasclustergui.subsystems.balancer.model import AdminState, BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.vrrp_handover import hand_back_steps, hand_over_steps
 
 
@@ -44,7 +44,10 @@ def _servers_on(state: BalancerState, node: str) -> plans.BalancerServers:
 
 
 def _server_steps(state: BalancerState, node: str, target_state: AdminState) -> LifecycleSteps:
-    servers = _servers_on(state, node)
+    """A server in MAINT was taken out for another reason, and stays there."""
+    servers = [
+        (balancer, server) for balancer, server in _servers_on(state, node) if server.status is not ServerStatus.MAINT
+    ]
     ready_title = _("Send clients to {node} again").format(node=node)
     drain_title = _("Stop sending new clients to {node}").format(node=node)
     title, undo_title = (ready_title, drain_title) if target_state is AdminState.READY else (drain_title, ready_title)

@@ -29,6 +29,7 @@ class ConfiguredServer(NamedTuple):
     has_health_check: bool = False
     backup: bool = False
     weight: int | None = None
+    is_disabled: bool = False
 
 
 class BackendRoute(NamedTuple):
@@ -163,10 +164,12 @@ def _with_options(server: ConfiguredServer, options: Sequence[str]) -> Configure
         return server
     words = [word for before, word in zip(("", *options), options, strict=False) if before != "cookie"]
     weights = [after for word, after in pairwise(words) if word == "weight" and after.isdecimal() and len(after) < 9]
+    switches = [word for word in words if word in ("disabled", "enabled")]
     return server._replace(
         has_health_check=_flag_value(words, "check", server.has_health_check),
         backup=_flag_value(words, "backup", server.backup),
         weight=int(weights[-1]) if weights else server.weight,
+        is_disabled=switches[-1] == "disabled" if switches else server.is_disabled,
     )
 
 

@@ -15,6 +15,7 @@ from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.machines.volatile_directories import directories_lost_at_boot
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import commands, nonlocal_bind, vrrp_nodes
+from nasclustergui.subsystems.balancer.checks import ADMIN_STATES
 from nasclustergui.subsystems.balancer.health import is_down_anywhere, nodes_holding_vip
 from nasclustergui.subsystems.balancer.impact import impact, serving_by_host
 from nasclustergui.subsystems.balancer.listeners import binds_cover_vip
@@ -23,6 +24,7 @@ from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, 
 from nasclustergui.subsystems.balancer.plans import plan_copy_config
 from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.redirects import takeover_effects
+from nasclustergui.subsystems.balancer.runtime_states import lost_state_effects
 from nasclustergui.subsystems.balancer.vrrp_agreement import packet_dropping_keyword, peer_config_mismatches
 from nasclustergui.subsystems.balancer.vrrp_source import prepend_config_id_marker
 
@@ -48,6 +50,7 @@ def check_reboot(
     yield from _dropping_successors(fresh, nodes)
     for host in fresh.responding_hosts:
         if host.node in nodes:
+            yield from lost_state_effects(fresh, host)
             yield from _haproxy_at_boot(fresh, host, cluster, job)
             yield from _directories_at_boot(host, cluster, job)
             yield from _binds_at_boot(fresh, host, cluster, job)
@@ -286,8 +289,8 @@ def pending_recovery(
             _available_vips(before or state, node, configured=before is None) - _available_vips(state, node)
         ):
             yield _("virtual IP {ip}").format(ip=ip)
-    was_down = _down_servers(before, node) if before else set()
-    for name in sorted(_down_servers(state, node) - was_down):
+    not_expected = _down_servers(before, node) | _servers_out_of_service(before) if before else set()
+    for name in sorted(_down_servers(state, node) - not_expected):
         yield _("server {name}").format(name=name)
 
 
@@ -300,6 +303,15 @@ def _available_vips(state: BalancerState, node: str, *, configured: bool = False
         for vip in state.virtual_ips
         for router in vip.routers
         if router.node == node and (configured or router.holds_address or node in vip.standby_nodes)
+    }
+
+
+def _servers_out_of_service(state: BalancerState) -> set[str]:
+    return {
+        f"{balancer.name}/{server.name}"
+        for balancer in state.balancers
+        for server in balancer.servers
+        if server.status in ADMIN_STATES
     }
 
 

@@ -21,6 +21,7 @@ class BalancerSubsystem(Subsystem["BalancerState", "BalancerManager"]):
     id = "balancer"
     name = "HAProxy"
     power_tasks = lazy_hook("power")
+    node_shutdown_steps = lazy_hook("power")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     node_components = lazy_hook("node_status")

@@ -1,0 +1,91 @@
+"""A reboot or shutdown loses no request at the load balancers, and keeps servers out that were taken out."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from nasclustergui.cluster.maintenance.driver import expected_components
+from nasclustergui.cluster.maintenance.model import MaintenanceFacts, MaintenanceWork
+from nasclustergui.cluster.maintenance.plans import plan_maintenance
+from nasclustergui.cluster.power.model import ShutdownFacts
+from nasclustergui.cluster.power.shutdown_plans import plan_node_shutdown
+from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystem import LifecycleEvent
+from nasclustergui.subsystems.balancer.lifecycle import lifecycle_steps
+from nasclustergui.subsystems.balancer.model import BackendServer, BalancerState, ServerStatus
+from nasclustergui.subsystems.balancer.runtime_states import lost_state_effects
+from tests.recorded.power_states import RUNNING, power_facts
+from tests.support.balancer_scenes import busy, server, web
+from tests.support.impact_states import cluster
+
+CONFIG = b"listen web-ui\n  server node2 10.20.0.12:8080 check\n  server node3 10.20.0.13:8080 check %s\n"
+CHECKED = server(2, 8080, check_status="L7OK")
+IN_MAINTENANCE = server(3, 8080, ServerStatus.MAINT)
+
+
+def with_servers(*servers: BackendServer, options: bytes = b"") -> BalancerState:
+    """node1 to node3 run HAProxy, and node2 holds the virtual IP."""
+    hosts = tuple(replace(host, raw_config=CONFIG % options) for host in busy().hosts)
+    return replace(busy(), hosts=hosts, balancers=(replace(web(), servers=servers),))
+
+
+def shutdown_of_node2(state: BalancerState) -> Plan:
+    decision = RebootDecision(("node2",), RebootAnswer.GO, title="", reasons=())
+    return plan_node_shutdown(ShutdownFacts(power_facts(RUNNING), cluster(balancer=state)), decision)
+
+
+def test_shutdown_drains_the_servers_and_then_leaves_them_to_the_health_checks() -> None:
+    plan = shutdown_of_node2(with_servers(CHECKED, server(3, 8080)))
+    steps = [step for step in plan.steps if not step.is_bookkeeping]
+    assert [(step.node, step.title) for step in steps] == [
+        *((host, "Stop sending new clients to node2") for host in ("node2", "node1", "node3")),
+        ("node2", "Make node2 hand over its virtual IPs when it shuts down"),
+        ("node2", "Power off node2"),
+        *((host, "Let health checks decide when node2 gets clients again") for host in ("node1", "node3")),
+    ]
+    assert steps[-1].command.argv[-2:] == ("set server web-ui/node2 health down", "set server web-ui/node2 state ready")
+    assert plan.rollback_on_failure
+
+
+@pytest.mark.parametrize("status", [ServerStatus.UNCHECKED, ServerStatus.MAINT, ServerStatus.DRAIN])
+def test_shutdown_leaves_a_server_alone_that_no_check_would_bring_back(status: ServerStatus) -> None:
+    plan = shutdown_of_node2(with_servers(replace(CHECKED, status=status)))
+    assert "balancer" not in {step.driver for step in plan.steps}
+
+
+@pytest.mark.parametrize("work", [MaintenanceWork(reboot=True), MaintenanceWork(upgrade=True)])
+def test_server_states_are_restored_before_the_virtual_ip_returns(work: MaintenanceWork) -> None:
+    facts = MaintenanceFacts(cluster(balancer=with_servers(CHECKED, IN_MAINTENANCE)), {"node2": "boot"})
+    restore, hand_back, *_others = (step for step in plan_maintenance(facts, ["node2"], work).steps if step.is_cleanup)
+    assert restore.title == "Restore the states and weights of HAProxy's servers on node2"
+    assert restore.postconditions[-1].description == "HAProxy on node2 reports web-ui/node3=maint"
+    assert hand_back.title == "Restore the priority of node1 in keepalived"
+
+
+def test_server_that_was_taken_out_need_not_work_after_a_maintenance() -> None:
+    names = expected_components(cluster(balancer=with_servers(CHECKED, IN_MAINTENANCE))).values()
+    assert [name for name in names if name.startswith("web-ui")] == ["web-ui (node2)"]
+
+
+@pytest.mark.parametrize("event", [LifecycleEvent.DRAIN, LifecycleEvent.UNDRAIN])
+def test_drain_of_a_node_keeps_its_server_in_maintenance(event: LifecycleEvent) -> None:
+    assert not lifecycle_steps(with_servers(CHECKED, IN_MAINTENANCE), "node3", event).steps
+
+
+@pytest.mark.parametrize(
+    ("state", "is_lost"),
+    [
+        (with_servers(CHECKED, IN_MAINTENANCE), True),
+        (with_servers(CHECKED, server(3, 8080, ServerStatus.DRAIN)), True),
+        (with_servers(CHECKED, IN_MAINTENANCE, options=b"disabled"), False),
+        (with_servers(CHECKED, replace(IN_MAINTENANCE, is_unresolved=True)), False),
+        (with_servers(CHECKED, server(3, 8080)), False),
+    ],
+)
+def test_reboot_check_names_the_states_that_would_be_lost(state: BalancerState, is_lost: bool) -> None:
+    titles = [effect.title for effect in lost_state_effects(state, state.hosts[0])]
+    expected = "After the reboot, HAProxy on node1 could send clients to web-ui/node3 again"
+    assert titles == ([expected] if is_lost else [])
