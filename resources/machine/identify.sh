@@ -2,6 +2,8 @@
 
 echo "@hostname $(uname -n)"
 echo "@boot $(cat /proc/sys/kernel/random/boot_id 2>/dev/null)"
+echo "@login $(echo "$SSH_CONNECTION" | cut -d ' ' -f 3)"
+PATH=$PATH:/usr/sbin:/sbin ip -o addr show scope global 2>/dev/null | sed 's/^/@interface /'
 for name do
     {
         address=$(timeout 3 getent ahosts "$name" | head -n 1 | cut -d ' ' -f 1)

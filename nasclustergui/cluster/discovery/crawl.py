@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from types import ModuleType
 
+from nasclustergui.cluster.discovery.floating_address import find_primary_address
 from nasclustergui.core.errors import Cancelled, HostKeyUnknown, NasError, NodeError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address
@@ -62,6 +63,7 @@ class DiscoveredMachine:
         detection_errors: Why a service could not be queried, by subsystem id. The texts leave out the
             node's name, which is provisional during the visit.
         neighbours: The machines that its services list.
+        primary_address: The address to use instead, if the login went through what may be a floating address.
     """
 
     node: NodeProfile
@@ -73,6 +75,7 @@ class DiscoveredMachine:
     detections: Mapping[str, ServiceDetection] = field(default_factory=dict)
     detection_errors: Mapping[str, str] = field(default_factory=dict)
     neighbours: tuple[NodeCandidate, ...] = ()
+    primary_address: str = ""
 
     @property
     def name_in_error(self) -> str:
@@ -155,6 +158,7 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
         detections=detections,
         detection_errors=failures,
         neighbours=tuple(_with_lookups(candidate, resolved, aliases) for candidate in candidates if candidate.hosts),
+        primary_address=find_primary_address(tags.get("login", [""])[0], tags.get("interface", ())),
     )
 
 

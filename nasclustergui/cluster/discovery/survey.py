@@ -151,7 +151,14 @@ def _machine_notes(machine: DiscoveredMachine) -> list[str]:
 
 
 def _detection_notes(machine: DiscoveredMachine) -> list[str]:
-    return [f"{machine.node.name}: {text}" for text in machine.detection_errors.values()]
+    notes = [f"{machine.node.name}: {text}" for text in machine.detection_errors.values()]
+    if machine.primary_address:
+        note = _(
+            "{host} is an additional address of {node}. If it is a floating address, it leads to another node after a "
+            "failover. Use {address} for this node instead."
+        )
+        notes.append(note.format(host=machine.node.host, node=machine.node.name, address=machine.primary_address))
+    return notes
 
 
 def _node_label(node: NodeProfile) -> str:

@@ -131,6 +131,18 @@ def test_a_refused_query_is_reported_with_the_final_node_name_and_a_hint(
     assert survey.notes == survey.service_notes == ("nas2: GlusterFS: sudo is not working. Check sudo.",)
 
 
+def test_a_login_through_a_floating_ip_is_pointed_out(survey_of: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    output = (
+        "@hostname nas1\n@boot 1\n@login 10.1.0.1\n@interface 2: eth0    inet 10.1.0.7/24 scope global eth0\n"
+        "@interface 2: eth0    inet 10.1.0.1/24 scope global secondary eth0\n@end\n"
+    )
+    monkeypatch.setattr(crawling, "read_daemons", lambda *_args: NodeDaemons(is_unconfigured=True))
+    node: Any = SimpleNamespace(name="nas1", profile=FIRST, run=lambda *_args: Result(0, output))
+    (note,) = survey_of({"10.1.0.1": crawling.visit(node, JOB)}).service_notes
+    assert note.startswith("10.1.0.1 is an additional address of nas1.")
+    assert "Use 10.1.0.7" in note
+
+
 def test_the_login_of_an_ssh_alias_is_used_for_addresses(survey_of: Any, tmp_path: Path) -> None:
     config = tmp_path / "config"
     config.write_text("Host filer\n HostName 10.1.0.1\n User ops\n Port 2200\n")
