@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import glob
 import os
+import re
 from argparse import Namespace
 
 import argcomplete
@@ -15,6 +16,8 @@ from nasclustergui.console.parser import CommandParser
 from nasclustergui.console.table import print_message
 from nasclustergui.core.i18n import set_language
 from nasclustergui.local.profiles import list_profiles
+
+_KEYWORD_LIST = re.compile(r"[a-z-]+(\|[a-z-]+)+")  # A placeholder such as "start|stop"
 
 
 def print_script(options: Namespace) -> Exit:
@@ -32,13 +35,15 @@ def complete_and_exit() -> None:
 
 
 def _prepare(parser: CommandParser) -> None:
-    """Remove the earlier names of commands, and mark the arguments that are paths or profiles."""
+    """Remove the earlier names of commands, and mark the arguments that are paths, profiles or keywords."""
     for action in parser._actions:
         placeholder = str(action.metavar or action.dest.upper())
         if placeholder in ("FILE", "FOLDER") or placeholder.endswith("_FILE"):
             action.completer = _complete_path  # type: ignore[attr-defined]
         elif placeholder == "PROFILE":
             action.completer = _complete_profile  # type: ignore[attr-defined]
+        elif action.choices is None and _KEYWORD_LIST.fullmatch(placeholder):
+            action.choices = placeholder.split("|")
     if parser.commands is not None:
         parser.commands.required = False  # the line is unfinished
         parser.commands.choices = listed_commands(parser.commands)

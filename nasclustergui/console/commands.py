@@ -107,6 +107,21 @@ def add_positional_words(parser: argparse.ArgumentParser, *arguments: tuple[str,
         parser.add_argument("words", action="append", metavar=metavar, help=text)
 
 
+def complete_keywords(argument: argparse.Action, *keywords_by_position: str) -> None:
+    """Let the Tab key offer keywords in an argument that takes several words, until one of them has been given.
+
+    Each string has the keywords of one position, separated by spaces.
+    """
+    positions = [keywords.split() for keywords in keywords_by_position]
+
+    def complete(parsed_args: argparse.Namespace, **_context: object) -> list[str]:
+        given = getattr(parsed_args, argument.dest, None) or ()
+        has_keyword = any(word in keywords for word, keywords in zip(given, positions, strict=False))
+        return [] if has_keyword or len(given) >= len(positions) else positions[len(given)]
+
+    argument.completer = complete  # type: ignore[attr-defined]
+
+
 class CommandGroup:
     """The subcommands of one top-level command. `package` is the package that contains their handlers."""
 

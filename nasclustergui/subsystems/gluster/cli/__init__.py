@@ -9,7 +9,13 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, add_positional_words, whole_number
+from nasclustergui.console.commands import (
+    CommandGroup,
+    add_common_options,
+    add_positional_words,
+    complete_keywords,
+    whole_number,
+)
 from nasclustergui.core.i18n import _
 
 HEAL_WATCH_SECONDS = 25.0  # long enough for a running heal to show progress
@@ -87,7 +93,8 @@ def _add_volume_commands(group: CommandGroup) -> None:
         "full: compare every file; info: list or count pending entries; diagnose: "
         "find out why a heal has stalled (default: index heal)"
     )
-    heal.add_argument("form", nargs="*", metavar="full | info [summary] | diagnose", help=form)
+    words = heal.add_argument("form", nargs="*", metavar="full | info [summary] | diagnose", help=form)
+    complete_keywords(words, "full info diagnose")
     heal.add_argument("--full", action="store_true", help=_("compare every file"))
     watch = _("with diagnose: how long to observe the backlog if no cause is obvious")
     heal.add_argument("--watch", type=float, default=HEAL_WATCH_SECONDS, metavar="SECONDS", help=watch)
@@ -126,7 +133,8 @@ def _add_brick_commands(group: CommandGroup) -> None:
     )
     reset.add_argument("brick", metavar="BRICK", help=_("NODE:/PATH"))
     stage_help = _("take the brick offline (start), then bring it back empty (commit)")
-    reset.add_argument("rest", nargs="+", metavar="start | BRICK commit", help=stage_help)
+    words = reset.add_argument("rest", nargs="+", metavar="start | BRICK commit", help=stage_help)
+    complete_keywords(words, "start", "commit")
     set_aside_help = _("rename an existing brick directory instead of rejecting it")
     risk_help = _("allow a second brick of a set on the same node, or a disk that may be too small")
     lose_help = _("proceed even if the only good replica of a file is lost")
@@ -162,7 +170,10 @@ def _add_feature_commands(group: CommandGroup) -> None:
         group, "bitrot", _("detect and repair files that are corrupted on disk"), "bitrot.cli:run"
     )
     text = "enable | disable | scrub status|ondemand|pause|resume | scrub-frequency F | scrub-throttle T"
-    bitrot.add_argument("words", nargs="+", metavar="ACTION", help=f"{text} | signing-time SECONDS | heal [PATH …]")
+    words = bitrot.add_argument(
+        "words", nargs="+", metavar="ACTION", help=f"{text} | signing-time SECONDS | heal [PATH …]"
+    )
+    complete_keywords(words, "enable disable scrub scrub-frequency scrub-throttle signing-time heal")
     clients = _add_volume_command(
         group, "clients", _("list the clients connected to a volume"), "clients.cli:clients", change=False
     )
@@ -171,7 +182,8 @@ def _add_feature_commands(group: CommandGroup) -> None:
         group, "geo-replication", _("replicate a volume to another pool"), "geo_replication.cli:run"
     )
     text = "status | create | start | stop | pause | resume | delete [reset-sync-time] | config [OPTION [VALUE]]"
-    geo.add_argument("words", nargs="+", metavar="[USER@]HOST::VOLUME ACTION", help=text)
+    words = geo.add_argument("words", nargs="+", metavar="[USER@]HOST::VOLUME ACTION", help=text)
+    complete_keywords(words, "status", "status create start stop pause resume delete config")
     geo.add_argument("--no-start", action="store_true", help=_("with create: do not start the session"))
     profile = _add_volume_command(
         group, "profile", _("measure the latency of file operations on the bricks"), "performance.cli:profile"
@@ -191,15 +203,20 @@ def _add_feature_commands(group: CommandGroup) -> None:
     )
     text = _("show the quorum settings and the effect of one more failure, or change them")
     rule = _add_volume_command(group, "quorum", text, "quorum.cli:quorum")
-    rule.add_argument(
+    words = rule.add_argument(
         "words", nargs="*", metavar=QUORUM_RULE_SYNTAX, help=_("the new setting; omit it to show the current ones")
     )
+    complete_keywords(words, "auto fixed none default server ratio")
     text = (
         "enable | disable | list | limit-usage PATH SIZE [PERCENT] | limit-objects PATH NUMBER [PERCENT] | "
         "remove PATH | remove-objects PATH | default-soft-limit PERCENT | alert-time|soft-timeout|hard-timeout TIME"
     )
     quota = _add_volume_command(group, "quota", _("manage directory quotas"), "quota.cli:run")
-    quota.add_argument("words", nargs="+", metavar="ARGUMENT", help=text)
+    complete_keywords(
+        quota.add_argument("words", nargs="+", metavar="ARGUMENT", help=text),
+        "enable disable list limit-usage limit-objects remove remove-objects default-soft-limit alert-time "
+        "soft-timeout hard-timeout",
+    )
     split = _add_volume_command(group, "split-brain", _("list and resolve files in split-brain"), "split_brain.cli:run")
     split.add_argument(
         "operation", choices=["list", "show", "resolve"], help=_("list all entries, show details or resolve them")
