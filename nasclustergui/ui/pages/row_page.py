@@ -19,7 +19,7 @@ from nasclustergui.ui.pages.row_description import RowDescription, as_stale, nam
 from nasclustergui.ui.pages.summary import SummaryCard, SummaryCardGrid
 from nasclustergui.ui.pages.table_card import TableCard
 from nasclustergui.ui.pages.tabs import Tab
-from nasclustergui.ui.tables.cell import Row, cell_text
+from nasclustergui.ui.tables.cell import CellKind, Row, cell_text
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.facts import Fact
@@ -61,6 +61,9 @@ class RowPage(DetailPage):
         self.row = row
         self.description = description
         self._column_titles = [title for title, _width in tree.headers]
+        if tree.tree_model.find(row.key).parent().isValid():  # The name column is titled after the top-level rows.
+            titles = zip(self._column_titles, row.cells, strict=False)
+            self._column_titles = [_("Name") if cell.kind == CellKind.NAME else title for title, cell in titles]
         self.columns_card = SummaryCard(description.category or _("Summary"))
         self.facts_card = SummaryCard(_("Details"))
         self.related = RelatedObjects()

@@ -121,6 +121,7 @@ def test_a_child_opens_on_top_of_its_parent_which_is_not_folded(layout: PageLayo
     parent.children_card.tree.row_activated.emit("clapper")
     child = shown_page(layout)
     assert (child.back_button.text(), child.title.name.text()) == ("tower", "clapper")
+    assert child.columns_card.values_by_name() == {"Name": "clapper", "Status": "Hanging", "Sound": "ding"}
     child.buttons.present_buttons()[0].click()
     child.back_button.click()
     parent.buttons.present_buttons()[0].click()
