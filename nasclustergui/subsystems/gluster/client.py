@@ -49,12 +49,22 @@ class GlusterClient:
         self._nodes = nodes
         self._locking_slot = AdaptiveSemaphore(1)
         self._faults: dict[str, NodeFault] = {}
+        self._cli_suspects: set[str] = set()
         self._last_good = ""
 
     @property
     def faults_by_node(self) -> Mapping[str, NodeFault]:
         """A copy of the latest failure of each node. A successful command clears the node's entry."""
         return dict(self._faults)
+
+    def take_cli_suspects(self) -> frozenset[str]:
+        """Return the reachable nodes on which the CLI has failed since the last call, other than by a timeout.
+
+        Unlike a fault, this is not cleared by a script that succeeds on the node.
+        """
+        suspects = frozenset(self._cli_suspects)
+        self._cli_suspects -= suspects
+        return suspects
 
     def nodes_by_preference(self, preferred_node: str = "") -> tuple[str, ...]:
         """Return all nodes in the order to try them: the preferred one, the last good one, connected ones, recently
@@ -176,6 +186,8 @@ class GlusterClient:
 
     def _record_fault(self, name: str, error: NasError) -> None:
         self._faults[name] = NodeFault(wall_time(), str(error), error.hint, isinstance(error, NodeError))
+        if is_cli_failure(error):
+            self._cli_suspects.add(name)
 
     def _failed_recently(self, name: str) -> bool:
         fault = self._faults.get(name)
@@ -203,6 +215,11 @@ def _group_reasons(errors: Mapping[str, NasError]) -> str:
 def is_glusterd_timeout(error: NasError) -> bool:
     """Return whether glusterd accepted the command but did not respond in time, possibly waiting for another node."""
     return isinstance(error, ServiceDown) and bool(TIMEOUT_PATTERN.search(error.details))
+
+
+def is_cli_failure(response: object) -> bool:
+    """Return whether this is the error of a gluster CLI that cannot start or cannot connect to glusterd."""
+    return isinstance(response, ServiceDown) and not is_glusterd_timeout(response)
 
 
 def _check_accepted(answer: GlusterResponse) -> Result:

@@ -1,4 +1,4 @@
-"""Detect faults that leave all bricks online: lost peer connections, blocked ports and stopped self-heal daemons."""
+"""Detect faults that leave all bricks online: lost peer connections, blocked ports, and failed daemons or CLIs."""
 
 from __future__ import annotations
 
@@ -34,6 +34,25 @@ def peer_connection_problems(state: GlusterState) -> Iterator[Problem]:
             action=Action("gluster.peers", name, _("Show peer")),
             subject=name,
             hidden_by_outage_of=name,
+        )
+
+
+def cli_problems(state: GlusterState) -> Iterator[Problem]:
+    """Report each connected peer on which the gluster command does not work."""
+    for node, error in state.cli_errors.items():
+        text = _("The other peers are connected to this node, but its checks cannot run ({reason}).")
+        yield Problem(
+            key=f"gluster/cli/{node}",
+            severity=Severity.WARN,
+            title=_("The gluster command fails on {node}").format(node=node),
+            text=text.format(reason=error.removeprefix(f"{node}: ")),
+            advice=(
+                _("Run “gluster pool list” on {node}.").format(node=node),
+                _("If it cannot connect, restart glusterd. If it cannot start, reinstall the GlusterFS packages."),
+            ),
+            action=Action("gluster.peers", node, _("Show peer")),
+            subject=node,
+            hidden_by_outage_of=node,
         )
 
 

@@ -20,6 +20,7 @@ from nasclustergui.subsystems.gluster.brick_health import (
 from nasclustergui.subsystems.gluster.client_health import client_problems
 from nasclustergui.subsystems.gluster.daemon_health import (
     blocked_port_problems,
+    cli_problems,
     heal_daemon_problems,
     peer_connection_problems,
 )
@@ -71,6 +72,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
     detected += thin_pool_problems(state)
     detected += unread_schedule_problems(state)
     detected += peer_connection_problems(state)
+    detected += cli_problems(state)
     detected += heal_daemon_problems(state)
     detected += blocked_port_problems(state)
     detected += _no_pool_problems(state)

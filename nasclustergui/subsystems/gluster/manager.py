@@ -25,6 +25,7 @@ from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
+from nasclustergui.subsystems.gluster.cli_errors import read_cli_errors
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.changes import summarize_output
 from nasclustergui.subsystems.gluster.commands.misc import parse_version
@@ -173,6 +174,7 @@ class GlusterManager(Manager[GlusterState]):
             hung_nodes=reading.hung_nodes,
             heal_errors=dict(reading.heal_errors),
             node_errors={name: fault.message for name, fault in faults.items()},
+            cli_errors=read_cli_errors(self._client, self._reader.pool_nodes, job),
             traffic=self._traffic.rates,
             standalone_nodes=self._standalone if len(peers) < 2 else (),
             lost_peer_connections=assemble.lost_peer_connections(reading, peer_names),

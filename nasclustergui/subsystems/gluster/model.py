@@ -559,6 +559,7 @@ class GlusterState:
             connected to both.
         stopped_heal_daemons: The nodes whose self-heal daemon is offline for some volume and is not just starting.
         nodes_without_glusterd: The nodes of disconnected peers that can be reached, but whose glusterd does not answer.
+        cli_errors: Why the gluster CLI does not work, for the nodes of connected peers. Timeouts do not count.
     """
 
     volumes: tuple[Volume, ...] = ()
@@ -580,6 +581,7 @@ class GlusterState:
     stopped_heal_daemons: tuple[str, ...] = ()
     blocked_ports: tuple[BlockedPort, ...] = ()
     nodes_without_glusterd: tuple[str, ...] = ()
+    cli_errors: Mapping[str, str] = field(default_factory=dict)
 
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)

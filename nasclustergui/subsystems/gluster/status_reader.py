@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping, Sequence, Set
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -271,16 +272,21 @@ class StatusReader:
             return before
         self._versions_at = time.monotonic()
         faults = self._client.faults_by_node
-        query = self._client.query_node
         available = [
             name
             for name in self._node_names
             if not (name in faults or name in disconnected or name in self._client.non_pool_nodes)
         ]
-        result = gather_results_or_errors(
-            {name: partial(query, name, commands.version(), parse_version, job) for name in available}
-        )
+        result = gather_results_or_errors({name: partial(self._read_version, name, job) for name in available})
         return {**before, **{name: reported for name, reported in result.items() if not isinstance(reported, NasError)}}
+
+    def _read_version(self, name: str, job: Job) -> str:
+        """Read a node's version, and check that its CLI reaches glusterd, which the node samples do not show."""
+        version = self._client.query_node(name, commands.version(), parse_version, job)
+        if name in self.pool_nodes:
+            with suppress(NasError):  # The client records the failure as the node's fault.
+                self._client.query_node(name, PROBE_COMMAND, parse_peers, job)
+        return version
 
     def _retry_failed_nodes(self, job: Job) -> None:
         """Retry the nodes that failed earlier. A successful response clears their fault."""

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.gluster.commands import refusals
 from nasclustergui.subsystems.gluster.commands.document import Element, MalformedDocument, parse_document
 
 MAX_DETAILS_LENGTH = 4000  # characters of output kept in an error's details
+COMMAND_NOT_EXECUTABLE = 126  # the exit status of the shell
 COMMAND_NOT_FOUND = 127  # the exit status of the shell
 TIMEOUT_PATTERN = re.compile(r"^\s*Error\s*:\s*Request timed out", re.MULTILINE | re.IGNORECASE)
 DAEMON_DOWN = re.compile(
@@ -27,6 +28,9 @@ DAEMON_DOWN = re.compile(
 NOT_UTF8 = re.compile(r"not proper UTF-8")
 CONFIRMATION_PROMPT = re.compile(r"\(y/n\)")
 NO_SUCH_PROGRAM = re.compile(r"gluster: (command )?not found|No such file or directory.*gluster")
+CANNOT_START = re.compile(
+    r"gluster: (error while loading shared libraries|symbol lookup error|Permission denied|.*Exec format error).*"
+)
 PLAIN_FAILURE_PATTERN = re.compile(
     r"\bunsuccessful\b|\bfailed\b|\bfailure\b|^\s*error\b|\bunrecognized (word|command)\b|\binvalid (option|syntax)\b",
     re.IGNORECASE | re.MULTILINE,
@@ -118,6 +122,9 @@ def raise_if_glusterd_down(response: GlusterResponse) -> None:
             )
         if TIMEOUT_PATTERN.search(text):
             raise _timeout_error(response)
+    if result.status in (COMMAND_NOT_EXECUTABLE, COMMAND_NOT_FOUND) and (cause := CANNOT_START.search(result.stderr)):
+        hint = _("Reinstall the GlusterFS packages on the node.")
+        raise ServiceDown(_with_node_prefix(response, cause[0]), hint=hint, details=error_details(response))
     if result.status == COMMAND_NOT_FOUND or (result.status and NO_SUCH_PROGRAM.search(result.stderr)):
         text = _with_node_prefix(response, _("GlusterFS is not installed"))
         raise ServiceDown(
