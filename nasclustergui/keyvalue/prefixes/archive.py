@@ -16,6 +16,7 @@ from __future__ import annotations
 import base64
 import binascii
 import calendar
+import codecs
 import contextlib
 import json
 import re
@@ -380,7 +381,8 @@ def load_archive(path: Path) -> KeyArchive:
             raise InvalidInput(
                 text.format(file=path, size=format_size(file_size), maximum=format_size(MAX_FILE_BYTES)), field="file"
             )
-        text = read_limited(path, MAX_FILE_BYTES, allow_pipes=True).decode("utf-8-sig")
+        content = read_limited(path, MAX_FILE_BYTES, allow_pipes=True)
+        text = content.decode("utf-16" if content[:2] in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE) else "utf-8-sig")
     except OSError as error:
         text = _("{file} cannot be read: {reason}.").format(file=path, reason=os_error_text(error))
         raise InvalidInput(text, field="file") from error

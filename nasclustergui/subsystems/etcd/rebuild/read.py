@@ -15,6 +15,7 @@ from nasclustergui.core.plan import Consequence
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.local.authority import StoredAuthority
 from nasclustergui.local.files import read_file
+from nasclustergui.local.text_encoding import to_utf8
 from nasclustergui.machines.heartbeat.commands import read_heartbeat
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node, run_checked
@@ -89,7 +90,7 @@ def _read_facts(store: EtcdHandle, cluster: Cluster, target: RebuildTarget, job:
         ),
         has_authority=StoredAuthority.for_profile(profile).exists(),
         users_and_roles=read_users_and_roles(store, job),
-        ca_pem=read_file(profile.etcd.ca).decode(errors="replace") if profile.etcd.ca else "",
+        ca_pem=to_utf8(read_file(profile.etcd.ca)).decode(errors="replace") if profile.etcd.ca else "",
     )
     settings = _member_settings(facts, cluster, job)
     paths = [path for files in (WORKER_FILES, *member_tls_files(settings)) for path in astuple(files)]

@@ -137,6 +137,14 @@ def test_newer_format_and_key_outside_the_prefix_are_rejected() -> None:
         parse_archive("a: [", "x.yaml")
 
 
+def test_export_that_powershell_has_saved_as_utf16_is_read(tmp_path: Path) -> None:
+    path = tmp_path / "x.json"
+    save_archive(path, build_archive([], b"/", "Süd", 5, 0.0))
+    original = load_archive(path)
+    path.write_text(path.read_text("utf-8"), encoding="utf-16")
+    assert load_archive(path) == original
+
+
 def test_files_are_private_and_named_after_cluster_and_prefix(tmp_path: Path) -> None:
     path = tmp_path / "new" / "x.json"
     save_archive(path, build_archive([], b"/", "lab", 5, 0.0))
