@@ -285,6 +285,7 @@ def _peers() -> Iterator[tuple[str, ClusterState]]:
     versions = {"node1": "10.3", "node2": "10.3", "node3": "9.6"}
     yield "servers run different versions", _pool(volume(), versions=versions)
     yield "two peers have lost each other", _pool(volume(), lost_peer_connections=(("node2", "node3"),))
+    yield "the gluster command fails", _pool(volume(), cli_errors={"node2": "node2: glusterd is not running"})
     without_daemon = replace(volume(), shd_online={"node2": False})
     yield "a self-heal daemon has stopped", _pool(without_daemon, stopped_heal_daemons=("node2",))
     blocked = BlockedPort("node2", "node2", 49152, tested_from="node1")
