@@ -78,6 +78,14 @@ class Playback:
             raise InvalidRecording(_("Nothing has been recorded yet."))
         self.files = open_files(paths)
         self._find_files = find_files
+        self.exit_stack = ExitStack()
+        try:
+            self._read_clock_and_profile(at)
+        except BaseException:
+            self.close()  # Windows could not delete or replace the files.
+            raise
+
+    def _read_clock_and_profile(self, at: float | None) -> None:
         spans = [span for file in self.files if (span := file.time_span()).until]
         if not spans:
             raise InvalidRecording(_("{file} is empty.").format(file=self.files[-1].path))
@@ -90,7 +98,6 @@ class Playback:
         self.clock.gaps = _gaps(span for file in self.files for span in file.data_time_spans())
         title = _("This is a recording from {day}.").format(day=format_date(self.clock.end_time))
         self.profile: Profile = replace(profile, read_only=True, playback_mode_message=title)
-        self.exit_stack = ExitStack()
 
     def close(self) -> None:
         self.exit_stack.close()

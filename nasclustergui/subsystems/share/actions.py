@@ -195,6 +195,7 @@ def _node_actions() -> list[RowAction]:
             needs_no_selection=True,
             has_button=False,
             keywords="teardown uninstall ctdb samba",
+            unavailable_reason=unavailable_in_recordings,
         ),
     ]
 

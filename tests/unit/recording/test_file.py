@@ -18,7 +18,7 @@ from nasclustergui.recording.file import FORMAT, InvalidRecording, RecordedAnswe
 from nasclustergui.recording.find import open_recording
 from nasclustergui.recording.playback import Playback, PlaybackClock
 from nasclustergui.recording.playback_nodes import PlaybackNodes, PlaybackSampler
-from tests.support.platforms import is_private
+from tests.support.platforms import IS_WINDOWS, is_private
 
 ABOUT = {"profile": format_profile(Profile("lab", (NodeProfile("nas1", "10.0.0.1"),)))}
 
@@ -80,7 +80,7 @@ def test_missing_file_directory_and_foreign_database(tmp_path: Path) -> None:
         db.execute("CREATE TABLE mail (text TEXT)")
     assert open_error(tmp_path / "mail.db") == f"{tmp_path / 'mail.db'} is not a recording."
     assert "cannot be read: No such file" in open_error(tmp_path / "gone.nasrec")
-    assert "cannot be read: Is a directory" in open_error(tmp_path)
+    assert f"cannot be read: {'Permission denied' if IS_WINDOWS else 'Is a directory'}" in open_error(tmp_path)
 
 
 def test_newer_format_is_rejected_with_hint(path: Path) -> None:
