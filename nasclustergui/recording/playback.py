@@ -181,8 +181,11 @@ def open_files(paths: Iterable[Path]) -> list[RecordingFile]:
     last_error: InvalidRecording | None = None
     for path in paths:
         try:
-            file = RecordingFile(path)
-            opened.append((file.time_span(), file))
+            with ExitStack() as on_failure:
+                file = RecordingFile(path)
+                on_failure.callback(file.close)
+                opened.append((file.time_span(), file))
+                on_failure.pop_all()
         except InvalidRecording as error:
             last_error = error
     if last_error is not None and not opened:
