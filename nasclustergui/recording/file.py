@@ -362,7 +362,11 @@ def _connect(path: Path, write: bool) -> sqlite3.Connection:
         return db
     # No WAL, so that a recording is a single file that can be copied or read at any time.
     db = sqlite3.connect(path, timeout=_BUSY_TIMEOUT, check_same_thread=False)
-    db.execute("PRAGMA synchronous = NORMAL")
+    try:
+        db.execute("PRAGMA synchronous = NORMAL")
+    except sqlite3.Error:  # a damaged file
+        db.close()
+        raise
     return db
 
 

@@ -144,7 +144,11 @@ class Playback:
         known = {file.path for file in self.files}
         new: list[RecordingFile] = []
         with suppress(InvalidRecording):  # There is no new file, or it is still empty.
-            new = [file for file in open_files(set(self._find_files()) - known) if file.time_span().since >= before]
+            for file in open_files(set(self._find_files()) - known):
+                if file.time_span().since >= before:
+                    new.append(file)
+                else:
+                    file.close()
         grown = [self.files[-1], *new]
         self.files = [*self.files, *new]
         self._file_starts = [*self._file_starts, *(file.time_span().since for file in new)]

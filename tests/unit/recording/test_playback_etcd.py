@@ -155,7 +155,7 @@ def test_writes_are_refused(client: PlaybackEtcdClient) -> None:
 
 
 def test_extract_starts_with_full_listing(playback: Playback, tmp_path: Path) -> None:
-    write_extract(ExtractSpec(121.0, 140.0), playback.files, tmp_path / "part.nasrec", {})
+    write_extract(ExtractSpec(121.0, 140.0), playback.files, tmp_path / "part.nasrec", {}).close()
     with closing(Playback([tmp_path / "part.nasrec"])) as part, closing(PlaybackEtcdClient(part)) as client:
         part.clock.seek(121.5)
         assert shown(client) == {"/a": "1", "/b": "2"}
