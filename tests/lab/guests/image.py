@@ -7,9 +7,10 @@ from tests.lab.paths import SCRIPTS
 
 BUILD_SCRIPT = SCRIPTS / "build_guest.sh"
 PACKAGES = (
-    "attr", "ceph-common", "dbus", "drbd-utils", "e2fsprogs", "glusterfs-client", "glusterfs-server", "iproute2",
-    "kmod", "lvm2", "openssh-server", "procps", "sudo", "systemd", "systemd-sysv", "thin-provisioning-tools", "udev",
-    "xfsprogs",
+    "attr", "ceph-common", "dbus", "dmeventd", "drbd-utils", "e2fsprogs", "glusterfs-client", "glusterfs-server",
+    "iproute2", "kmod", "lvm2", "openssh-server", "procps", "sudo", "systemd", "systemd-sysv",
+    "thin-provisioning-tools", "udev", "xfsprogs",
+    "cifs-utils", "git", "nfs-common", "rsync",
 )  # fmt: skip
 
 
