@@ -1,6 +1,7 @@
 """A package source with NFS-Ganesha from Debian 13's backports. It is built once and cached."""
 
 import subprocess
+from functools import partial
 from pathlib import Path
 
 from tests.lab import inside, roots
@@ -17,7 +18,9 @@ echo 'deb [trusted=yes] file:/opt/backports ./' > /etc/apt/sources.list.d/backpo
 
 def add_backports(lab: Lab) -> None:
     """Copy the source to all nodes, which must be bare or run Debian 13."""
-    directory = roots.build_once(roots.cache_path("backports", (*roots.DEBIAN13_PACKAGES, *PACKAGES)), _build)
+    system = lab.spec.system
+    directory = roots.cache_path("backports", (*roots.PACKAGES[system], *PACKAGES))
+    roots.build_once(directory, partial(_build, system))
     archive = subprocess.check_output(["tar", "-c", "-C", directory, "."])
     for n in lab.spec.numbers:
         subprocess.run(inside.node_command(lab.spec, n, ["sh", "-ec", _ADD_SOURCE]), input=archive, check=True)
@@ -25,8 +28,9 @@ def add_backports(lab: Lab) -> None:
             lab.exec(n, "rm", "-f", "/etc/apt/sources.list")  # The mirror is outside the lab.
 
 
-def _build(target: Path, lock: int) -> None:
-    root = roots.ensure_root(roots.NodeOS.DEBIAN13)
+def _build(system: roots.NodeOS, target: Path, lock: int) -> None:
+    """Download the packages and whatever apt finds that they need on this system."""
+    root = roots.ensure_root(system)
     sources = (f"deb [signed-by={roots.KEYRING}] {roots.debian_mirror()} {suite} main" for suite in ("trixie", SUITE))
     argv = ["sh", str(BUILD_SCRIPT), str(target), str(root), "\n".join(sources), " ".join(PACKAGES)]
     roots.run_build("the backports", argv, lock)

@@ -32,14 +32,13 @@ class PackageSource:
             installed = tuple(run("dpkg-query", "--show").stdout.splitlines())
         else:
             packages = (*self.packages, *self.debian13_packages)
-            installed = roots.DEBIAN13_PACKAGES
+            installed = roots.PACKAGES[system]
         directory = roots.cache_path(self.name, (*installed, *packages))
         return roots.build_once(directory, partial(self._build, system, packages))
 
     def add_to(self, lab: Lab) -> None:
         """Make it a package source of all nodes."""
-        system = NodeOS.HOST if lab.spec.os == NodeOS.HOST and not lab.spec.bare else NodeOS.DEBIAN13
-        archive = subprocess.check_output(["tar", "-c", "-C", self.ensure(system), "."])
+        archive = subprocess.check_output(["tar", "-c", "-C", self.ensure(lab.spec.system), "."])
         for n in lab.spec.numbers:
             argv = inside.node_command(lab.spec, n, ["sh", "-ec", _ADD_SOURCE, self.name])
             subprocess.run(argv, input=archive, check=True)
