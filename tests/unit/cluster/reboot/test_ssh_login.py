@@ -11,9 +11,14 @@ from nasclustergui.cluster.reboot.ssh_login import check_ssh_login
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 
-pytestmark = pytest.mark.skipif(
-    not Path("/usr/sbin/sshd").exists() or (os.getuid() == 0 and not Path("/run/sshd").exists()), reason="runs sshd -T"
-)
+pytestmark = pytest.mark.skipif(not Path("/usr/sbin/sshd").exists(), reason="runs sshd -T")
+
+
+@pytest.fixture(autouse=True)
+def _privilege_separation_directory() -> None:
+    """sshd requires it of root, and it is missing on a machine where the service has never run."""
+    if os.getuid() == 0:
+        Path("/run/sshd").mkdir(exist_ok=True)
 
 
 def obstacles(root: Path, config: str, *, method: str = "publickey", listeners: str = "pid=7,") -> str:
