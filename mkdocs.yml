@@ -237,6 +237,7 @@ nav:
       - stored-formats.md
       - glossary.md
       - adding-a-subsystem.md
+      - testing.md
       - lab.md
       - fault-campaign.md
       - bench.md

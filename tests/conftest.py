@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import signal
 from collections.abc import Iterator
 from itertools import count
 from pathlib import Path
@@ -11,12 +12,49 @@ from pathlib import Path
 import pytest
 
 import nasclustergui
+from tests.tools.tiers import NOT_SLOW
 
 nasclustergui.adds_aliases_on_import = False  # as in the application
 os.environ.setdefault("QT_QPA_PLATFORM", "offscreen")
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # its threads spin for 0.1 s when NumPy is imported
 OUTPUT = Path(__file__).resolve().parent / "output"
 gc.disable()  # until collection has finished
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--subpart", metavar="ID", help="run this entry of a file's SUBPARTS; if empty, its other tests")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Run the quick tier unless tests are named or selected."""
+    if config.args_source is config.ArgsSource.TESTPATHS and not (config.option.markexpr or config.option.keyword):
+        config.option.markexpr = NOT_SLOW
+        os.environ["QT_QPA_PLATFORM"] = "offscreen"  # Desktops set this variable too.
+    _reset_inherited_state()
+
+
+def _reset_inherited_state() -> None:
+    """Keep the way in which the tests were started, such as `nohup` or `&`, from changing their results."""
+    os.umask(0o022)
+    for name in ("COLUMNS", "LINES"):
+        os.environ.pop(name, None)
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    for number in (signal.SIGHUP, signal.SIGQUIT) if os.name == "posix" else ():
+        if signal.getsignal(number) is signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)  # Unlike SIG_IGN, a handler is not passed on to other programs.
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    wanted = config.getoption("subpart")
+    if wanted is not None:
+        config.hook.pytest_deselected(items=[item for item in items if subpart_of(item) != wanted])
+        items[:] = [item for item in items if subpart_of(item) == wanted]
+
+
+def subpart_of(item: pytest.Item) -> str:
+    """Return the test's parameter ID if its file lists that in SUBPARTS, or else ""."""
+    parameter_id = item.callspec.id if hasattr(item, "callspec") else ""
+    return parameter_id if parameter_id in getattr(item.module, "SUBPARTS", ()) else ""
 
 
 def pytest_collection_finish() -> None:

@@ -1,6 +1,6 @@
 """The default action of `./run`: open the application on a lab cluster, or on the demo recording if no lab can run.
 
-Without a display, it saves screenshots of the guided tour or of the recording's pages instead.
+Without a display, it saves screenshots of the short tour or of the recording's pages instead.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ def main() -> int:
     has_display = bool(os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")) or sys.platform == "darwin"
     if reason := unavailable_reason():
         return _open_recording(reason, has_display)
-    return _open_lab() if has_display else tour.main([])
+    return _open_lab() if has_display else tour.main(["--short"])
 
 
 def _open_recording(reason: str, has_display: bool) -> int:

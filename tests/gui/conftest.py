@@ -37,6 +37,12 @@ def _garbage(qapp: QApplication) -> GarbageCollector:
 
 
 @pytest.fixture(autouse=True)
+def _display(request: pytest.FixtureRequest, qapp: QApplication) -> None:
+    if request.node.get_closest_marker("x11") and qapp.platformName() != "xcb":
+        pytest.skip("moves the real pointer; `./run test x11` runs it on a display of its own")
+
+
+@pytest.fixture(autouse=True)
 def _long_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     """A wait ends as soon as its condition holds. The default limit of 5 s would time the test on a busy machine."""
     monkeypatch.setattr(QtBot, "waitUntil", partialmethod(QtBot.waitUntil, timeout=30_000))

@@ -8,10 +8,10 @@ from collections.abc import Iterable
 
 import pytest
 
-from tests.lab import services
+from tests.lab import cgroups, services
 from tests.lab.conda import CondaPrograms
 from tests.lab.paths import LabError
-from tests.lab.shell import run
+from tests.lab.shell import clean_environment, run
 from tests.lab.spec import Spec
 
 
@@ -28,8 +28,17 @@ def unavailable_reason() -> str:
     if os.geteuid() != 0:
         return "the lab needs root"
     try:
-        services.check_installed(Spec("probe"))
         run("unshare", "--mount", "--net", "--pid", "--uts", "--ipc", "--cgroup", "--fork", "true")
+    except LabError:
+        return "the lab needs the right to create namespaces, which a container has only with --privileged"
+    try:
+        run("losetup", "--find", env=clean_environment())
+    except LabError:
+        return "the lab needs loop devices"
+    if not all(os.access(hierarchy, os.W_OK) for hierarchy in cgroups.hierarchies()):
+        return "the lab needs writable control groups"
+    try:
+        services.check_installed(Spec("probe"))
     except LabError as error:
         return f"no lab here: {error}"
     return ""

@@ -20,7 +20,7 @@ from tests.lab.docker_cli import CommandLine
 from tests.lab.full_window import FullWindow
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 4, "bare": True}
 ONLY_SSH = """table inet filter {
   chain input {

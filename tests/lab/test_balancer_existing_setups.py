@@ -18,7 +18,7 @@ from tests.lab.balancer_helpers import read_state, run_cli, run_plan, write_file
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "balancers": 2, "disks": 0, "etcd": False}
 MAIN = "/etc/haproxy/haproxy.cfg"
 SOCKET = "stats socket /run/haproxy/admin.sock mode 660 level admin"

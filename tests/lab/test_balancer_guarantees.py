@@ -20,7 +20,7 @@ from tests.lab.balancer_helpers import client_traffic, read_state, run_plan
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "balancers": 2, "disks": 0, "etcd": False, "peer": False}
 FILE = "/etc/haproxy/haproxy.cfg"
 ADDRESS = "10.77.0.100"

@@ -17,7 +17,7 @@ from tests.lab.balancer_helpers import read_state, run_cli, run_plan, write_file
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "balancers": 2, "disks": 0, "etcd": False}
 MAIN = "/etc/keepalived/keepalived.conf"
 

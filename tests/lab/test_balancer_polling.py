@@ -14,7 +14,7 @@ from tests.lab.balancer_helpers import run_plan
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "balancers": 2, "disks": 0, "etcd": False, "peer": False}
 STATE_FOLDER = "/var/lib/nascluster/haproxy"
 

@@ -12,7 +12,7 @@ from tests.lab.docker_cli import CommandLine
 from tests.lab.procs import wait_until
 from tests.lab.services.balancer import config
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "balancers": 2, "disks": 0, "etcd": False, "gluster": False}
 VIP = "10.77.0.100"
 CERTIFICATE = "/etc/haproxy/site.pem"

@@ -10,8 +10,8 @@ from tests.lab.requirements import require_lab, require_programs
 from tests.lab.services.consul import CONSUL_PROGRAMS
 from tests.lab.services.k3s import KUBERNETES
 
-pytestmark = pytest.mark.lab
-SLOW_TO_START = (
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
+SUBPARTS = (  # the benchmarks that are slow to start
     "backup",
     "ceph",
     "drbd",
@@ -25,7 +25,7 @@ SLOW_TO_START = (
     "smb_failover",
 )
 BENCHMARKS = [
-    pytest.param(name, marks=pytest.mark.long if name in SLOW_TO_START else ()) for name in names() if needs_lab(name)
+    pytest.param(name, marks=pytest.mark.long if name in SUBPARTS else ()) for name in names() if needs_lab(name)
 ]
 
 

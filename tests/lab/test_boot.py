@@ -4,7 +4,7 @@ import pytest
 
 from tests.lab.cluster import Lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "disks": 2, "disk_mb": 300, "balancers": 1, "docker": 1, "prometheus": 1}
 UNITS = (
     "containerd", "docker", "etcd", "glusterd", "haproxy", "keepalived", "nas-agent", "prometheus",

@@ -13,7 +13,7 @@ from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 from tests.lab.services import ceph
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = {**CEPH_LAB, "nodes": 1, "ceph": 1, "guests": 1}
 GUEST = 2
 

@@ -22,7 +22,7 @@ from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 from tests.lab.services import ceph
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {**CEPH_LAB, "nodes": 4, "ceph": 4}  # node4 has no monitor, so some pairs leave a quorum
 REPLICATED = {"three-two": (3, 2), "three-three": (3, 3), "two-one": (2, 1)}
 POOLS = (*REPLICATED, "erasure")

@@ -39,6 +39,7 @@ from tests.lab.services.etcd import NO_FALLOCATE
 from tests.lab.shell import Completed
 from tests.support.authority import DAY, PASSPHRASE, with_expiry
 
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 4, "disks": 1, "etcd": False, "agent": False}
 TWO_MANAGERS = (NodeRole.MANAGER, NodeRole.MANAGER)
 ALL_ROLES = (*TWO_MANAGERS, NodeRole.MANAGER, NodeRole.WORKER)

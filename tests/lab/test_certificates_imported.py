@@ -11,7 +11,7 @@ from tests.lab.services.etcd import PKI, etcdctl
 from tests.support.authority import PASSPHRASE
 
 LAB = {"nodes": 3, "disks": 0, "etcd_auth": True, "peer": False}
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.lab]
 
 
 def test_imported_ca_renews_everything(cluster: Lab, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=1, balancers=1, etcd=False)
 TIMEOUT = 120.0
 BRICK_PATH = "/bricks/d1/files"

@@ -33,7 +33,7 @@ from tests.lab.cluster import Lab
 from tests.lab.full_window import FullWindow
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=1, disk_mb=300)
 TIMEOUT_MS = 60_000  # ms
 HOST_KEY = "/etc/ssh/ssh_host_ed25519_key"

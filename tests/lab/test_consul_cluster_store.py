@@ -34,7 +34,7 @@ from tests.lab.rolling_maintenance import boot_id, maintain, start_maintenance
 from tests.lab.second_window import MARKS, slow_plan
 from tests.lab.shell import Completed
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "consul": 3, "etcd": False, "gluster": False, "disks": 0}
 NUMBERS = (1, 2, 3)
 

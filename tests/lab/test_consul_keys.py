@@ -22,7 +22,7 @@ from tests.lab.services import consul as consul_lab
 from tests.lab.services.etcd import etcdctl
 from tests.lab.test_window_keys import row, save, select_key, type_value
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=2, disks=0, gluster=False, consul=2, consul_servers=1, consul_dc2=True)
 TOKEN_VARIABLE = "NASCLUSTERGUI_CONSUL_TOKEN"
 

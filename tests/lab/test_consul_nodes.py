@@ -33,7 +33,7 @@ from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
 from tests.lab.services import consul
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, consul=3, consul_servers=1, etcd=False, gluster=False, disks=0, docker=3, swarm=True)
 TLS = """[consul]
 tls = true

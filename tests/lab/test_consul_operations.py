@@ -23,6 +23,7 @@ from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.lab.program import PROGRAM
 from tests.lab.services.consul import DATA_DIRECTORY, api, kill_second_datacenter
 
+pytestmark = pytest.mark.lab
 LAB = {"nodes": 4, "consul": 4, "consul_dc2": True, "etcd": False, "gluster": False, "disks": 0}
 ONE_WINDOW = True
 PATIENCE = 180

@@ -18,7 +18,7 @@ from tests.lab.paths import HUB_ADDRESS, node_address
 from tests.lab.procs import wait_until
 from tests.lab.services.consul import DATA_DIRECTORY, api
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "consul": 3, "etcd": False, "gluster": False, "disks": 0, "memory_mb": 256}
 WAIT_SECONDS = 120
 DNS_RULES = 'node_prefix "" { policy = "read" }\nservice_prefix "" { policy = "read" }'

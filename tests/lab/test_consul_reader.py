@@ -28,7 +28,7 @@ from tests.lab.procs import wait_until
 from tests.support.consul_cluster import ConsulCluster, running_consul
 from tests.support.consul_states import PROFILE
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 JOB = Job("test", unlisted=True)
 READ_ALL = "".join(f'{kind}_prefix "" {{ policy = "read" }}\n' for kind in ("node", "service", "session", "key"))
 

@@ -36,7 +36,7 @@ from tests.lab.procs import wait_until
 from tests.lab.services.consul import CONFIG_DIRECTORY, api, kill_second_datacenter, start_second_datacenter
 from tests.lab.test_discovery_cli import login_options, run_cli
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 4, "consul": 4, "etcd": False, "gluster": False, "disks": 0}
 URL_WITH_SECRETS = "http://probe:url-password@127.0.0.1:8500/v1/status/leader?k=url-parameter"
 WAIT_SECONDS = 180

@@ -9,7 +9,7 @@ from tests.lab.cluster import Lab
 from tests.lab.dashboards import JOB, SCRAPE_OFTEN, empty_panels, read, set_up
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "balancers": 1, "docker": 1, "swarm": True}
 DASHBOARDS = {"cluster", "node", "glusterfs", "etcd", "haproxy", "swarm"}
 ADD_BALANCER = """printf 'listen test\\n mode http\\n bind 127.0.0.1:8099\\n server one 127.0.0.1:9100\\n' \\

@@ -9,7 +9,7 @@ from tests.lab.cluster import Lab
 from tests.lab.logins import cli
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"os": "debian13", "nodes": 3, "disks": 1, "disk_mb": 320, "balancers": 1, "docker": 1, "swarm": True}
 WAIT_SECONDS = 120
 

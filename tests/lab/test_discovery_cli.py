@@ -15,7 +15,7 @@ from nasclustergui.local.profile_toml import parse_profile
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=4, disks=1, disk_mb=300, balancers=2, called="store")
 NAMES = ["node1", "node2", "node3", "node4"]
 

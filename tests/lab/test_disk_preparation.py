@@ -29,7 +29,7 @@ from tests.lab.cluster import Lab
 from tests.lab.files import Mount
 from tests.lab.shell import Completed
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=1, disk_mb=320, etcd=False)
 # The script that writes each kind of content, and a pattern for its description
 CONTENTS = {

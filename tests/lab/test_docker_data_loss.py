@@ -10,7 +10,7 @@ from nasclustergui.console.exit_codes import Exit
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "disks": 0, "etcd": False, "peer": False, "docker": 1, "swarm": True}
 
 

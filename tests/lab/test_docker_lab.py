@@ -11,7 +11,7 @@ from tests.lab.paths import CGROUP_ROOT
 from tests.lab.procs import wait_until
 from tests.lab.requirements import lab_name, require_lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 WEB = ("--replicas=2", "--publish=mode=host,target=80,published=8081", "--hostname={{.Node.Hostname}}", "web:1")
 
 

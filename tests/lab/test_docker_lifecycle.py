@@ -10,7 +10,7 @@ from tests.lab.cluster import Lab
 from tests.lab.etcd_login import cli
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 4, "disks": 1, "disk_mb": 400, "docker": 4}  # the fourth is not an etcd member
 
 

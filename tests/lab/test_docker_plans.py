@@ -20,7 +20,7 @@ from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 from tests.support.docker_specs import Values, spec, with_flags
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 0, "etcd": False, "peer": False, "docker": 3}
 FAST_UPDATES: dict[str, Values] = {
     f"{kind}_{flag}": value

@@ -15,7 +15,7 @@ from tests.lab.docker_cli import CommandLine, wait_for_tasks
 from tests.lab.logins import cli
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 0, "etcd": False, "docker": 3, "swarm": True}
 
 

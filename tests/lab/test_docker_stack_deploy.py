@@ -11,7 +11,7 @@ from nasclustergui.console.exit_codes import Exit
 from tests.lab.cluster import Lab
 from tests.lab.logins import cli
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "disks": 0, "etcd": False, "peer": False, "docker": 1, "swarm": True}
 FAST_UPDATES = "stop_grace_period: 1s, deploy: {update_config: {monitor: 1s}}"
 

@@ -25,7 +25,7 @@ from tests.lab.cluster import Lab
 from tests.support.compose_files import FILES, read_sibling_file
 from tests.support.docker_specs import random_spec, with_flags
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "disks": 0, "etcd": False, "peer": False, "docker": 1, "swarm": True}
 SPECS = 20
 Run = Callable[..., DockerState]

@@ -27,7 +27,7 @@ from tests.lab.drbd_pair import (
 from tests.lab.program import PROGRAM
 from tests.support.drbd_dragging import drop_disk
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.guests]
 LAB = {"nodes": 0, "guests": 2}
 
 

@@ -26,7 +26,7 @@ from tests.lab.drbd_pair import (
 )
 from tests.lab.procs import wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=0, guests=2, etcd=False)
 
 

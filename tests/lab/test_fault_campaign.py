@@ -2,7 +2,6 @@
 
 import subprocess
 import sys
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -16,10 +15,10 @@ from tests.lab.requirements import lab_name, require_lab, require_programs
 from tests.lab.services.consul import CONSUL_PROGRAMS
 from tests.lab.services.k3s import KUBERNETES
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 SEED = 3  # that of the results in the documentation
 DRAWS_PER_SCENE = 30
-PARALLEL_LABS = 2
+SUBPARTS = ("gluster", "shares", "ceph", "consul", "swarm", "k3s", "drbd")
 
 
 def test_short_campaign() -> None:
@@ -35,19 +34,17 @@ def test_short_campaign() -> None:
 
 
 @pytest.mark.long
-def test_long_campaign(output: Path) -> None:
+@pytest.mark.parametrize("scene", SCENES)
+def test_long_campaign(scene: str, output: Path) -> None:
     require_lab()
-    require_programs(CONSUL_PROGRAMS)
-    require_programs(KUBERNETES)
-    file = output / "fault-campaign.jsonl"
+    if scene == "consul":
+        require_programs(CONSUL_PROGRAMS)
+    if scene == "k3s":
+        require_programs(KUBERNETES)
+    file = output / f"fault-campaign-{scene}.jsonl"
     file.unlink(missing_ok=True)
-
-    def run_scene(scene: str) -> None:
-        options = (f"--seed={SEED}", f"--scene={scene}", f"--draws={DRAWS_PER_SCENE}", f"--output={file}")
-        subprocess.run([sys.executable, "-m", "tests.faults", *options], check=False)
-
-    with ThreadPoolExecutor(PARALLEL_LABS) as pool:
-        list(pool.map(run_scene, SCENES))
+    options = (f"--seed={SEED}", f"--scene={scene}", f"--draws={DRAWS_PER_SCENE}", f"--output={file}")
+    subprocess.run([sys.executable, "-m", "tests.faults", *options], check=False)
     results = load_results(file)
-    assert len(results) >= 200, summary(results)
+    assert len(results) >= DRAWS_PER_SCENE - 1, summary(results)
     assert has_passed(results), summary(results)

@@ -11,7 +11,7 @@ from tests.lab.paths import LabError
 from tests.lab.procs import wait_until
 from tests.lab.services.etcd import etcdctl
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=2, disk_mb=300)
 
 

@@ -8,7 +8,7 @@ from tests.lab.file_restore import WAIT_SECONDS, create_folders, damage_and_rest
 from tests.lab.procs import wait_until
 from tests.lab.smb_cluster import run_app
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=3, disks=1, guests=1, guest_gluster=True, shares=True, snap=True, etcd=False)
 
 

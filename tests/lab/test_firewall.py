@@ -13,7 +13,7 @@ from tests.lab.cluster import Lab
 from tests.lab.paths import node_address, storage_address
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 4, "bare": True, "storage_network": True}
 CLIENT = 4
 RULES = (

@@ -13,7 +13,7 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.etcd_login import cli
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "disks": 1, "disk_mb": 400, "etcd": False}
 ONE_WINDOW = True
 

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
 from tests.lab.monitored_app import MonitoredApp
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=5, disks=1, etcd=False)
 TIMEOUT = 120
 KILL_HEAL_DAEMON = "kill -9 $(cat /var/run/gluster/shd/files/files-shd.pid)"

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=4, disks=1, etcd=False)
 CLIENT = 4
 TIMEOUT = 90.0

@@ -16,7 +16,7 @@ from tests.lab.monitored_app import MonitoredApp
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 2, "etcd": False}
 NODES = (1, 2, 3)
 TIMEOUT = 90

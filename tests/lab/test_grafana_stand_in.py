@@ -28,7 +28,7 @@ from tests.lab.docker_cli import CommandLine
 from tests.lab.procs import wait_until
 from tests.lab.stand_in_packages import build_repository, copy_repository
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "disks": 0, "etcd": False, "peer": False, "balancers": 1, "prometheus": 2}
 JOB = Job("test", unlisted=True)
 PASSWORD = "pä$$ 'wörd' tr0ub4dor"

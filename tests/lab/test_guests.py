@@ -6,7 +6,7 @@ from tests.lab.cleanup import leftovers
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = {"nodes": 1, "guests": 1, "disks": 0, "etcd": False}
 
 

@@ -42,7 +42,7 @@ from tests.lab.volume_zoo import (
 )
 from tests.recorded.states import having
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=len(BRICK_NODES) + 1, joined=len(BRICK_NODES), disks=1, disk_mb=400, etcd=False)
 LOSSES = (  # Two nodes that fail in turn, and the server quorum ratio.
     ((1, 2), "51%"),

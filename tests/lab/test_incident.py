@@ -18,7 +18,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
 from tests.unit.recording.test_secrets import all_contents
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "disks": 1, "disk_mb": 300}
 
 

@@ -14,7 +14,7 @@ from tests.lab.docker_cli import CommandLine, endpoint_outcomes, problem_titles
 from tests.lab.procs import wait_until
 from tests.lab.services.k3s import api_get, kubectl
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "disks": 0, "etcd": False, "peer": False, "k3s": 2}
 TIMEOUT = 240
 SHOP = """\

@@ -43,7 +43,7 @@ from tests.lab.docker_cli import CommandLine
 from tests.lab.procs import wait_until
 from tests.lab.services.k3s import TLS, api_get, create_sample_workloads, kubectl
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "disks": 1, "disk_mb": 300, "etcd": False, "k3s": 2}
 ONE_WINDOW = True
 TIMEOUT = 180

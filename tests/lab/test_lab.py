@@ -23,7 +23,7 @@ from tests.lab.services.etcd import etcdctl
 from tests.lab.shell import Completed, run
 from tests.lab.spec import Spec
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=2, disk_mb=300)
 
 

@@ -25,7 +25,7 @@ from tests.lab.cluster import Lab
 from tests.lab.paths import node_address
 from tests.lab.stand_in_packages import build_repository, copy_repository
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "bare": True, "disks": 0}
 SPEC = LokiSpec("node1", node_address(1), storage_directory="/srv/logs")
 LEFTOVERS = """find /etc /var/lib /usr/bin /srv/logs | grep -E 'loki|alloy|grafana|nascluster-packages'

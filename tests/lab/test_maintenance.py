@@ -22,7 +22,7 @@ from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.rolling_maintenance import boot_id, maintain, start_maintenance
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 5, "disks": 1, "disk_mb": 400, "docker": 3, "swarm": True, "balancers": 2}
 NODES = ("node1", "node2", "node3", "node4")  # node5 is the client.
 BRICKS = (1, 2, 3, 2, 3, 4)  # The nodes of two replica-3 sets.

@@ -32,7 +32,7 @@ from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "peer": False, "prometheus": 2}
 JOB = Job("test", unlisted=True)
 

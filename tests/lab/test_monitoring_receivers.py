@@ -20,7 +20,7 @@ from tests.lab.procs import wait_until
 from tests.lab.requirements import lab_name, require_lab
 from tests.lab.test_monitoring_delivery import AMTOOL, nas, printed
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 RECEIVERS = {  # Type: severity, path of the URL, token
     "discord": ("warning", "/api/webhooks/1/s3cr3t", ""),
     "ntfy": ("critical", "/topic-s3cr3t", "tk_s3cr3t"),

@@ -18,7 +18,7 @@ from tests.lab.roots import OS_VARIABLE, NodeOS
 from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, wait_for_ctdb
 from tests.lab.smb_cluster import SETUP, floating_addresses_on, revive, run_app
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 SYSTEM = os.environ.get(OS_VARIABLE, NodeOS.DEBIAN13)
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "guests": 1, "shares_installed": True, "os": SYSTEM}
 SERVERS = (1, 2, 3)

@@ -6,7 +6,7 @@ import pytest
 
 from tests.lab.cluster import Lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "disks": 1, "blank_disks": 1, "disk_mb": 300, "etcd": False, "peer": False, "snap": True}
 
 

@@ -11,7 +11,7 @@ from tests.lab.cluster import Lab
 from tests.lab.joining import node_keys, peers
 from tests.lab.logins import cli
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "joined": 1, "agent": False, "disks": 0}
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from tests.lab.requirements import require_lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 FAILING_TEST = """
 LAB = {"nodes": 1, "disks": 0, "etcd": False}
 

@@ -16,7 +16,7 @@ from tests.lab.cluster import Lab
 from tests.lab.package_updates import PackageSource
 from tests.lab.test_packages import changed, held_lock, install
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "bare": True}
 APT_CONFIG = "/etc/apt/apt.conf.d/99test"
 DISABLED_SERVICE = r"""

@@ -14,7 +14,7 @@ from nasclustergui.session.session import Session
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "bare": True}
 HOLD_LOCK = """import fcntl, sys, time
 lock = open(sys.argv[1], "w")

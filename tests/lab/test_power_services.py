@@ -20,7 +20,7 @@ from tests.lab.requirements import lab_name, require_lab, require_programs
 from tests.lab.services.consul import CONSUL_PROGRAMS
 from tests.lab.services.k3s import KUBERNETES
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 StartLab = Callable[..., Lab]
 
 

@@ -13,7 +13,7 @@ from tests.lab.inside import hub_command
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 1}
 
 

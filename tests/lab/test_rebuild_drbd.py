@@ -20,7 +20,7 @@ from tests.lab.drbd_pair import (
 )
 from tests.lab.lost_nodes import restore
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = {"nodes": 0, "guests": 3}
 
 

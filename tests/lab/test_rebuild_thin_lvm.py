@@ -6,7 +6,7 @@ from tests.lab.cluster import Lab
 from tests.lab.rebuilding import brick_checksums
 from tests.lab.test_thin_lvm import WAIT_SECONDS, change, in_volume
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=0, guests=2, guest_gluster=True, etcd=False)
 BRICK = "/bricks/vdd/data"
 # A guest cannot be reinstalled.

@@ -32,7 +32,7 @@ from nasclustergui.subsystems.logs.read.fetching import fetch_logs
 from nasclustergui.subsystems.logs.read.recorded import recorded_logs
 from tests.lab.cluster import Lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "balancers": 2, "disks": 1, "disk_mb": 300}
 VOLUME = "gluster --mode=script volume"
 TIMEOUT = 40.0  # In seconds.

@@ -22,7 +22,7 @@ from tests.lab.test_certificates import Workstation, config_home, ready, worksta
 __all__ = ["config_home", "ready", "workstation"]
 
 LAB = {"nodes": 4, "disks": 1, "etcd": False, "agent": False}
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.lab]
 
 REPLACE = ("cluster", "replace-credentials", "--yes")
 # Uses the login that the heartbeat shares with the scaler. A request to a member that is just stopping is repeated.

@@ -22,7 +22,7 @@ from tests.lab.test_replace_credentials import etcd_accepts, ssh_accepts
 from tests.support.authority import PASSPHRASE
 
 LAB = {"nodes": 4, "disks": 0, "etcd_auth": True, "peer": False}
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.lab]
 
 
 class Passwords(EtcdPassword):

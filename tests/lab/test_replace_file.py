@@ -18,7 +18,7 @@ from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 from tests.lab.shell import clean_environment
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 1, "bare": True}
 FOLDER = "/mnt/small"
 FILE = f"{FOLDER}/app.conf"

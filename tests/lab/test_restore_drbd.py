@@ -18,7 +18,7 @@ from tests.lab.drbd_pair import (
     write_file,
 )
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = {"nodes": 0, "guests": 2}
 TAKE_DOWN = f"umount {MOUNT_POINT} && drbdadm down r0 && rm /etc/drbd.d/r0.res"
 

@@ -17,7 +17,7 @@ from tests.lab.procs import wait_until
 from tests.lab.s3_endpoint import VIRTUAL_IP, check_round_trips, s3_client
 from tests.lab.services import ceph
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = CEPH_LAB
 URL = f"https://{VIRTUAL_IP}"
 

@@ -19,7 +19,7 @@ from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 0, "peer": False, "docker": 3, "swarm": True, "prometheus": 2}
 NODES = ("node1", "node2", "node3")
 DROP_IN = "/etc/systemd/system/nascluster-scaling.service.d"

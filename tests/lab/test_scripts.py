@@ -22,7 +22,7 @@ from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
 from tests.lab.requirements import lab_name, require_lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 ROOT = Path(__file__).parent.parent.parent
 MANUAL = (ROOT / "docs" / "user" / "reference" / "command-line.md").read_text()
 TIMEOUT = 180.0  # seconds; far more than a script needs

@@ -5,7 +5,7 @@ import pytest
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.lab.service_following import FollowingScenarios
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 2, "balancers": 1, "consul": 2, "consul_servers": 1, "etcd": False, "gluster": False, "disks": 0}
 
 

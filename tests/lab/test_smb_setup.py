@@ -34,7 +34,7 @@ from tests.lab.smb_cluster import (
     write_through_silent_death,
 )
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 4, "joined": 3, "disks": 1, "shares_installed": True}
 TIMEOUT = 400
 OWN_CONFIG = "[global]\nworkgroup = OLD\ninclude = registry\n[Büro scans]\npath = /srv\ncomment = no final newline"

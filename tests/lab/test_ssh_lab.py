@@ -25,7 +25,7 @@ from tests.lab.netns import on_hub
 from tests.lab.program import PROGRAM
 from tests.lab.requirements import lab_name, require_lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 WAIT = 60.0
 
 

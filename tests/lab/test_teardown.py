@@ -17,7 +17,7 @@ from tests.lab.procs import Process, wait_gone
 from tests.lab.requirements import lab_name, require_lab
 from tests.lab.shell import run
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 
 SMALL = ("-n", "3", "--disks", "2", "--disk-mb", "300")
 

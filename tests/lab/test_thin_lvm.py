@@ -9,7 +9,7 @@ from tests.lab.cluster import Lab
 from tests.lab.logins import command_line
 from tests.lab.procs import wait_until
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=0, guests=1, guest_gluster=True, etcd=False)
 BRICK_DISK = "/bricks/vdd"
 PREPARE = ("node", "disk", "prepare", "node1", "/dev/vdd", "--thin", "--ensure")

@@ -12,7 +12,7 @@ from tests.lab.procs import wait_until
 from tests.lab.rebuilding import brick_checksums
 from tests.lab.test_thin_lvm import WAIT_SECONDS, change
 
-pytestmark = [pytest.mark.lab, pytest.mark.long]
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=2, snap=True, guests=1, guest_gluster=True, etcd=False)
 GUEST = 3
 DISK = "/bricks/vdd"

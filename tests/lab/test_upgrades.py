@@ -26,7 +26,7 @@ from tests.lab.package_updates import PackageSource
 from tests.lab.rolling_maintenance import maintain
 from tests.lab.test_packages import changed, install
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 1}
 NEW_KERNEL = f"9{platform.release()}"
 KERNEL_PACKAGE = "linux-image-99.0.0-lab"

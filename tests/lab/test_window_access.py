@@ -26,7 +26,7 @@ from tests.lab.etcd_login import EtcdPassword
 from tests.lab.services.etcd import etcdctl
 from tests.lab.shell import Completed
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd_auth=True, peer=False)
 
 BACKUP_PASSWORD = "back-up-Of-17-keys"  # the password of the user that the tests create

@@ -27,7 +27,7 @@ from tests.lab.app import App, save_when_settled
 from tests.lab.cluster import Lab
 from tests.lab.notification_servers import SMTP_SERVER, WEBHOOK_URL, start_notification_servers
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300}
 TEST_MESSAGE = "This is a test. No action is needed."
 SEARCHED_KEYS = 5000  # More than one page

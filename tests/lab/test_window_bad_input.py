@@ -22,7 +22,7 @@ from tests.lab.full_window import FullWindow
 from tests.lab.monitored_app import MonitoredApp, visible_texts
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=2, disk_mb=400)
 
 CANARY = "/tmp/nasclustergui-canary"

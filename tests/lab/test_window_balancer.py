@@ -16,7 +16,7 @@ from nasclustergui.ui.widgets.buttons import Button
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "balancers": 2, "disks": 1, "etcd": False}
 ONE_WINDOW = True
 FILE = "/etc/haproxy/haproxy.cfg"

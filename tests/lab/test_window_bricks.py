@@ -29,7 +29,7 @@ from tests.lab.cluster import Completed, Lab
 from tests.lab.files import POINT, Mount, suspended_brick
 from tests.support.storage_page import describe_sets
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=8, disk_mb=400, etcd=False, called="store")
 ONE_WINDOW = True
 

@@ -21,7 +21,7 @@ from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount
 from tests.lab.shared_window import Lend
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=2, disk_mb=300, etcd=False, peer=False)
 
 S = TypeVar("S", bound=GlusterSection)

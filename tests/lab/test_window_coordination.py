@@ -30,7 +30,7 @@ from tests.lab.netns import on_hub
 from tests.lab.second_window import slow_plan
 from tests.lab.services import etcd
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd_auth=True)
 
 LOCK = "/cluster/locks/backup"

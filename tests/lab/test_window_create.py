@@ -20,7 +20,7 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.etcd_login import cli
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=3, disk_mb=600, etcd=False, called="store")
 ONE_WINDOW = True
 

@@ -26,7 +26,7 @@ from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount
 from tests.support.storage_page import volume_menu_items
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=4, disk_mb=600, etcd=False)
 ONE_WINDOW = True
 SUMS = "find . -path './.glusterfs*' -prune -o -type f -print0 | sort -z | xargs -0 -r sha256sum"

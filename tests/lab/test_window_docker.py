@@ -10,7 +10,7 @@ import pytest
 from tests.lab.cluster import Lab
 from tests.lab.swarm_app import CONTAINERS, FAST_UPDATES, NODES, OBJECTS, SERVICES, SwarmApp, fetch_page
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "peer": False, "docker": 3}
 ALL = ["node1", "node2", "node3"]
 COMPOSE = """\

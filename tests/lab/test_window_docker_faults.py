@@ -14,7 +14,7 @@ from nasclustergui.subsystems.docker.dialogs.forms import JoinSwarmDialog
 from tests.lab.cluster import Lab
 from tests.lab.swarm_app import SERVICES, SwarmApp
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "peer": False, "docker": 3, "swarm": True}
 
 

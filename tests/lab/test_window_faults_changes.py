@@ -20,7 +20,7 @@ from tests.lab.netns import on_hub
 from tests.lab.shared_window import Lend
 from tests.lab.window_process import MAX_EXIT_SECONDS
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=4, disk_mb=400)
 
 OTHERS = """

@@ -21,7 +21,7 @@ from tests.lab.full_window import FullWindow
 from tests.lab.monitored_app import visible_texts
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 UNTRUSTED = "No connection to node2: a host key is not trusted"
 LAB = dict(nodes=3, disks=1, disk_mb=400, etcd_auth=True)
 CLOSE_TIMEOUT = 3.0  # seconds within which the window must close, whatever it is waiting for

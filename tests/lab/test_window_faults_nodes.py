@@ -17,7 +17,7 @@ from tests.lab.procs import wait_until
 from tests.lab.shared_window import Lend
 from tests.lab.window_process import MAX_EXIT_SECONDS, WindowProcess
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=3, disk_mb=400)
 
 

@@ -20,7 +20,7 @@ from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd=False, peer=False, georep=True)
 ONE_WINDOW = True
 GLUSTER = "gluster --mode=script"

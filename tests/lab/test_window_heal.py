@@ -23,7 +23,7 @@ from tests.lab.shared_window import Lend
 
 PHOTOS = 60
 PENDING = PHOTOS + 3  # plus the root, their directory and a file with a non-UTF-8 name
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=4, disk_mb=300, etcd=False)
 
 NODES = (1, 2, 3)

@@ -51,7 +51,7 @@ from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
 from tests.lab.services import etcd
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=5, joined=4, agent=False, disks=1, disk_mb=400, etcd_auth=True)
 
 TTL = 30

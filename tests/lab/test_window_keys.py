@@ -31,7 +31,7 @@ from tests.lab.netns import on_hub
 from tests.lab.services.etcd import etcdctl
 from tests.lab.shared_window import Lend
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd_auth=True)
 
 CONFIG = "/cluster/config/"

@@ -45,7 +45,7 @@ from tests.lab.netns import on_hub
 from tests.lab.services import etcd
 from tests.lab.shell import Completed
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 # A cluster of four nodes, and a fifth machine that is not part of it.
 LAB = dict(nodes=5, joined=4, agent=False, disks=1, disk_mb=400, etcd_auth=True)
 

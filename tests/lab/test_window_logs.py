@@ -18,7 +18,7 @@ from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=3, disks=1, disk_mb=320, etcd_auth=True)
 GLUSTERD = "glusterfs/glusterd.log"
 SEVERITIES = {severity: n for n, severity in enumerate(LogSeverity)}

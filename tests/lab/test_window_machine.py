@@ -18,7 +18,7 @@ from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=2, disks=1, disk_mb=300, etcd_auth=True)
 SMART = Path(__file__).parents[1] / "recorded" / "machine" / "smart"
 DISKS = """{"blockdevices": [{"path": "/dev/sda", "type": "disk", "size": 4000787030016, "model": "ST4000DM000-1F2168",

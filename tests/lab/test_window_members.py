@@ -21,7 +21,7 @@ from tests.lab.etcd_login import EtcdPassword, certificate_profile
 from tests.lab.services.etcd import etcdctl
 from tests.lab.shared_window import Lend
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 # Three members with users. node4 has the etcd package and certificates but is not a member.
 LAB = dict(nodes=4, disks=1, disk_mb=300, etcd_auth=True, peer=False)
 

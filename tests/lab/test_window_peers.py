@@ -15,7 +15,7 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=2, disk_mb=300, etcd=False, peer=False)
 ONE_WINDOW = True
 

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
 from tests.lab.monitored_app import MonitoredApp, make_volumes
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=3, disk_mb=400)
 
 COMMANDS = 200

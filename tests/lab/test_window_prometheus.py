@@ -62,7 +62,7 @@ from tests.lab.netns import on_hub
 from tests.lab.notification_servers import start_notification_servers
 from tests.lab.procs import wait_until
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 4, "disks": 1, "disk_mb": 300, "etcd": False}
 JOB = Job("test", unlisted=True)
 ALL = {"node1", "node2", "node3", "node4"}

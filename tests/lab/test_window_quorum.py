@@ -14,7 +14,7 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.files import POINT
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=3, disk_mb=300, etcd=False)
 ONE_WINDOW = True
 

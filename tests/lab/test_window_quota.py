@@ -24,7 +24,7 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount, hold_lock
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=2, disk_mb=400, etcd=False)
 ONE_WINDOW = True
 

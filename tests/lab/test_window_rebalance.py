@@ -27,7 +27,7 @@ from tests.lab.monitored_app import MonitoredApp, restore_services
 from tests.lab.netns import on_hub
 from tests.lab.shared_window import Lend
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=1, disk_mb=400, etcd=False)
 
 FILES = 200

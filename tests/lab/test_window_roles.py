@@ -36,7 +36,7 @@ def roles_flow(app):  # type: ignore[no-untyped-def]
     return next(flow for flow in app.workspace.flows if isinstance(flow, NodeRolesFlow))
 
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 # Three members with users. node4 has the etcd package and a certificate that only root can read.
 LAB = dict(nodes=4, disks=1, disk_mb=300, etcd_auth=True, peer=False)
 

@@ -26,7 +26,7 @@ from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=2, disk_mb=300, snap=True, etcd=False)
 ONE_WINDOW = True
 GLUSTER = "gluster --mode=script"

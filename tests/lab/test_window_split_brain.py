@@ -27,7 +27,7 @@ from tests.lab.cluster import Lab
 from tests.lab.shared_window import Lend
 from tests.lab.split_brains import GLUSTER, SplitBrainVolume
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = dict(nodes=2, disks=2, disk_mb=300, etcd=False)
 
 BACKUP_DIR = "/var/lib/nasclustergui/split-brain/data"

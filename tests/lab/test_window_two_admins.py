@@ -30,7 +30,7 @@ from tests.lab.second_window import GATE, MARKS, SecondWindow, gated_plan, slow_
 from tests.lab.services import etcd
 from tests.lab.shared_window import Lend
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd_auth=True)
 
 GLUSTER = "gluster --mode=script"

@@ -28,7 +28,7 @@ from tests.lab.cluster import Lab
 from tests.lab.etcd_login import EtcdPassword, client_of
 from tests.lab.services.etcd import etcdctl
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd_auth=True)
 
 SECONDS = float(os.environ.get("NAS_WATCH_SECONDS", "60"))

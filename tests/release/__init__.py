@@ -2,6 +2,6 @@
 
 import sys
 
-from tests.tools.runner import ROOT
+from tests.tools.parts import ROOT
 
 sys.path.append(str(ROOT / "packaging"))

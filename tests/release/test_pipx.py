@@ -20,7 +20,7 @@ from packaging.version import Version
 
 from nasclustergui import __version__
 from tests.release.requirements import require_commands
-from tests.tools.runner import ROOT
+from tests.tools.parts import ROOT
 
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
 DEPENDENCIES = [Requirement(text) for text in PROJECT["dependencies"]]

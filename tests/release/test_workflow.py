@@ -8,7 +8,7 @@ from fnmatch import filter as matching_names
 import yaml
 
 from tests.release.requirements import conda_program, require_commands
-from tests.tools.runner import ROOT
+from tests.tools.parts import ROOT
 
 WORKFLOW = ROOT / ".github" / "workflows" / "packages.yml"
 JOBS = yaml.safe_load(WORKFLOW.read_text("utf-8"))["jobs"]

@@ -10,7 +10,8 @@ import shutil
 import subprocess
 import sys
 
-from tests.tools.runner import ROOT, SKIPPED
+from tests.tools.parts import ROOT
+from tests.tools.results import SKIPPED
 
 BUILD = ROOT / "packaging" / "build"
 CROSS_BUILD_TOOLS = ("rsvg-convert", "xorrisofs")

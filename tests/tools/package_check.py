@@ -21,7 +21,8 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from nasclustergui import __version__
-from tests.tools.runner import ROOT, SKIPPED
+from tests.tools.parts import ROOT
+from tests.tools.results import SKIPPED
 
 OUTPUT = ROOT / "tests" / "output" / "package"
 SUITE = "bookworm"  # Debian 12, the oldest supported release

@@ -251,6 +251,15 @@ def _tidy(guide: TourGuide) -> None:
     guide.close_toasts()
 
 
+def run_short_tour(guide: TourGuide) -> None:
+    """Show a change from its form to its result, a fault that only a client notices, and the other services."""
+    connect(guide)
+    create_volumes(guide)
+    show_share(guide)
+    show_configuration(guide)
+    show_load_balancer(guide)
+
+
 def run_tour(guide: TourGuide) -> None:
     """Visit all stations."""
     connect(guide)

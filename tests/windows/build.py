@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tests.tools.installer_check import build_command
-from tests.tools.runner import ROOT
+from tests.tools.parts import ROOT
 
 sys.path.append(str(ROOT / "packaging"))
 

@@ -17,6 +17,7 @@ from tests.windows.installation import Installation, MsiInstallation
 from tests.windows.wine import USER, WineMachine
 
 pytestmark = pytest.mark.long
+SUBPARTS = ("msi",)
 
 EARLIER_VARIABLE = "NAS_WINDOWS_EARLIER_INSTALLERS"
 RECORDED_AUDIT_LOG = ROOT / "tests" / "recorded" / "release_f3df4f8d" / "audit.jsonl"

@@ -44,9 +44,9 @@ def test_lab_is_used_if_it_can_run(started: list[list[str]], monkeypatch: pytest
     taken: list[str] = []
     monkeypatch.setattr(launch, "unavailable_reason", lambda: "")
     monkeypatch.setattr(launch, "_open_lab", lambda: taken.append("lab") or 0)
-    monkeypatch.setattr(launch.tour, "main", lambda _words: taken.append("tour") or 0)
+    monkeypatch.setattr(launch.tour, "main", lambda words: taken.extend(["tour", *words]) or 0)
     assert launch.main() == 0
     monkeypatch.setenv("WAYLAND_DISPLAY", "wayland-0")
     assert launch.main() == 0
-    assert taken == ["tour", "lab"]
+    assert taken == ["tour", "--short", "lab"]
     assert not started

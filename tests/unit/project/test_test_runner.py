@@ -1,9 +1,10 @@
-"""The test runner: selecting parts, retrying, and counting results so that no failure looks like a pass."""
+"""The test runner: retrying, resuming, and counting results so that no failure looks like a pass."""
 
 from __future__ import annotations
 
 import os
 import signal
+import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -11,19 +12,25 @@ from unittest.mock import patch
 
 import pytest
 
-from tests.tools import runner
-from tests.tools.runner import (
-    Part,
-    PartResult,
-    parts,
-    result_of_exit_status,
-    result_of_report,
-    run,
-    run_all,
-    run_with_retry,
-    select_parts,
-)
-from tests.tools.tiers import LONG_LAB_FILES, Tier, lab_file_tier
+from tests.tools import run_tests, runner, selection
+from tests.tools.history import History, Outcome
+from tests.tools.parts import GUESTS, PYTEST, Part, parts
+from tests.tools.progress import Progress
+from tests.tools.results import PartResult, result_of_exit_status, result_of_report
+
+pytestmark = pytest.mark.usefixtures("folders")
+
+
+def history() -> History:
+    return History(run_tests.FOLDER)
+
+
+def run(part: Part) -> PartResult:
+    return runner.run_all([part], history())[part.name]
+
+
+def run_with_retry(wanted: list[Part]) -> dict[str, PartResult]:
+    return runner.run_with_retry(wanted, history())
 
 
 def report(folder: Path, **numbers: int) -> Path:
@@ -31,62 +38,6 @@ def report(folder: Path, **numbers: int) -> Path:
     words = " ".join(f'{name}="{n}"' for name, n in numbers.items())
     path.write_text(f"<testsuites><testsuite {words}/></testsuites>")
     return path
-
-
-def test_name_selects_a_part_or_a_group() -> None:
-    assert [part.name for part in select_parts(["unit", "lint"])] == ["lint", "unit"]
-    lab = [part.name for part in select_parts(["lab"])]
-    assert lab
-    assert all(name.startswith("lab/") for name in lab)
-    assert [part.name for part in select_parts(["all"])] == [part.name for part in parts()]
-    with pytest.raises(ValueError, match="unknown part “unti”"):
-        select_parts(["unti"])
-
-
-def test_every_lab_file_is_a_part_and_window_tests_get_a_display() -> None:
-    files = {path.stem.removeprefix("test_") for path in Path("tests/lab").glob("test_*.py")}
-    found = {part.name.removeprefix("lab/"): part.x11 for part in select_parts(["lab"])}
-    assert found == {name: name.startswith("window") for name in files}
-
-
-def test_each_tier_adds_to_the_one_before() -> None:
-    quick, default, whole = ({part.name for part in select_parts(words)} for words in (["quick"], [], ["all"]))
-    assert quick == {"lint", "format", "types", "contracts", "docs", "unit", "gui", "x11"}
-    assert quick < default < whole
-    assert {"lab/debian13", "lab/etcd_lab", "package", "installers", "tour"} <= default
-    assert {f"lab/{name}" for name in LONG_LAB_FILES} <= whole - default
-
-
-@pytest.mark.parametrize(
-    ("words", "markers"),
-    [
-        ([], ("not x11", "not long")),
-        (["quick"], ("not x11", "not long")),
-        (["all"], ("not x11",)),
-        (["quick", "gui"], ("not x11",)),
-    ],
-)
-def test_long_tests_run_in_all_and_in_named_parts(words: list[str], markers: tuple[str, ...]) -> None:
-    (gui,) = (part for part in select_parts(words) if part.name == "gui")
-    assert " and ".join(markers) in gui.argv
-
-
-@pytest.mark.parametrize(
-    ("source", "tier"),
-    [
-        ("pytestmark = [pytest.mark.lab, pytest.mark.long]\ndef test_a(): ...", Tier.ALL),
-        ("def helper(): ...\n@pytest.mark.long\ndef test_a(): ...", Tier.ALL),
-        ("@pytest.mark.long\ndef test_a(): ...\ndef test_b(): ...", Tier.DEFAULT),
-        ("@parametrize('n', [1, param(2, marks=pytest.mark.long)])\ndef test_a(n): ...", Tier.DEFAULT),
-        ("@pytest.mark.long\ndef test_a(): ...\nclass TestB:\n    def test_b(self): ...", Tier.DEFAULT),
-        ("pytestmark = pytest.mark.lab  # not pytest.mark.long\ndef test_a(): ...", Tier.DEFAULT),
-        ("def broken(", Tier.DEFAULT),
-    ],
-)
-def test_a_file_whose_tests_are_all_long_belongs_to_the_last_tier(tmp_path: Path, source: str, tier: Tier) -> None:
-    path = tmp_path / "test_example.py"
-    path.write_text(source)
-    assert lab_file_tier(path) is tier
 
 
 def test_the_report_is_counted(tmp_path: Path) -> None:
@@ -124,8 +75,11 @@ def test_part_that_times_out_is_stopped_and_fails(
 @pytest.fixture
 def folders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Redirect reports and output to a temporary folder, and disable the lab cleanup."""
-    for name in ("REPORTS", "OUTPUT_LOGS"):
-        monkeypatch.setattr(runner, name, tmp_path)
+    monkeypatch.setattr("tests.tools.parts.REPORTS", tmp_path)
+    monkeypatch.setattr(runner, "OUTPUT_LOGS", tmp_path)
+    monkeypatch.setattr(run_tests, "FOLDER", tmp_path / "results")
+    monkeypatch.setattr(run_tests, "ROOT", tmp_path)
+    monkeypatch.setattr(run_tests, "lab_obstacle", str)
     monkeypatch.setattr(runner, "clean_up", list)
     # the plugins load Qt, which these trivial tests do not need
     monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
@@ -149,7 +103,7 @@ print(mine.name, 2)
     wanted = [
         python(a, f"FOLDER = {str(folders)!r}; NAMES = {(a, b)!r}\n{code}") for a, b in (("one", "two"), ("two", "one"))
     ]
-    assert run_all(wanted, at_once=2) == {"one": PartResult(1), "two": PartResult(1)}
+    assert runner.run_all(wanted, history(), at_once=2) == {"one": PartResult(1), "two": PartResult(1)}
     printed = capfd.readouterr().out
     for name in ("one", "two"):
         assert f"── {name}\n{name} 1\n{name} 2\n── {name}: 1 passed, 0 failed, 0 skipped" in printed
@@ -179,13 +133,8 @@ while os.getpriority(os.PRIO_PROCESS, 0) != 2: time.sleep(0.01)
 time.sleep(0.1)
 print("nice", open("/proc/self/autogroup").read().split()[-1])
 """
-    assert run_all([replace(python("one", code), cpu_bound=True)]) == {"one": PartResult(1)}
+    assert run(replace(python("one", code), cpu_bound=True)) == PartResult(1)
     assert "nice 2" in capfd.readouterr().out
-
-
-def test_every_installer_is_built_only_in_all() -> None:
-    for words, expected in ([], set()), (["package", "installers"], set()), (["all"], {"package", "installers"}):
-        assert {part.name for part in select_parts(words) if "--all" in part.argv} == expected
 
 
 def test_only_lab_parts_are_retried(folders: Path, capfd: pytest.CaptureFixture[str]) -> None:
@@ -202,7 +151,7 @@ def test_failure_that_depends_on_the_order_stays_failed(folders: Path, monkeypat
     monkeypatch.setattr(runner, "ROOT", folders)
     (folders / "test_first.py").write_text("import os\ndef test_a(): os.environ['LEFT'] = '1'\n")
     (folders / "test_second.py").write_text("import os\ndef test_b(): assert 'LEFT' not in os.environ\n")
-    part = Part("unit", runner.PYTEST, ("test_first.py", "test_second.py"))
+    part = Part("unit", PYTEST, ("test_first.py", "test_second.py"))
     assert run_with_retry([part]) == {"unit": PartResult(passed=1, failed=1)}
 
 
@@ -215,16 +164,15 @@ def test_crash_of_a_lab_part_is_not_retried(folders: Path, monkeypatch: pytest.M
         "import atexit, os, pathlib\ntried = pathlib.Path('tried')\n"
         f"def test_a():\n    if not tried.exists():\n        tried.touch()\n        {crash}\n"
     )
-    assert run_with_retry([Part("lab/x", runner.PYTEST, ("test_crash.py",))])["lab/x"].failed == 1
+    assert run_with_retry([Part("lab/x", PYTEST, ("test_crash.py",))])["lab/x"].failed == 1
 
 
 def test_the_summary_names_tests_that_passed_at_the_second_try(
     folders: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(runner, "ROOT", folders)
-    part = Part("lab/x", runner.PYTEST, ("test_mixed.py",))
-    monkeypatch.setattr(runner, "parts", lambda: [part])
-    monkeypatch.setattr(runner, "_terminated", signal.getsignal(signal.SIGTERM))
+    part = Part("lab/x", PYTEST, ("test_mixed.py",), has_long_tests=True)
+    monkeypatch.setattr(selection, "parts", lambda: [part])
     (folders / "test_mixed.py").write_text(
         "import pathlib, pytest\ntried = pathlib.Path('tried')\n"
         "def test_flaky():\n    there = tried.exists()\n    tried.touch()\n    assert there\n"
@@ -232,7 +180,7 @@ def test_the_summary_names_tests_that_passed_at_the_second_try(
         "def test_bad(): assert False\n"
         "@pytest.mark.long\ndef test_long(): pass\n"
     )
-    assert runner.main([]) == 1
+    assert run_tests.main([]) == 1
     lines = capfd.readouterr().out.splitlines()
     assert [line for line in lines if "second attempt" in line] == [
         "Passed on the second attempt: test_mixed::test_flaky"
@@ -287,9 +235,87 @@ def test_only_labs_of_exited_processes_are_stale(tmp_path: Path, monkeypatch: py
 
 
 def test_parts_with_virtual_machines_run_one_at_a_time() -> None:
-    first, second, *others = (part for part in parts() if part.has_guests)
-    assert len(others) + 2 == len(runner.LAB_PARTS_WITH_GUESTS)
+    first, second, *_others = (part for part in parts() if part.exclusive_use == GUESTS)
     plain = Part("plain", ())
     assert runner.next_part([second, plain], running=[first]) == plain
     assert runner.next_part([second], running=[first]) is None
     assert runner.next_part([second], running=[plain]) == second
+
+
+@pytest.mark.parametrize("ending", ["SIGKILL", "SIGINT"])
+def test_interrupted_run_loses_only_the_running_part(folders: Path, ending: str) -> None:
+    """The second part ends the runner as soon as the first has its record."""
+    record = run_tests.FOLDER / "first.json"
+    second = f"until [ -e {record} ]; do sleep 0.05; done; kill -{signal.Signals[ending].value} $PPID"
+    code = f"""
+from pathlib import Path
+from tests.tools import run_tests, runner, selection
+from tests.tools.parts import Part
+runner.OUTPUT_LOGS = run_tests.FOLDER = Path({str(run_tests.FOLDER)!r})
+runner.clean_up = list
+selection.parts = lambda: [Part("first", ("true",)), Part("second", ("sh", "-c", {second!r}))]
+raise SystemExit(run_tests.main(["all"]))
+"""
+    ended = subprocess.run([sys.executable, "-c", code], cwd=runner.ROOT, capture_output=True, check=False)
+    assert ended.returncode == {"SIGKILL": -9, "SIGINT": 130}[ending]
+    outcomes = [history().last_run(Part(name, ())).outcome for name in ("first", "second")]
+    assert outcomes == [Outcome.PASSED, Outcome.NOT_RUN]
+
+
+def test_resume_runs_what_the_status_lists(monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]) -> None:
+    wanted = [Part("good", ("true",)), Part("new", ("true",)), Part("bad", ("false",))]
+    monkeypatch.setattr(selection, "parts", lambda: wanted)
+    assert run_tests.main(["good", "bad"]) == 1
+    assert "0 of 2 parts done, about 1 min left" in capfd.readouterr().out
+    assert run_tests.main(["all", "--status"]) == 0
+    rows = [" ".join(line.split()[:3]) for line in capfd.readouterr().out.splitlines()]
+    assert rows == ["done good passed", "owed bad failed", "owed new never", "2 of 3"]
+    assert run_tests.main(["all", "--resume"]) == 1
+    assert [line.split()[0] for line in capfd.readouterr().out.splitlines() if "started" in line] == ["bad", "new"]
+
+
+def test_no_part_starts_after_the_limit(monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]) -> None:
+    """The first part takes two minutes by the test's clock."""
+    wanted = [Part(name, ("true",), exclusive_use=GUESTS) for name in ("first", "second")]
+    monkeypatch.setattr(selection, "parts", lambda: wanted)
+    monkeypatch.setattr(runner.time, "monotonic", lambda: 120 if (run_tests.FOLDER / "first.json").exists() else 0)
+    assert run_tests.main(["all", "--minutes", "1"]) == 0
+    assert "Not started within the time limit: 1 of 2 parts" in capfd.readouterr().out
+    assert history().owed(wanted) == wanted[1:]
+
+
+@pytest.mark.parametrize(("ci", "total"), [("", PartResult(1, skipped=1)), ("true", PartResult(1, failed=1))])
+def test_without_a_lab_the_rest_runs_and_only_ci_fails(
+    monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str], ci: str, total: PartResult
+) -> None:
+    wanted = [Part("lint", ("true",)), Part("lab/x", ("true",))]
+    monkeypatch.setattr(selection, "parts", lambda: wanted)
+    monkeypatch.setattr(run_tests, "lab_obstacle", lambda: "the lab needs root")
+    monkeypatch.setenv("CI", ci)
+    assert run_tests.main([]) == total.failed
+    lines = capfd.readouterr().out.splitlines()
+    assert "Left out, because the lab needs root: lab/x." in lines
+    assert lines[-1] == str(total)
+    assert history().owed(wanted) == wanted[1:]
+
+
+def test_time_left_follows_the_speed_of_the_machine() -> None:
+    progress = Progress(dict.fromkeys("abcde", 300.0))
+    assert progress.seconds_left({"a": 100, "b": 100}) == 650
+    progress.finish("a", 900)
+    assert progress.seconds_left({"b": 200, "c": 0}) == 1100
+
+
+@pytest.mark.parametrize("option", ["--shard=0/4", "--shard=5/4", "--shard=2", "--minutes=0", "--minutes=nan"])
+def test_invalid_option_is_refused(option: str, capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        run_tests.main(["all", option])
+    assert f"“{option.partition('=')[2]}” is not" in capsys.readouterr().err
+
+
+def test_programs_of_a_test_can_be_ended_under_nohup(folders: Path) -> None:
+    test = folders / "test_hangup.py"
+    test.write_text("import subprocess\ndef test_a(): assert subprocess.call(['sh', '-c', 'kill -HUP $$']) == -1\n")
+    assert run(Part("unit", ("nohup", *PYTEST, "-p", "tests.conftest", "-c", os.devnull), (str(test),))) == PartResult(
+        1
+    )
