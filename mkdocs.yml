@@ -49,6 +49,7 @@ nav:
           - user/storage/quorum.md
           - user/storage/self-heal.md
           - user/storage/split-brain.md
+          - user/storage/verify.md
           - user/storage/bitrot.md
           - user/storage/benchmark.md
           - user/storage/brick-checks.md
@@ -154,6 +155,7 @@ nav:
           - de/storage/quorum.md
           - de/storage/self-heal.md
           - de/storage/split-brain.md
+          - de/storage/verify.md
           - de/storage/bitrot.md
           - de/storage/benchmark.md
           - de/storage/brick-checks.md
@@ -252,6 +254,7 @@ nav:
           - design/s3.md
           - design/cephfs.md
           - design/file-restore.md
+          - design/verify.md
           - design/cluster-backup.md
           - design/backup.md
           - design/credentials.md

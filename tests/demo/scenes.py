@@ -23,6 +23,7 @@ from nasclustergui.cluster.rebuild.model import RebuildRequest
 from nasclustergui.cluster.store_switch.dialog import CopyKeysDialog
 from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
+from nasclustergui.subsystems.gluster.replicas.dialogs import RepairSourceDialog
 from nasclustergui.subsystems.logs.dialogs.loki import LokiSetupDialog
 from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -34,6 +35,7 @@ from tests.support.credential_facts import credential_facts
 from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.domain_dialogs import join_dialog
 from tests.support.grafana_states import grafana_facts
+from tests.support.replica_states import DIFFERENCES
 from tests.support.restore_dialogs import restore_browser
 from tests.support.restore_scenes import BACKUP
 from tests.support.share_permission_dialogs import share_permission_dialogs
@@ -132,6 +134,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     ),
     "protection": DemoScene("window:Protection", ("projects",)),
     "quorum": DemoScene("gluster.quorum:projects", moment=Moment.FAULT),
+    "verify": DialogScene(lambda window: RepairSourceDialog(DIFFERENCES[0], Mock(), PROFILE, window)),
     "quota": DemoScene("gluster.quota:projects"),
     "rebuild": DialogScene(
         lambda window: RebuildDialog(RebuildRequest("node3", "node3"), PROFILE, BackgroundReader(), window)

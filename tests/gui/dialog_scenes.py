@@ -54,6 +54,7 @@ from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaSettingDialog
 from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS
+from nasclustergui.subsystems.gluster.replicas.dialogs import RepairSourceDialog, VerifyDialog, VerifyScheduleDialog
 from nasclustergui.subsystems.gluster.thin_pools.dialogs import GrowThinPoolDialog
 from nasclustergui.subsystems.monitoring.alerts.rules import RulePreview
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
@@ -80,7 +81,15 @@ from tests.gui.setup_scenes import setup_wizards
 from tests.recorded import drbd_states, pools
 from tests.recorded.docker_troubles import mostly_locked
 from tests.recorded.joining import inspection, verdict
-from tests.support import backup_jobs, balancer_scenes, docker_states, monitoring_states, service_scenes, thin_pools
+from tests.support import (
+    backup_jobs,
+    balancer_scenes,
+    docker_states,
+    monitoring_states,
+    replica_states,
+    service_scenes,
+    thin_pools,
+)
 from tests.support.ceph_dialogs import ceph_dialogs
 from tests.support.cluster_scenes import PROFILE
 from tests.support.consul_dialogs import consul_dialogs
@@ -163,6 +172,9 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
         suggestion=service_scenes.FOLLOWER.settings,
     )
     yield BenchmarkDialog(pools.volume(), pools.state(), BenchmarkSettings(), PROFILE, window)
+    for scan_dialog in (VerifyDialog, VerifyScheduleDialog):
+        yield scan_dialog(pools.volume(), Mock(side_effect=InvalidInput("web", hint="web")), PROFILE, window)
+    yield RepairSourceDialog(replica_states.DIFFERENCES[0], Mock(), PROFILE, window)
     yield ConfigDriftDialog(balancer_scenes.drifted(), PROFILE, window)
     yield HaproxyConfigDialog(balancer_scenes.busy(), PROFILE, window, BackgroundReader())
     standard = {word: value for word, (_option, value) in QUOTA_SETTINGS.items()}

@@ -121,7 +121,10 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
         case ["gluster", "peers"]:
             row = storage.pool_section("peers").tree.current_row()  # type: ignore[attr-defined]
             assert (page, row.cells[0].text) == (storage, subject)
-        case ["gluster", "split-brain" | "healing" | "rebalancing" | "quorum" | "clients" | "quota" | "bitrot"]:
+        case [
+            "gluster",
+            "split-brain" | "healing" | "rebalancing" | "quorum" | "clients" | "quota" | "bitrot" | "verify",
+        ]:
             assert (page, storage.volume_page.volume_name) == (storage, subject)
         case ["gluster", "snapshots"]:
             snapshots = storage.pool_section("snapshots")

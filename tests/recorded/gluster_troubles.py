@@ -12,8 +12,10 @@ from nasclustergui.subsystems.gluster.model import (
     ScrubFindings,
     StoppedSchedule,
 )
+from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolMode, ThinStorage
 from tests.recorded.pools import peer, state, volume, with_bricks
+from tests.support.replica_states import verified
 from tests.support.thin_pools import thin_volume
 
 DATA = volume()
@@ -33,6 +35,10 @@ TROUBLES = {
         replace(DATA, quota=QuotaEnforcement((ReachedQuota("/", 1024), ReachedQuota("/home", 9, True)), ("node2",)))
     ),
     "a file is corrupted": state(replace(DATA, scrub=ScrubFindings(1, 0, (DATA.bricks[0].name,)))),
+    "replicas differ": state(verified(difference_count=2)),
+    "a verification is interrupted": state(verified(error="Connection refused")),
+    "a verification is overdue": state(replace(DATA, verification=ReplicaVerification(is_overdue=True))),
+    "a verification cannot be read": state(replace(DATA, verification=ReplicaVerification(read_error="Timed out."))),
     "a snapshot timer is off": state(replace(DATA, stopped_schedules=(StoppedSchedule("daily", ("node1",)),))),
     "schedules cannot be read": state(replace(DATA, schedule_errors={"node1": "Timed out"})),
     "a schedule failed": state(replace(DATA, failed_schedules=(FailedSchedule("daily", "node1", "No quorum"),))),

@@ -50,6 +50,14 @@ def protection_columns() -> list[Column[Protection]]:
             tip=lambda _item: _("The work that would be lost with the whole cluster"),
             sort_by=lambda item: item.seconds_at_risk,
         ),
+        Column(
+            _("Last verified"),
+            lambda item: item.verification or None,
+            width=150,
+            hide_below_width=1000,
+            tip=lambda item: item.verification_details,
+            sort_by=lambda item: item.last_verified,
+        ),
     ]
 
 

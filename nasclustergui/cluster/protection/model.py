@@ -39,6 +39,7 @@ class Protection:
         snapshots: Their number. `last_snapshot` is None if there is none or its time is unknown.
         seconds_at_risk: The age of the last backup, or None if there is no usable one.
         stale: Whether any of this is from an earlier reading.
+        last_verified: When its replicas were last compared. `verification` is the result, as text.
     """
 
     kind: DataKind
@@ -54,6 +55,9 @@ class Protection:
     seconds_at_risk: float | None = None
     details: str = ""
     stale: bool = False
+    last_verified: float | None = None
+    verification: str = ""
+    verification_details: str = ""
 
     @property
     def key(self) -> str:

@@ -20,6 +20,7 @@ from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.replicas.text import brief_status_text, summary_text
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -104,6 +105,9 @@ def _volume_item(volume: Volume, snapshots: Sequence[Snapshot] | None) -> Protec
         redundancy=redundancy,
         snapshots=volume.snapshot_count if snapshots is None else len(times),
         last_snapshot=max(filter(None, times), default=None),
+        last_verified=volume.verification.last_verified,
+        verification=brief_status_text(volume) if volume.set_size > 1 else "",
+        verification_details=summary_text(volume) if volume.set_size > 1 else "",
     )
 
 

@@ -23,6 +23,7 @@ _FEATURES_WITH_CHECKS = (
     "quota",
     "rebalance",
     "rebuild",
+    "replicas",
     "snapshots",
     "split_brain",
     "thin_pools",

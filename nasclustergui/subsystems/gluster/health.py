@@ -38,6 +38,7 @@ from nasclustergui.subsystems.gluster.model import (
 from nasclustergui.subsystems.gluster.options.health import write_restriction_notices
 from nasclustergui.subsystems.gluster.quota.health import quota_problems
 from nasclustergui.subsystems.gluster.rebalance.health import hidden_files_notice
+from nasclustergui.subsystems.gluster.replicas.health import verification_problems
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
 from nasclustergui.subsystems.gluster.snapshot_devices import is_snapshot_device
 from nasclustergui.subsystems.gluster.snapshots.health import schedule_problems, unread_schedule_problems
@@ -59,6 +60,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
                 hidden_files_notice(volume),
                 space_problem(volume),
                 corruption_problem(volume),
+                *verification_problems(volume),
                 _thin_arbiter_problem(volume),
                 _mounted_snapshot_problem(volume),
             )

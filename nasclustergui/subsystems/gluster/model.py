@@ -16,6 +16,7 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import pgettext
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinStorage
 
 
@@ -386,6 +387,7 @@ class Volume:
     failed_schedules: tuple[FailedSchedule, ...] = ()
     stopped_schedules: tuple[StoppedSchedule, ...] = ()
     schedule_errors: Mapping[str, str] = field(default_factory=dict)  # By node whose schedules cannot be read
+    verification: ReplicaVerification = field(default_factory=ReplicaVerification)
 
     @property
     def set_size(self) -> int:

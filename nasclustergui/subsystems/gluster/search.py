@@ -32,6 +32,7 @@ from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.quorum.actions import quorum_actions
 from nasclustergui.subsystems.gluster.quota.actions import quota_actions
 from nasclustergui.subsystems.gluster.rebalance.actions import rebalance_actions
+from nasclustergui.subsystems.gluster.replicas.actions import verify_actions
 from nasclustergui.subsystems.gluster.sections import SectionSpec, pool_sections, volume_sections
 from nasclustergui.subsystems.gluster.snapshots.actions import snapshot_actions
 from nasclustergui.subsystems.gluster.split_brain.actions import split_brain_actions
@@ -48,6 +49,7 @@ _ACTIONS_BY_TAB: Mapping[str, Callable[[], list[RowAction]]] = {
     "options": option_actions,
     "quota": quota_actions,
     "bitrot": bitrot_actions,
+    "verify": verify_actions,
     "geo-replication": geo_replication_actions,
     "quorum": quorum_actions,
     "performance": performance_actions,

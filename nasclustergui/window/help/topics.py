@@ -83,6 +83,7 @@ MODULE_TOPICS = {
     "subsystems.gluster.quorum": "quorum",
     "subsystems.gluster.quota": "quotas",
     "subsystems.gluster.rebalance": "rebalance",
+    "subsystems.gluster.replicas": "verify",
     "subsystems.gluster.snapshots": "snapshots",
     "subsystems.gluster.thin_pools": "snapshots",
     "subsystems.gluster.split_brain": "split-brain",

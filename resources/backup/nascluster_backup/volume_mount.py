@@ -77,7 +77,7 @@ def mount_volume(
     options += ["--log-level=ERROR"] if writable else ["--log-level=INFO", "--read-only"]
     deadline = time.monotonic() + (snapshot_start_seconds if snapshot else 0)
     while True:
-        with _run_client(options, directory, log):
+        with run_client(options, directory, log):
             is_last_attempt = time.monotonic() >= deadline
             try:
                 mount = VolumeMount(directory, log)
@@ -92,7 +92,7 @@ def mount_volume(
 
 
 @contextmanager
-def _run_client(options: list[str], directory: Path, log: Path) -> Iterator[None]:
+def run_client(options: list[str], directory: Path, log: Path) -> Iterator[None]:
     directory.mkdir(parents=True, exist_ok=True)
     log.write_bytes(b"")
     argv = ["glusterfs", "--no-daemon", "--acl", f"--log-file={log}", *options]

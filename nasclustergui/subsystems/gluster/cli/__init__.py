@@ -27,6 +27,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     volume = _add_group(subparsers, "volume", _("manage volumes: list, create, expand, heal, options, quotas …"))
     for add_commands in (_add_volume_commands, _add_brick_commands, _add_option_commands, _add_feature_commands):
         add_commands(volume)
+    _add_verify_command(volume)
     _add_benchmark_commands(volume)
     _add_peer_commands(_add_group(subparsers, "peer", _("manage peers: list, probe, detach, repair …")))
     subparsers.choices["pool"] = subparsers.choices["peer"]  # for GlusterFS's own `pool list`
@@ -236,6 +237,22 @@ def _add_feature_commands(group: CommandGroup) -> None:
     split.add_argument(
         "--checksums", action="store_true", help=_("with show: read the files and compare their checksums")
     )
+
+
+def _add_verify_command(group: CommandGroup) -> None:
+    verify = _add_volume_command(group, "verify", _("compare the replicas and repair differences"), "replicas.cli:run")
+    form = "[start] | status | pause | resume | repair [PATH …] | schedule daily|weekly|monthly|off"
+    words = verify.add_argument("words", nargs="*", metavar="ACTION", help=form)
+    complete_keywords(words, "start status pause resume repair schedule")
+    text = _("the files whose content is compared (default: all)")
+    verify.add_argument("--content", choices=["all", "recent", "none"], default="all", help=text)
+    text = _("speed limit for each brick in MiB/s, or 0 for none (default: 100)")
+    verify.add_argument("--rate", type=whole_number, default=100, metavar="N", help=text)
+    text = _("with schedule: the hour at which it starts (default: 2)")
+    verify.add_argument("--hour", type=whole_number, default=2, metavar="N", help=text)
+    verify.add_argument("--watch", action="store_true", help=_("with status: follow the progress until it ends"))
+    text = _("with repair: take the named paths, or all that have no majority, from this brick")
+    verify.add_argument("--source", default="", metavar="NODE:/PATH", help=text)
 
 
 def _add_benchmark_commands(group: CommandGroup) -> None:

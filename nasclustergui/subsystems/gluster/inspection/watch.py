@@ -29,6 +29,8 @@ from nasclustergui.subsystems.gluster.model import (
 )
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
+from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
+from nasclustergui.subsystems.gluster.replicas.read import read_verifications
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinStorage
 from nasclustergui.subsystems.gluster.thin_pools.read import possibly_thin_bricks, read_thin_storage
 
@@ -39,6 +41,8 @@ V = TypeVar("V")
 DISK_INTERVAL = 12.0
 QUOTA_INTERVAL = 20.0
 SCRUB_INTERVAL = 60.0
+VERIFICATION_INTERVAL = 60.0
+RUNNING_VERIFICATION_INTERVAL = 5.0
 THIN_POOL_INTERVAL = 20.0
 SCHEDULE_INTERVAL = 60.0
 MAX_BUSY_FRACTION = 0.25  # Slow readings, such as those of thousands of quota limits, are repeated less often.
@@ -51,7 +55,7 @@ class RepeatedReading(Generic[K, V]):
     def __init__(self, name: str, interval: float) -> None:
         self.result: Mapping[K, V] = {}
         self._name = name
-        self._interval = interval
+        self.interval = interval
         self._job = Job(name, unlisted=True)
         self._lock = threading.Lock()
         self._idle = threading.Event()
@@ -95,7 +99,7 @@ class RepeatedReading(Generic[K, V]):
         finally:
             with self._lock:
                 duration = time.monotonic() - started_at
-                self._due_at = started_at + max(self._interval, duration / MAX_BUSY_FRACTION)
+                self._due_at = started_at + max(self.interval, duration / MAX_BUSY_FRACTION)
                 self._idle.set()
 
 
@@ -107,9 +111,17 @@ class BrickInspectionWatch:
         self._disks = RepeatedReading[tuple[str, int | None], DiskFault]("disks", DISK_INTERVAL)
         self._quotas = RepeatedReading[str, QuotaEnforcement]("quotas", QUOTA_INTERVAL)
         self._scrubs = RepeatedReading[str, ScrubFindings]("scrubs", SCRUB_INTERVAL)
+        self._verifications = RepeatedReading[str, ReplicaVerification]("verifications", VERIFICATION_INTERVAL)
         self._thin_pools = RepeatedReading[str, ThinStorage]("thin-pools", THIN_POOL_INTERVAL)
         self._schedules = RepeatedReading[str, ScheduleFindings]("schedules", SCHEDULE_INTERVAL)
-        self._readings = (self._disks, self._quotas, self._scrubs, self._thin_pools, self._schedules)
+        self._readings = (
+            self._disks,
+            self._quotas,
+            self._scrubs,
+            self._verifications,
+            self._thin_pools,
+            self._schedules,
+        )
 
     def start_if_due(self, volumes: Sequence[Volume], working_disks: Collection[tuple[str, str]]) -> None:
         """Start the readings that are due. The bricks at the (node, path) in `working_disks` need no examination."""
@@ -122,6 +134,8 @@ class BrickInspectionWatch:
         self._quotas.start_if_due(_online_bricks(with_quota), partial(read_quota_enforcement, self._pool, with_quota))
         scrubbed = [volume for volume in started if is_bitrot_enabled(volume)]
         self._scrubs.start_if_due(_online_bricks(scrubbed), partial(read_scrub_findings, self._pool, scrubbed))
+        redundant = [volume for volume in started if volume.set_size > 1]
+        self._verifications.start_if_due(_online_bricks(redundant), partial(self._read_verifications, redundant))
         self._thin_pools.start_if_due(
             {(brick.name, brick.device) for brick in possibly_thin_bricks(started)},
             partial(read_thin_storage, self._pool, started),
@@ -137,6 +151,9 @@ class BrickInspectionWatch:
             volume = replace(volume, quota=quota)
         if is_bitrot_enabled(volume) and (scrub := self._scrubs.result.get(volume.uuid)):
             volume = replace(volume, scrub=scrub)
+        verification = self._verifications.result.get(volume.uuid)
+        if verification and len(verification.sets) in (0, len(volume.brick_sets)):
+            volume = replace(volume, verification=verification)
         if thin_storage := self._thin_pools.result.get(volume.uuid):
             volume = replace(volume, thin_storage=thin_storage)
         if schedules := self._schedules.result.get(volume.name):
@@ -166,6 +183,12 @@ class BrickInspectionWatch:
     def close(self) -> None:
         for reading in self._readings:
             reading.close()
+
+    def _read_verifications(self, volumes: Sequence[Volume], job: Job) -> dict[str, ReplicaVerification]:
+        results = read_verifications(self._pool, volumes, job)
+        is_active = any(result.is_running or result.error or result.read_error for result in results.values())
+        self._verifications.interval = RUNNING_VERIFICATION_INTERVAL if is_active else VERIFICATION_INTERVAL
+        return results
 
 
 def _online_bricks(volumes: Sequence[Volume]) -> set[str]:

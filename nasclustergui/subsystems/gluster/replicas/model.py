@@ -1,0 +1,218 @@
+"""The progress and findings of verifications. The field names are those of the nodes' reports."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+SCHEDULE_OPTION = "user.nascluster-verify"
+NO_SCHEDULE = "off"  # GlusterFS cannot delete a user's option.
+DEFAULT_RATE = 100  # MiB/s for each brick
+MAX_RATE = 100_000
+DEFAULT_HOUR = 2
+
+
+class ContentScope(StrEnum):
+    """The files whose content is compared."""
+
+    ALL = "all"
+    RECENT = "recent"
+    NONE = "none"
+
+
+class VerifyPeriod(StrEnum):
+    DAILY = "daily"
+    WEEKLY = "weekly"
+    MONTHLY = "monthly"
+
+    @property
+    def days(self) -> int:
+        return {VerifyPeriod.DAILY: 1, VerifyPeriod.WEEKLY: 7, VerifyPeriod.MONTHLY: 31}[self]
+
+
+class VerifyStatus(StrEnum):
+    """The values appear in JSON output."""
+
+    UNKNOWN = "unknown"
+    INTERRUPTED = "interrupted"
+    RUNNING = "running"
+    DIFFERENT = "different"
+    PAUSED = "paused"
+    NEVER = "never"
+    INCOMPLETE = "incomplete"
+    EQUAL = "equal"
+
+
+@dataclass(frozen=True)
+class VerifySchedule:
+    period: VerifyPeriod
+    hour: int = DEFAULT_HOUR
+    content: ContentScope = ContentScope.ALL
+    rate: int = DEFAULT_RATE
+
+    @property
+    def option_value(self) -> str:
+        return f"{self.period},{self.hour},{self.content},{self.rate}"
+
+    @classmethod
+    def from_options(cls, options: Mapping[str, str]) -> VerifySchedule | None:
+        pattern = r"(daily|weekly|monthly),(1?[0-9]|2[0-3]),(all|recent|none),([0-9]{1,6})"
+        match = re.fullmatch(pattern, options.get(SCHEDULE_OPTION, ""))
+        return cls(VerifyPeriod(match[1]), int(match[2]), ContentScope(match[3]), int(match[4])) if match else None
+
+
+@dataclass(frozen=True)
+class ReplicaScan:
+    """One walk through a set. It reads the files that changed since `content_since`: all if 0, and none if None."""
+
+    started: float
+    content_since: float | None = None
+    entries: int = 0
+    bytes_read: int = 0
+
+
+@dataclass(frozen=True)
+class SetReport:
+    """The summary for one set.
+
+    Attributes:
+        node: The node that has the newest report.
+        scans: The unfinished ones. The last runs first.
+        paused: "user", "limit" (too many differences) or "".
+        requested: When the last manual or scheduled scan began.
+        skipped_count: Entries that were changing or pending heal at every attempt.
+        revision: Identifies the differences.
+        error: Why the last attempt failed. The nodes try again by themselves.
+    """
+
+    node: str = ""
+    sequence: int = 0
+    scans: tuple[ReplicaScan, ...] = ()
+    paused: str = ""
+    requested: float = 0.0
+    last_scan: ReplicaScan | None = None
+    fully_verified: float | None = None
+    difference_count: int = 0
+    skipped_count: int = 0
+    repaired_count: int = 0
+    revision: str = ""
+    error: str = ""
+
+    @property
+    def is_running(self) -> bool:
+        return bool(self.scans) and not self.paused
+
+    @property
+    def can_resume(self) -> bool:
+        return self.paused == "user" or bool(self.error)
+
+
+@dataclass(frozen=True)
+class ReplicaVerification:
+    """The reports of a volume in the order of its sets. There are none until they have been read."""
+
+    sets: tuple[SetReport, ...] = ()
+    is_overdue: bool = False
+    read_error: str = ""
+
+    @property
+    def difference_count(self) -> int:
+        return sum(report.difference_count for report in self.sets)
+
+    @property
+    def skipped_count(self) -> int:
+        return sum(report.skipped_count for report in self.sets)
+
+    @property
+    def error(self) -> str:
+        return next((report.error for report in self.sets if report.error), "")
+
+    @property
+    def is_running(self) -> bool:
+        return any(report.is_running for report in self.sets)
+
+    @property
+    def is_paused(self) -> bool:
+        return any(report.paused for report in self.sets)
+
+    @property
+    def last_verified(self) -> float | None:
+        """When the last finished scan began, for the set where that is longest ago."""
+        return min((report.last_scan.started if report.last_scan else 0 for report in self.sets), default=0) or None
+
+    @property
+    def fully_verified(self) -> float | None:
+        """The same for the scans of all content."""
+        return min((report.fully_verified or 0 for report in self.sets), default=0) or None
+
+    @property
+    def latest_scans(self) -> list[ReplicaScan]:
+        """The current or else the last scan of each set that has one."""
+        return [scan for report in self.sets if (scan := report.scans[-1] if report.scans else report.last_scan)]
+
+    @property
+    def status(self) -> VerifyStatus:
+        conditions = {
+            VerifyStatus.UNKNOWN: self.read_error or not self.sets,
+            VerifyStatus.INTERRUPTED: self.error,
+            VerifyStatus.RUNNING: self.is_running,
+            VerifyStatus.DIFFERENT: self.difference_count,
+            VerifyStatus.PAUSED: self.is_paused,
+            VerifyStatus.NEVER: self.last_verified is None,
+            VerifyStatus.INCOMPLETE: self.skipped_count,
+        }
+        return next((status for status, applies in conditions.items() if applies), VerifyStatus.EQUAL)
+
+
+@dataclass(frozen=True)
+class EntryCopy:
+    """What one brick has under a path. `attributes` is a checksum of the ACLs and extended attributes."""
+
+    brick: str = ""
+    kind: str = "missing"
+    gfid: str = ""
+    target: str = ""
+    owner: str = ""
+    mode: int = 0
+    attributes: str = ""
+    size: int = 0
+    checksum: str = ""
+    modified: float = 0.0
+    is_blank: bool = False
+    is_damaged: bool = False
+
+    @property
+    def exists(self) -> bool:
+        return self.kind not in ("missing", "link-file")
+
+
+@dataclass(frozen=True)
+class ReplicaDifference:
+    """An entry whose copies differ.
+
+    Attributes:
+        verdict: For each of "name", "metadata" and "content" that differs, the positions of the right copies.
+            There are none if the administrator must choose.
+        revision: That of the report in which it was found.
+    """
+
+    path: str
+    copies: tuple[EntryCopy, ...]
+    verdict: Mapping[str, tuple[int, ...]]
+    set_index: int = 0
+    revision: str = ""
+
+    @property
+    def is_decided(self) -> bool:
+        return all(self.verdict.values())
+
+    def copy_on(self, brick: str) -> EntryCopy | None:
+        return next((copy for copy in self.copies if copy.brick == brick), None)
+
+
+@dataclass(frozen=True)
+class ReplicaFindings:
+    differences: tuple[ReplicaDifference, ...] = ()
+    skipped: tuple[str, ...] = ()

@@ -1,0 +1,152 @@
+"""Describe a verification and its findings, for the window and the command line."""
+
+from __future__ import annotations
+
+from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.core.text import printable
+from nasclustergui.core.units import format_count, format_size, short_time
+from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.replicas.model import (
+    ContentScope,
+    EntryCopy,
+    ReplicaDifference,
+    ReplicaVerification,
+    VerifyPeriod,
+    VerifySchedule,
+    VerifyStatus,
+)
+
+_CHECKSUM_DIGITS = 8
+
+
+def status_label(verification: ReplicaVerification) -> str:
+    count = verification.difference_count
+    labels = {
+        VerifyStatus.UNKNOWN: _("Unknown"),
+        VerifyStatus.INTERRUPTED: _("Interrupted"),
+        VerifyStatus.RUNNING: _("Verification running"),
+        VerifyStatus.DIFFERENT: ngettext("{n} entry differs", "{n} entries differ", count).format(
+            n=format_count(count)
+        ),
+        VerifyStatus.PAUSED: _("Paused"),
+        VerifyStatus.NEVER: _("Never verified"),
+        VerifyStatus.INCOMPLETE: _("Partly verified"),
+        VerifyStatus.EQUAL: _("No differences found"),
+    }
+    return labels[verification.status]
+
+
+def brief_status_text(volume: Volume) -> str:
+    """Return the time of the last verification and what it left out, or the status if that matters more."""
+    verification = volume.verification
+    if verification.status is not VerifyStatus.EQUAL:
+        return status_label(verification)
+    time = short_time(verification.last_verified)
+    scopes = {scan.content_since for scan in verification.latest_scans}
+    if volume.disperse or None in scopes:
+        return _("{time}, without content").format(time=time)
+    return _("{time}, recent content").format(time=time) if any(scopes) else time
+
+
+def scope_labels() -> dict[ContentScope, str]:
+    return {
+        ContentScope.ALL: _("Names, metadata and all content"),
+        ContentScope.RECENT: _("Names, metadata and recently changed content"),
+        ContentScope.NONE: _("Names and metadata only"),
+    }
+
+
+def period_labels() -> dict[VerifyPeriod, str]:
+    return {
+        VerifyPeriod.DAILY: _("Daily"),
+        VerifyPeriod.WEEKLY: _("Every Sunday"),
+        VerifyPeriod.MONTHLY: _("On the first of each month"),
+    }
+
+
+def schedule_text(schedule: VerifySchedule | None) -> str:
+    if schedule is None:
+        return _("No verification is scheduled.")
+    return _("Schedule: {period}, {time}.").format(
+        period=period_labels()[schedule.period], time=f"{schedule.hour:02}:00"
+    )
+
+
+def dispersed_text() -> str:
+    return _("The content of a dispersed volume cannot be compared, because each brick holds a different fragment.")
+
+
+def coverage_text(volume: Volume) -> str:
+    """Say how far the content is verified."""
+    if volume.disperse:
+        return dispersed_text()
+    if time := volume.verification.fully_verified:
+        return _("Last comparison of all content: {time}.").format(time=short_time(time))
+    return _("The content has never been compared in full.")
+
+
+def progress_text(verification: ReplicaVerification) -> str:
+    scans = verification.latest_scans
+    if not scans:
+        return ""
+    return _("Started: {time}. Entries compared: {entries}. Content compared: {size}.").format(
+        time=short_time(min(scan.started for scan in scans)),
+        entries=format_count(sum(scan.entries for scan in scans)),
+        size=format_size(sum(scan.bytes_read for scan in scans)),
+    )
+
+
+def summary_text(volume: Volume) -> str:
+    verification = volume.verification
+    if verification.status is VerifyStatus.UNKNOWN:
+        return verification.read_error or _("The reports of the verification have not been read.")
+    sentences = [printable(verification.error), progress_text(verification)]
+    if any(report.paused == "limit" for report in verification.sets):
+        sentences.append(_("The list is full. The verification continues after a repair."))
+    if verification.skipped_count:
+        text = _("Entries that are changing or pending heal, and will be compared later: {n}.")
+        sentences.append(text.format(n=format_count(verification.skipped_count)))
+    if repaired := sum(report.repaired_count for report in verification.sets):
+        sentences.append(_("Entries repaired so far: {n}.").format(n=format_count(repaired)))
+    return join_sentences(*sentences, coverage_text(volume), schedule_text(VerifySchedule.from_options(volume.options)))
+
+
+def aspects_text(difference: ReplicaDifference) -> str:
+    is_missing = not all(copy.exists for copy in difference.copies)
+    labels = {
+        "name": _("Missing on a brick") if is_missing else _("Type, GFID or link target"),
+        "metadata": _("Owner, mode or attributes"),
+        "content": _("Content"),
+    }
+    return "; ".join(label for aspect, label in labels.items() if aspect in difference.verdict)
+
+
+def sources_text(difference: ReplicaDifference) -> str:
+    """Name the bricks from which a repair takes each aspect, in the order of `aspects_text`."""
+    if not difference.is_decided:
+        return _("No majority")
+    groups = (
+        ", ".join(copy.brick for position, copy in enumerate(difference.copies) if position in positions)
+        for positions in difference.verdict.values()
+    )
+    return "; ".join(dict.fromkeys(groups))
+
+
+def copy_text(copy: EntryCopy) -> str:
+    if not copy.exists:
+        return _("{brick}: missing").format(brick=copy.brick)
+    facts = [_("Directory")] if copy.kind == "directory" else []
+    if copy.checksum:
+        facts += [format_size(copy.size), short_time(copy.modified)]
+        if copy.is_damaged:
+            facts.append(_("Corrupted"))
+        elif copy.is_blank and copy.size:
+            facts.append(_("only zeros"))
+        elif copy.checksum != "fragment":
+            facts.append(f"SHA-256 {copy.checksum[:_CHECKSUM_DIGITS]}")
+    if copy.target:
+        facts.append(f"→ {printable(copy.target)}")
+    facts += [f"{copy.owner} {copy.mode:04o}", f"GFID {copy.gfid[:_CHECKSUM_DIGITS]}"]
+    if copy.attributes:
+        facts.append(_("attributes {checksum}").format(checksum=copy.attributes[:_CHECKSUM_DIGITS]))
+    return f"{copy.brick}: {', '.join(facts)}"

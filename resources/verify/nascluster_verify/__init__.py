@@ -1,0 +1,1 @@
+"""Compare and repair the replicas of GlusterFS volumes. See docs/design/verify.md."""

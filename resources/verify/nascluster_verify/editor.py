@@ -1,0 +1,129 @@
+"""The changes that a repair makes on a local brick. GlusterFS itself writes the new content."""
+
+from __future__ import annotations
+
+import os
+import stat
+import struct
+import subprocess
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+
+from nascluster_verify.directories import entry_path, format_gfid, handle_path, open_entry, open_parents
+from nascluster_verify.model import CONTENT, DIRECTORY, FILE, METADATA, MISSING, Copy, VerifyError
+from nascluster_verify.reader import BrickReader, read_attribute
+from nascluster_verify.throttle import HEARTBEAT_SECONDS
+from nascluster_verify.volumes import Brick, BrickSet
+
+KEPT_DIRECTORY = ".glusterfs/nascluster-replaced"
+_PENDING_COUNTERS = struct.Struct(">III")  # data, metadata, entries
+_RESERVED_FRACTION = 0.02  # A brick refuses writes below 1 %.
+
+
+class BrickEditor:
+    def __init__(
+        self, brick_set: BrickSet, brick: Brick, root: int, reader: BrickReader, heartbeat: Callable[[], None]
+    ) -> None:
+        self._set = brick_set
+        self._root = root
+        self._reader = reader
+        self._heartbeat = heartbeat
+        self._kept = Path(brick.path, KEPT_DIRECTORY, f"{time.strftime('%Y%m%d-%H%M%S')}-{os.urandom(2).hex()}")
+
+    def keep(self, path: str, right_gfid: str, with_content: bool) -> None:
+        """Save the copy that is about to be replaced. Of a directory, only the metadata is saved."""
+        copy = self._reader.describe(path, False)
+        if copy.exists:
+            with open_parents(self._root, path) as (parents, name):
+                self._save(entry_path(parents[-1], name), parents[-1], path, with_content=with_content)
+        handle = handle_path(self._root, right_gfid)
+        if copy.gfid != right_gfid and os.path.isfile(handle) and not os.path.islink(handle):
+            # The brick has the file under another name, or under none, and the heal will overwrite that.
+            self._save(handle, self._root, path, with_content=True)
+
+    def remove(self, path: str, gfid: str, modified: float) -> None:
+        """Remove a name, and the handle if it was the last one. A directory must be empty."""
+        copy = self._reader.describe(path, False)
+        if copy.kind == MISSING or (copy.gfid, copy.modified) != (gfid, modified):
+            raise VerifyError("It has changed during the repair.")
+        with open_parents(self._root, path) as (parents, name):
+            remove_entry = os.rmdir if copy.kind == DIRECTORY else os.unlink
+            remove_entry(name, dir_fd=parents[-1])
+        self._remove_unused_handle(copy)
+
+    def prepare_name(self, kind: str, gfid: str) -> None:
+        """Make sure that GlusterFS can create a missing entry."""
+        if kind == DIRECTORY and os.path.exists(handle_path(self._root, gfid)):
+            raise VerifyError("The brick has this directory under another name. Choose a source for that one first.")
+        if kind != FILE:
+            self._remove_unused_handle(Copy(kind, gfid))
+
+    def blame(self, path: str, gfid: str, position: int, aspect: str) -> None:
+        """Record that another brick needs a heal from this one, as if it had missed a write."""
+        attribute = f"trusted.afr.{self._set.bricks[position].client}"
+        with open_parents(self._root, path) as (parents, name):
+            location = entry_path(parents[-1], name)
+            if read_attribute(location, "trusted.gfid").hex() != gfid:
+                raise VerifyError("It has changed during the repair.")
+            data, metadata, entries = _PENDING_COUNTERS.unpack(
+                read_attribute(location, attribute) or bytes(_PENDING_COUNTERS.size)
+            )
+            counters = _PENDING_COUNTERS.pack(data + (aspect == CONTENT), metadata + (aspect == METADATA), entries)
+            os.setxattr(location, attribute, counters, follow_symlinks=False)
+        index = Path(entry_path(self._root, ".glusterfs/indices/xattrop"))
+        with suppress(FileExistsError):
+            if base := next(index.glob("xattrop-*"), None):
+                os.link(base, index / format_gfid(gfid))
+            else:
+                (index / format_gfid(gfid)).touch(mode=0)
+
+    def sync(self) -> None:
+        self._run(["sync", "--file-system", entry_path(self._root, ".")], self._root)
+
+    def _save(self, source: str, descriptor: int, path: str, *, with_content: bool) -> None:
+        status = os.lstat(source)
+        space = os.statvfs(self._root)
+        if (
+            with_content
+            and status.st_blocks * 512 > (space.f_bavail - space.f_blocks * _RESERVED_FRACTION) * space.f_frsize
+        ):
+            raise VerifyError("The brick has no room to keep the copy that would be replaced.")
+        self._kept.parent.mkdir(mode=0o700, exist_ok=True)
+        target = self._kept.resolve() / ("files" if with_content else "metadata") / path.lstrip("/")
+        if target.parent.resolve() != target.parent:
+            raise VerifyError("A symbolic link that was kept is in the way. Repeat the repair.")
+        target.parent.mkdir(parents=True, exist_ok=True)
+        if not stat.S_ISDIR(status.st_mode):
+            content = "--reflink=auto" if with_content else "--attributes-only"
+            try:
+                self._run(["cp", "-aT", "--backup=numbered", content, source, str(target)], descriptor)
+            except VerifyError:
+                target.unlink(missing_ok=True)
+                raise
+            return
+        target.mkdir(exist_ok=True)
+        with open_entry(descriptor, str(target), os.O_DIRECTORY) as directory:
+            os.chown(directory, status.st_uid, status.st_gid)
+            os.chmod(directory, stat.S_IMODE(status.st_mode))
+            for name in os.listxattr(source, follow_symlinks=False):
+                os.setxattr(directory, name, read_attribute(source, name))
+
+    def _remove_unused_handle(self, copy: Copy) -> None:
+        handle = handle_path(self._root, copy.gfid)
+        with suppress(FileNotFoundError):
+            is_used = os.path.exists(handle) if copy.kind == DIRECTORY else os.lstat(handle).st_nlink > 1
+            if not is_used:
+                os.unlink(handle)
+
+    def _run(self, argv: list[str], descriptor: int) -> None:
+        with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, pass_fds=[descriptor]) as process:
+            errors = None
+            while errors is None:
+                try:
+                    errors = process.communicate(timeout=HEARTBEAT_SECONDS)[1]
+                except subprocess.TimeoutExpired:
+                    self._heartbeat()
+        if process.returncode:
+            raise VerifyError(errors.decode(errors="replace").strip())

@@ -1,0 +1,160 @@
+"""The command line. A set is named VOLUME:INDEX, counting from 0."""
+
+from __future__ import annotations
+
+import argparse
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from urllib.parse import unquote
+
+from nascluster_verify import agent, scan
+from nascluster_verify.channel import Channel, accept
+from nascluster_verify.model import NAME, SetBusy, VerifyError
+from nascluster_verify.records import BrickRecords
+from nascluster_verify.repair import Repair
+from nascluster_verify.replicas import Replicas, lock_replicas
+from nascluster_verify.volumes import BrickSet, find_set, is_local, read_sets, read_volume_names
+
+_LOCK_SECONDS = 30
+_MAX_LISTED_FAILURES = 20
+
+
+def main() -> int:
+    options = _build_parser().parse_args()
+    try:
+        options.handler(options)
+    except (OSError, VerifyError) as error:
+        sys.stderr.write(f"{error}\n")
+        return 1
+    return 0
+
+
+def _build_parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="nascluster-verify", description=__doc__)
+    subparsers = parser.add_subparsers(dest="command", required=True)
+    for_node = {"serve": _serve, "start-due": _start_due}
+    for_set = {"run": _run, "start": _start, "pause": _pause, "resume": _resume, "repair": _repair}
+    for name, handler in {**for_node, **for_set}.items():
+        command = subparsers.add_parser(name, help=handler.__doc__)
+        command.set_defaults(handler=handler)
+        if name in for_set:
+            command.add_argument("set")
+    start = subparsers.choices["start"]
+    start.add_argument("--content", choices=["all", "recent", "none"], required=True)
+    start.add_argument("--rate", type=int, required=True, help="MiB/s for each brick, or 0")
+    repair = subparsers.choices["repair"]
+    repair.add_argument("--revision", required=True, help="that of the report")
+    repair.add_argument("--source", help="the brick whose copies are right")
+    repair.add_argument("--path", action="append", default=[], help="percent-encoded")
+    return parser
+
+
+def _serve(_options: argparse.Namespace) -> None:
+    """Answer the connection on standard input."""
+    channel = Channel(socket.socket(fileno=sys.stdin.fileno()), "peer")
+    try:
+        agent.serve(channel, *accept(channel))
+    except (OSError, VerifyError) as error:
+        channel.send_error(error)
+        raise
+
+
+def _start_due(_options: argparse.Namespace) -> None:
+    """Start the unit of each set that is suspect, scheduled or unfinished."""
+    for brick_set in (brick_set for volume in read_volume_names() for brick_set in read_sets(volume)):
+        for position, records in _local_records(brick_set).items():
+            if brick_set.is_started and scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
+                _start_unit(brick_set)
+
+
+def _run(options: argparse.Namespace) -> None:
+    """Do what is due, unless another node is doing it."""
+    brick_set = find_set(options.set)
+    if brick_set is None or not brick_set.is_started:
+        return
+    try:
+        with lock_replicas(brick_set) as replicas:
+            scan.run_due_scans(replicas)
+    except SetBusy:
+        return
+    except Exception as error:
+        for records in _local_records(brick_set).values():
+            records.write_error(str(error) or repr(error))
+        raise
+
+
+def _start(options: argparse.Namespace) -> None:
+    """Start a verification in the background."""
+    with _edit_report(options.set) as replicas:
+        scan.request_scan(replicas, options.content, options.rate)
+
+
+def _pause(options: argparse.Namespace) -> None:
+    """Keep a verification whose unit was stopped from continuing."""
+    with _edit_report(options.set) as replicas:
+        replicas.report.paused = "user" if replicas.report.scans else ""
+
+
+def _resume(options: argparse.Namespace) -> None:
+    """Continue a verification in the background."""
+    with _edit_report(options.set) as replicas:
+        replicas.report.paused = ""
+
+
+def _repair(options: argparse.Namespace) -> None:
+    """Repair the given paths. The default is all that are decided or, with a source, all that are not."""
+    with _edit_report(options.set) as replicas:
+        report = replicas.report
+        names = [brick.name for brick in replicas.brick_set.bricks]
+        paths = {unquote(path, errors="surrogateescape") for path in options.path}
+        if report.revision != options.revision or paths - report.differences.keys():
+            raise VerifyError("The findings have changed in the meantime. Nothing was repaired.")
+        if options.source and options.source not in names:
+            raise VerifyError(f"{options.source} is not a brick of this set.")
+        source = names.index(options.source) if options.source else None
+        trees = tuple(f"{path}/" for path in paths if NAME in report.differences[path].verdict)
+        paths.update(path for path in report.differences if path.startswith(trees))
+        paths = paths or {path for path, item in report.differences.items() if item.is_decided == (source is None)}
+        failures = Repair(replicas, list(paths), source).run()
+        scan.clear_proven_marks(replicas)
+        if report.paused == "limit" and len(report.differences) < scan.MAX_FINDINGS:
+            report.paused = ""
+    if failures:
+        reasons = [f"{path!r}: {reason}" for path, reason in failures.items()][:_MAX_LISTED_FAILURES]
+        raise VerifyError("\n".join([*reasons, f"{len(failures)} of {len(paths)} entries still differ."]))
+
+
+@contextmanager
+def _edit_report(name: str) -> Iterator[Replicas]:
+    """Lock a set. Afterwards, store its report and start the work that it calls for."""
+    brick_set = find_set(name)
+    if brick_set is None:
+        raise VerifyError(f"There is no set {name!r}.")
+    deadline = time.monotonic() + _LOCK_SECONDS
+    with ExitStack() as stack:
+        replicas = None
+        while replicas is None:
+            try:
+                replicas = stack.enter_context(lock_replicas(brick_set))
+            except SetBusy:
+                if time.monotonic() > deadline:
+                    raise
+                time.sleep(1)
+        yield replicas
+        replicas.save_report()
+    if replicas.report.scans and not replicas.report.paused:
+        _start_unit(brick_set, verb="restart")  # It may be waiting for its next attempt.
+
+
+def _local_records(brick_set: BrickSet) -> dict[int, BrickRecords]:
+    return {
+        position: BrickRecords(brick_set, brick) for position, brick in enumerate(brick_set.bricks) if is_local(brick)
+    }
+
+
+def _start_unit(brick_set: BrickSet, verb: str = "start") -> None:
+    subprocess.run(["systemctl", verb, "--no-block", brick_set.unit], check=True)

@@ -1,0 +1,205 @@
+"""The data that the nodes exchange and store."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+Mark = dict[str, Any]  # Why and since when a brick is suspect. Empty if it is not.
+Verdict = dict[str, list[int]]  # The positions of the bricks that are right, for each aspect that differs
+
+# Aspects
+NAME = "name"
+METADATA = "metadata"
+CONTENT = "content"
+
+# Kinds of entries
+MISSING = "missing"
+FILE = "file"
+DIRECTORY = "directory"
+SYMLINK = "symlink"
+SPECIAL = "special"
+LINK_FILE = "link-file"  # Points to another set. GlusterFS creates and deletes these as needed.
+
+UNREADABLE = "unreadable"  # In place of a checksum
+CLOCK_MARGIN_SECONDS = 600
+
+
+class VerifyError(Exception):
+    """A failure whose message is meant for the administrator."""
+
+
+class SetBusy(VerifyError):
+    """Another verification or repair holds the lock."""
+
+
+class Copy(NamedTuple):
+    """What one brick has under a path.
+
+    Attributes:
+        target: That of a symbolic link, or the type and number of a special file.
+        attributes: A checksum of the extended attributes, which include POSIX and Windows ACLs.
+        checksum: The SHA-256 of the content, or "" if it was not read.
+        is_blank: The content is empty or all zeros, which is what lost writes leave.
+        is_damaged: The content is unreadable, or contradicts its bitrot signature.
+        is_healing: GlusterFS has recorded a pending heal for it.
+        is_parent_healing: The same for the entries of a directory above it.
+    """
+
+    kind: str = MISSING
+    gfid: str = ""
+    target: str = ""
+    owner: str = ""
+    mode: int = 0
+    attributes: str = ""
+    size: int = 0
+    checksum: str = ""
+    modified: float = 0.0
+    changed: float = 0.0
+    is_blank: bool = False
+    is_damaged: bool = False
+    is_healing: bool = False
+    is_parent_healing: bool = False
+
+    @property
+    def exists(self) -> bool:
+        return self.kind not in (MISSING, LINK_FILE)
+
+    @property
+    def identity(self) -> tuple[object, ...]:
+        return (self.kind, self.gfid, self.target) if self.exists else ()
+
+    @property
+    def metadata(self) -> tuple[object, ...]:
+        return (self.owner, self.mode, self.attributes) if self.exists else ()
+
+    @property
+    def content(self) -> tuple[object, ...]:
+        return self.size, self.checksum
+
+
+@dataclass
+class Difference:
+    """An entry whose copies differ. In `verdict`, an aspect has no bricks if the administrator must choose."""
+
+    path: str
+    copies: list[Copy]
+    verdict: Verdict
+
+    @property
+    def is_decided(self) -> bool:
+        return all(self.verdict.values())
+
+
+@dataclass
+class Scan:
+    """One walk through the bricks of a set.
+
+    Attributes:
+        content_since: Files that changed since then are read. 0 reads all, and None reads none.
+        rate: The limit for each brick in bytes per second, or 0.
+        marks: Those of the bricks when it began, if it reads enough to clear them.
+        cursor: The last path that was compared.
+        is_catching_up: It is in the second pass, for what was moved during the first.
+        unread_files: Files of a dispersed set whose content would have had to be compared.
+    """
+
+    started: float
+    content_since: float | None
+    rate: int
+    marks: list[Mark] = field(default_factory=list)
+    repairs_suspects: bool = False
+    cursor: str = ""
+    is_catching_up: bool = False
+    entries: int = 0
+    bytes_read: int = 0
+    unread_files: int = 0
+
+
+@dataclass
+class Report:
+    """The progress and findings of a set. Each of its bricks has a copy, and the highest `sequence` counts.
+
+    Attributes:
+        bricks: Each as PEER-UUID:PATH.
+        scans: The unfinished ones. The last runs first.
+        paused: "user", "limit" (too many differences) or "".
+        requested: When the last manual or scheduled scan began.
+        fully_verified: When the last finished scan of all content began.
+        seen_marks: The marks for which a scan has been started.
+        covered_marks: The marks for which one has finished.
+        skipped: Paths that were changing or pending heal at every attempt.
+    """
+
+    volume_id: str
+    bricks: list[str]
+    version: int = 1
+    sequence: int = 0
+    updated: float = 0.0
+    scans: list[Scan] = field(default_factory=list)
+    paused: str = ""
+    requested: float = 0.0
+    last_scan: Scan | None = None
+    fully_verified: float | None = None
+    seen_marks: list[Mark] = field(default_factory=list)
+    covered_marks: list[Mark] = field(default_factory=list)
+    repaired_count: int = 0
+    differences: dict[str, Difference] = field(default_factory=dict)
+    skipped: set[str] = field(default_factory=set)
+
+    @property
+    def revision(self) -> str:
+        """Identifies the findings, so that a repair acts only on those that were shown."""
+        findings = [
+            (path, difference.verdict, compared_values(difference.copies))
+            for path, difference in sorted(self.differences.items())
+        ]
+        return hashlib.sha256(json.dumps(findings).encode()).hexdigest()[:16]
+
+    def to_text(self) -> str:
+        """Return two lines of JSON: a summary, which the application polls, and the findings."""
+        summary = dict(vars(self), revision=self.revision)
+        summary["difference_count"] = len(summary.pop("differences"))
+        summary["skipped_count"] = len(summary.pop("skipped"))
+        differences = [
+            dict(vars(difference), copies=[copy._asdict() for copy in difference.copies])
+            for _path, difference in sorted(self.differences.items())
+        ]
+        findings = {"differences": differences, "skipped": sorted(self.skipped)}
+        return f"{json.dumps(summary, default=vars)}\n{json.dumps(findings)}\n"
+
+    @classmethod
+    def from_text(cls, text: str) -> Report:
+        summary, findings = map(json.loads, text.splitlines())
+        if summary["version"] != cls.version:
+            raise VerifyError("The report is from a newer version of this program.")
+        report = cls(**{name: value for name, value in summary.items() if name in cls.__dataclass_fields__})
+        report.scans = [Scan(**scan) for scan in summary["scans"]]
+        report.last_scan = summary["last_scan"] and Scan(**summary["last_scan"])
+        report.skipped = set(findings["skipped"])
+        for item in findings["differences"]:
+            copies = [Copy(**copy) for copy in item["copies"]]
+            report.differences[item["path"]] = Difference(item["path"], copies, item["verdict"])
+        return report
+
+
+def compared_values(copies: list[Copy]) -> list[object]:
+    return [(copy.identity, copy.metadata, copy.content) for copy in copies]
+
+
+def is_pending_heal(copies: list[Copy]) -> bool:
+    names_differ = len({copy.identity for copy in copies}) > 1
+    return any(copy.is_healing or (names_differ and copy.is_parent_healing) for copy in copies)
+
+
+def suspect_since(marks: list[Mark]) -> float:
+    """Return the time from which any of the bricks may have lost writes, or infinity."""
+    times = (max(0.0, float(mark.get("since", 0)) - CLOCK_MARGIN_SECONDS) for mark in marks if mark)
+    return min(times, default=float("inf"))
+
+
+def walk_order(path: str) -> str:
+    """Return a sort key that puts the entries of a directory right after it."""
+    return path.replace("/", "\0")

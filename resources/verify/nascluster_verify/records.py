@@ -1,0 +1,81 @@
+"""What a node stores about a brick, outside of it: the report, the last error and the suspect mark."""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+from pathlib import Path
+from typing import IO
+from urllib.parse import quote
+
+from nascluster_verify.model import Mark, Report, SetBusy
+from nascluster_verify.volumes import Brick, BrickSet
+
+STATE_DIRECTORY = Path("/var/lib/nascluster")
+
+
+class BrickRecords:
+    def __init__(self, brick_set: BrickSet, brick: Brick) -> None:
+        name = quote(os.fsencode(brick.path), safe="")
+        directory = STATE_DIRECTORY / "verify"
+        directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+        self._set = brick_set
+        self._report = directory / f"{name}.report"
+        self._error = directory / f"{name}.error"
+        self._lock = directory / f"{name}.lock"
+        self._mark = STATE_DIRECTORY / "suspect-bricks" / f"{name}.json"
+
+    def lock(self) -> IO[str]:
+        """Return a file that holds the lock until it is closed."""
+        file = self._lock.open("w")
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            file.close()
+            raise SetBusy("Another verification or repair is running.") from None
+        return file
+
+    def read_report(self) -> Report:
+        """Return the report, or an empty one if it is damaged or about other bricks."""
+        empty = Report(self._set.settings["volume-id"], self._set.brick_ids)
+        try:
+            report = Report.from_text(self._report.read_text())
+        except (FileNotFoundError, ValueError):
+            return empty
+        return report if (report.volume_id, report.bricks) == (empty.volume_id, empty.bricks) else empty
+
+    def write_report(self, text: str) -> None:
+        _replace_file(self._report, text)
+        self._error.unlink(missing_ok=True)
+
+    def write_error(self, message: str) -> None:
+        record = {"volume_id": self._set.settings["volume-id"], "bricks": self._set.brick_ids, "error": message}
+        _replace_file(self._error, json.dumps(record) + "\n")
+
+    def read_mark(self) -> Mark:
+        try:
+            return {"since": 0, **json.loads(self._mark.read_text())}
+        except FileNotFoundError:
+            return {}
+        except (ValueError, TypeError):
+            return {"since": 0, "marked": self._mark.stat().st_mtime}
+
+    def clear_mark(self, expected: Mark) -> None:
+        """Delete the mark unless another event has renewed it."""
+        directory = os.open(self._mark.parent, os.O_RDONLY)
+        try:
+            fcntl.flock(directory, fcntl.LOCK_EX)
+            if self.read_mark() == expected:
+                self._mark.unlink()
+        finally:
+            os.close(directory)
+
+
+def _replace_file(path: Path, text: str) -> None:
+    temporary = path.with_name(path.name + "~")
+    with temporary.open("w") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    temporary.replace(path)

@@ -1,0 +1,203 @@
+"""Compare the manifests of a set's bricks, and clear the suspect marks of a set that is proven equal."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Iterator
+
+from nascluster_verify.model import (
+    CLOCK_MARGIN_SECONDS,
+    UNREADABLE,
+    Mark,
+    Report,
+    Scan,
+    VerifyError,
+    suspect_since,
+    walk_order,
+)
+from nascluster_verify.reader import ManifestRow
+from nascluster_verify.recheck import recheck
+from nascluster_verify.repair import Repair
+from nascluster_verify.replicas import Replicas
+from nascluster_verify.schedule import due_schedule
+from nascluster_verify.verdict import replaced_positions
+from nascluster_verify.volumes import BrickSet
+
+MAX_FINDINGS = 2000
+MAX_CANDIDATES = 500
+_CHECKPOINT_SECONDS = 10
+_RECENT_SECONDS = 7 * 86_400
+_SUSPECT_RATE = 200 << 20
+
+
+def request_scan(replicas: Replicas, content: str, mebibytes_per_second: int) -> None:
+    """Start over. `content` is "all", "recent" or "none". Earlier findings stay until they are compared again."""
+    report = replicas.report
+    now = time.time()
+    marks = replicas.call("read_mark")
+    recent = min(now - _RECENT_SECONDS, suspect_since(marks), report.requested or now)
+    since = {"all": 0.0, "recent": recent, "none": None}[content]
+    scan = Scan(now, since, mebibytes_per_second << 20, marks=[] if since is None else marks)
+    report.scans = [scan, *(other for other in report.scans if other.repairs_suspects)]
+    report.requested = now
+    report.paused = ""
+
+
+def is_due(brick_set: BrickSet, report: Report, position: int, mark: Mark) -> bool:
+    """Return whether `run_due_scans` has work, as far as the node of one brick can tell."""
+    if _is_new(mark, position, report) or due_schedule(brick_set, report.requested):
+        return True
+    return not report.paused and bool(report.scans or report.skipped)
+
+
+def run_due_scans(replicas: Replicas) -> None:
+    report = replicas.report
+    if schedule := due_schedule(replicas.brick_set, report.requested):
+        if all(scan.repairs_suspects for scan in report.scans):
+            request_scan(replicas, schedule.content, schedule.mebibytes_per_second)
+        else:  # A scan that takes longer than the period must still reach its end.
+            report.requested = time.time()
+            report.paused = ""
+    _add_scan_for_new_marks(replicas)
+    if report.skipped and not report.paused:
+        replicas.call("set_rate", report.last_scan.rate if report.last_scan else _SUSPECT_RATE)
+        recheck(replicas, report.skipped)
+    while report.scans and not report.paused:
+        _require_few_skipped(report)
+        replicas.save_report()
+        scan = report.scans[-1]
+        replicas.call("set_rate", scan.rate)
+        if _walk(replicas, scan):
+            _finish_pass(replicas, scan)
+    clear_proven_marks(replicas)
+    replicas.save_report()
+
+
+def clear_proven_marks(replicas: Replicas) -> None:
+    report = replicas.report
+    if report.differences or report.skipped:
+        return
+    for position, mark in enumerate(report.covered_marks):
+        if mark:
+            replicas.call("sync", on=[position])
+            replicas.call("clear_mark", mark, on=[position])
+    report.covered_marks = []
+
+
+def _is_new(mark: Mark, position: int, report: Report) -> bool:
+    return bool(mark) and not (report.seen_marks and report.seen_marks[position] == mark)
+
+
+def _add_scan_for_new_marks(replicas: Replicas) -> bool:
+    """Put a scan of the recent changes ahead of any other, if a brick has become suspect."""
+    report = replicas.report
+    marks = replicas.call("read_mark")
+    if not any(_is_new(mark, position, report) for position, mark in enumerate(marks)):
+        return False
+    report.scans = [scan for scan in report.scans if not scan.repairs_suspects]
+    report.scans.append(Scan(time.time(), suspect_since(marks), _SUSPECT_RATE, marks, repairs_suspects=True))
+    report.seen_marks = marks
+    report.paused = ""
+    return True
+
+
+def _walk(replicas: Replicas, scan: Scan) -> bool:
+    """Compare from the cursor on. Return whether the end was reached."""
+    data_positions = replicas.brick_set.data_positions
+    is_dispersed = replicas.brick_set.is_dispersed
+    moved_since = scan.started - CLOCK_MARGIN_SECONDS if scan.is_catching_up else 0
+    candidates: list[str] = []
+    checkpoint_at = time.monotonic() + _CHECKPOINT_SECONDS
+    with replicas.stream("manifest", scan.cursor, scan.content_since, moved_since, rate=scan.rate) as manifests:
+        for path, rows in _merge(manifests):
+            if len(rows) < len(manifests) or not _are_equal(rows, data_positions):
+                candidates.append(path)
+            if is_dispersed:
+                scan.unread_files += any(checksum for _path, _entry, _size, checksum in rows)
+            if not scan.is_catching_up:
+                _path, _entry, size, checksum = rows[0]
+                scan.entries += 1
+                scan.bytes_read += size if checksum and not is_dispersed else 0
+            if len(candidates) >= MAX_CANDIDATES or time.monotonic() >= checkpoint_at:
+                recheck(replicas, candidates)
+                candidates.clear()
+                scan.cursor = path
+                if not _checkpoint(replicas, scan):
+                    return False
+                checkpoint_at = time.monotonic() + _CHECKPOINT_SECONDS
+    recheck(replicas, {*candidates, *replicas.report.differences, *replicas.report.skipped})
+    return True
+
+
+def _merge(manifests: list[Iterator[ManifestRow]]) -> Iterator[tuple[str, list[ManifestRow]]]:
+    """Yield each path with the rows of the bricks that have it."""
+    heads = [next(manifest, None) for manifest in manifests]
+    while paths := {head[0] for head in heads if head}:
+        path = min(paths, key=walk_order)
+        rows = []
+        for position, head in enumerate(heads):
+            if head and head[0] == path:
+                rows.append(head)
+                heads[position] = next(manifests[position], None)
+        yield path, rows
+
+
+def _are_equal(rows: list[ManifestRow], data_positions: list[int]) -> bool:
+    _path, entry, _size, checksum = first = rows[0]
+    arbiter_entry = rows[-1][1]
+    return (
+        checksum != UNREADABLE
+        and arbiter_entry == entry
+        and all(rows[position] == first for position in data_positions)
+    )
+
+
+def _checkpoint(replicas: Replicas, scan: Scan) -> bool:
+    """Store the progress, and return whether the scan goes on."""
+    report = replicas.report
+    if len(report.differences) >= MAX_FINDINGS and scan.repairs_suspects:
+        _repair_suspects(replicas)
+    if len(report.differences) >= MAX_FINDINGS:
+        report.paused = "limit"
+    replicas.save_report()
+    _require_few_skipped(report)
+    return not _add_scan_for_new_marks(replicas) and not report.paused
+
+
+def _require_few_skipped(report: Report) -> None:
+    if len(report.skipped) >= MAX_FINDINGS:
+        raise VerifyError("Too many entries are pending heal. The verification continues when they are healed.")
+
+
+def _finish_pass(replicas: Replicas, scan: Scan) -> None:
+    report = replicas.report
+    if scan.repairs_suspects:
+        _repair_suspects(replicas)
+    if any(scan.marks) and not scan.is_catching_up:
+        scan.is_catching_up = True
+        scan.cursor = ""
+        return
+    report.last_scan = report.scans.pop()
+    if scan.content_since == 0 and not replicas.brick_set.is_dispersed:
+        report.fully_verified = scan.started
+    if scan.marks == replicas.call("read_mark") and not scan.unread_files:
+        report.covered_marks = scan.marks
+    clear_proven_marks(replicas)
+    _add_scan_for_new_marks(replicas)
+
+
+def _repair_suspects(replicas: Replicas) -> None:
+    """Repair the differences that are decided, and in which only suspect bricks are wrong."""
+    marks = replicas.call("read_mark")
+    paths = [
+        path
+        for path, difference in replicas.report.differences.items()
+        if difference.is_decided
+        and all(marks[position] for position in replaced_positions(replicas.brick_set, difference.verdict))
+    ]
+    if paths:
+        replicas.save_report()
+        failures = Repair(replicas, paths).run()
+        for path in paths:
+            sys.stderr.write(f"{path!r}: {failures.get(path, 'Repaired.')}\n")

@@ -1,0 +1,36 @@
+"""A volume's schedule. It is a volume option, so every node of the pool knows it."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from nascluster_verify.volumes import BrickSet
+
+OPTION = "user.nascluster-verify"
+_FORMAT = re.compile(r"(daily|weekly|monthly),(1?[0-9]|2[0-3]),(all|recent|none),([0-9]{1,6})")
+
+
+class Schedule(NamedTuple):
+    period: str
+    hour: int
+    content: str
+    mebibytes_per_second: int
+
+    def last_due(self, now: datetime) -> datetime:
+        """Return the latest start that is not in the future. Weeks start on Sunday, and months on the first."""
+        due = now.replace(hour=self.hour, minute=0, second=0, microsecond=0)
+        if due > now:
+            due -= timedelta(days=1)
+        if self.period == "weekly":
+            return due - timedelta(days=due.isoweekday() % 7)
+        return due.replace(day=1) if self.period == "monthly" else due
+
+
+def due_schedule(brick_set: BrickSet, last_start: float) -> Schedule | None:
+    match = _FORMAT.fullmatch(brick_set.settings.get(OPTION, ""))
+    if match is None:
+        return None
+    schedule = Schedule(match[1], int(match[2]), match[3], int(match[4]))
+    return schedule if last_start < schedule.last_due(datetime.now()).timestamp() else None

@@ -1,0 +1,36 @@
+"""Volumes with the results of a verification."""
+
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.replicas.model import (
+    EntryCopy,
+    ReplicaDifference,
+    ReplicaScan,
+    ReplicaVerification,
+    SetReport,
+)
+from tests.recorded.pools import volume
+
+SCAN = ReplicaScan(started=1_798_000_000, content_since=0, entries=48_211, bytes_read=3 << 36)
+_GOOD = EntryCopy(
+    kind="file", gfid="95e0345b", owner="0:0", mode=0o644, size=81_920, checksum="3fa1c07e", modified=SCAN.started
+)
+_ZEROS = replace(_GOOD, checksum="0b2e77d1", is_blank=True)
+
+
+def verified(**report: Any) -> Volume:
+    return replace(volume(), verification=ReplicaVerification((replace(SetReport(last_scan=SCAN), **report),)))
+
+
+def _difference(path: str, *copies: EntryCopy, **verdict: tuple[int, ...]) -> ReplicaDifference:
+    named = (replace(copy, brick=brick.name) for copy, brick in zip(copies, volume().bricks, strict=True))
+    return ReplicaDifference(path, tuple(named), verdict, revision="r1")
+
+
+DIFFERENCES = (
+    _difference("/team/budget.ods", _GOOD, _GOOD, _ZEROS, content=(0, 1)),
+    _difference("/team/new", EntryCopy(), EntryCopy(), replace(_GOOD, kind="directory", checksum=""), name=()),
+    _difference("/team/new/caf\udce9.txt", EntryCopy(), EntryCopy(), _GOOD, name=()),
+)
