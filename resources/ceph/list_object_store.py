@@ -60,6 +60,10 @@ class Decoder:
         self.number("B")  # The oldest version that can read it
         return Decoder(self.blob(), version)
 
+    def has_unread_values(self):
+        """Return whether any of the remaining fields is neither zero nor empty."""
+        return any(self.data[self.position :])
+
     def pairs(self, read_key, read_value):
         return [(read_key(), read_value()) for _ in range(self.number("I"))]
 
@@ -180,23 +184,26 @@ def decode_ignores_public_acls(data):
 
 
 def decode_rule(record):
-    """Decode an LCRule."""
+    """Decode an LCRule. "more" says that it has further settings, which rewriting it would drop."""
     rule = {"id": record.text(), "prefix": record.text(), "status": record.text()}
     expiration = record.record()
     rule["days"] = expiration.text()
     rule["date"] = expiration.text() if expiration.version >= 3 else ""
-    rule["noncurrent_days"] = record.record().text() if record.version >= 2 else ""
-    rule["multipart_days"] = record.record().text() if record.version >= 3 else ""
+    parts = [record, expiration]
+    for name, first_version in (("noncurrent_days", 2), ("multipart_days", 3)):
+        rule[name] = ""
+        if record.version >= first_version:
+            parts.append(record.record())
+            rule[name] = parts[-1].text()
     rule["delete_markers"] = record.version >= 4 and record.flag()
-    rule["more"] = False
     if record.version >= 5:
         rule_filter = record.record()
         rule["prefix"] = rule_filter.text() or rule["prefix"]
-        tag_count = rule_filter.record().number("I") if rule_filter.version >= 2 else 0
-        rule["more"] = bool(tag_count) or any(rule_filter.data[rule_filter.position :])  # Flags and sizes
-    if record.version >= 6:
-        transitions = record.pairs(record.blob, record.record) + record.pairs(record.blob, record.record)
-        rule["more"] = rule["more"] or bool(transitions)
+        parts.append(rule_filter)
+        if rule_filter.version >= 2:
+            parts.append(rule_filter.record())  # The tags
+    # Such as transitions, size filters and the number of versions to keep
+    rule["more"] = any(part.has_unread_values() for part in parts)
     return rule
 
 
