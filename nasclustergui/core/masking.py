@@ -42,7 +42,7 @@ _SECRET_KEYWORD = re.compile(rf"{_SECRET_WORDS}|{_SUFFIX}(?![\w./$-])", re.IGNOR
 _NAME_PART = re.compile(r"[\w./$-]*")
 _SECRET_WORD_STEMS = (
     *(b"pass", b"secret", b"token", b"pw", b"psk", b"credential", b"key", b"auth", b"identified", b"salt", b"pepper"),
-    *(b"curl", b"redis-cli", b"mysql", b"mariadb"),
+    *(b"curl", b"redis-cli", b"mysql", b"mariadb", b"username", b"user names", b"encrypt"),
 )
 _ASSIGNMENT_OPERATOR = re.compile(r"""(\\*+["'])?[ \t]*+(?::=|=>|[:=])[ \t]*+""")
 _HARMLESS_VALUE = re.compile(
@@ -67,11 +67,15 @@ _KNOWN_TOKEN = re.compile(
     r"\bSWMTKN-[\w-]+|\bSWMKEY-[\w+/=-]+"  # Docker Swarm join token and unlock key
     r"|\$(?:1|2[abxy]?|5|6|7|y|gy|apr1|argon2\w*|pbkdf2\w*)\$[\w./$=,+-]+"  # crypt(5)
     r"|(?<![\w-])eyJ[\w-]{8,}+\.[\w-]++\.[\w-]*"  # JSON Web Token
-    r"|\bAQ[\w+/]{36}==|\bgh[pousr]_\w{20,}|\bhvs\.[\w-]{20,}|\bxox[a-z]-[\w-]{10,}|\bglpat-[\w-]{16,}"
+    r"|\bAQ[\w+/]{36}==|\bAg[A-D][\w+/]{56}="  # Ceph's keys of the types aes and aes256k
+    r"|\bK10[0-9a-f]{64}::[\w.:-]+"  # K3s's token
+    r"|(?<=auth\.login\.)[0-9a-f-]{36}(?=\.password)"  # The internal user of a GlusterFS volume
+    r"|\bgh[pousr]_\w{20,}|\bhvs\.[\w-]{20,}|\bxox[a-z]-[\w-]{10,}|\bglpat-[\w-]{16,}"
 )
 _TOKEN_PREFIXES = (
     *("SWM", "$1$", "$2", "$5$", "$6$", "$7$", "$y$", "$gy$", "$apr1$", "$argon2", "$pbkdf2"),
     *("eyJ", "AQ", "gho_", "ghp_", "ghs_", "ghu_", "ghr_", "hvs.", "xox", "glpat-"),
+    *("AgA", "AgB", "AgC", "AgD", "K10", "auth.login."),
 )
 _SWITCH_PREFIX = r"--?(?:no|ask|prompt|without|skip|show|hide|print|generate)-"  # --no-password takes no value
 _SWITCH_FLAG = re.compile(_SWITCH_PREFIX)
@@ -80,6 +84,8 @@ _AFTER_KEYWORD = (  # A secret that follows a keyword without "=" or ":". Slow t
     rf"""(?imx)
       ( \b auth_pass [ \t]+ | \b insecure-password [ \t]+ | \b (?:requirepass|masterauth) [ \t]+
       | \b (?:user|login|account) [ \t]++ \S++ [ \t]++ password [ \t]+      # haproxy.cfg, .netrc
+      | \b option [ ] (?:\S{{0,100}}[.-])? password [ \t]+      # GlusterFS logs its volfiles.
+      | \b option [ ] (?:username | auth\.login\.\S{{1,1024}}\.allow) [ \t]+
       | \b stats [ \t]+ auth [ \t]+ [^\s:]+:
       | (?<![\w-]) (?!{_SWITCH_PREFIX}) --?[\w-]{{0,60}}
         (?:{_SECRET_WORDS}) (?<!key) (?<!keys) [ \t]++ (?!-|source=|src=)
@@ -103,6 +109,13 @@ _QUOTED_PAIR = re.compile(  # In an etcd transaction: put -- "/smtp/password" "â
 )
 _AUTHORIZATION_PATTERN = re.compile(
     r"""(?i)(\bauthorization\b[^\w\n]{1,8}(?:basic|bearer|digest|token|negotiate)[\\ ]+)[^\s"']+"""
+)
+
+# Credentials that services generate under names that are harmless elsewhere
+_GENERATED_CREDENTIAL = re.compile(
+    r"""(\busername(?:=|: )(?=[0-9a-f]{8}-[0-9a-f-]{27})"""  # GlusterFS's info file and its bricks' log
+    r"""|\ballowed user names: """
+    r"""|\bencrypt\\{0,3}"? ?[:= ] ?\\{0,3}"?(?=[\w+/]{22,43}=))[\w+/=-]+"""  # Consul's gossip key
 )
 
 _URL_PATTERN = re.compile(r"""(?<=://)(?:[^\s"'<>:]++|:(?!//))+""")  # The part after the scheme.
@@ -294,7 +307,7 @@ def _candidate_lines(lowercase: bytes) -> Iterator[tuple[int, int]]:
 
 
 def _values_after_keywords(text: str, first: int, last: int) -> Iterator[tuple[int, int, str]]:
-    for pattern in (_AUTHORIZATION_PATTERN, re.compile(_AFTER_KEYWORD)):
+    for pattern in (_AUTHORIZATION_PATTERN, _GENERATED_CREDENTIAL, re.compile(_AFTER_KEYWORD)):
         yield from ((match.end(1), match.end(), SECRET_MASK) for match in pattern.finditer(text, first, last))
     for pattern in (_NAME_VALUE_PAIR, _QUOTED_PAIR):
         for match in pattern.finditer(text, first, last):

@@ -14,9 +14,11 @@ from nasclustergui.recording.text_transform import TextTransform, identity
 
 DOMAIN = "example.net"
 
-_IPV4_PATTERN = re.compile(r"(?<![\w.])(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?![\w]|\.\d)")
+_IPV4_PATTERN = re.compile(r"(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})")
+# Numbers with dots between them, also inside a name such as "data.10.0.0.1.bricks-d1" or "vip_10.0.0.1"
+_DOTTED_NUMBERS = re.compile(r"(?<![^\W_])\d++(?:\.\d++(?![^\W_])){3,}+")
 _IPV6_PATTERN = re.compile(
-    r"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)(?:[0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}(?![\w:])", re.IGNORECASE
+    r"(?<![^\W_])(?<!:)(?:[0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}(?<![0-9a-f]:)(?![^\W_]|:(?!/|-|\d{5}))", re.IGNORECASE
 )
 _MAC_PATTERN = re.compile(r"(?<![\w:])(?:[0-9a-f]{2}:){5}[0-9a-f]{2}(?![\w:])", re.IGNORECASE)
 # Certificates contain encoded names and addresses. Their parsed fields are recorded separately.
@@ -111,6 +113,7 @@ class Anonymizer:
         self._replace_words = word_replacer(self.replacements)
         self._networks: dict[str, int] = {}
         self._counts: dict[str, int] = {}
+        self._node_networks = {host.rpartition(".")[0] for host in profile.node_names_by_host}
 
     def __call__(self, text: str) -> str:
         if "-----BEGIN " in text:
@@ -121,7 +124,7 @@ class Anonymizer:
         if ":" in text:
             text = _MAC_PATTERN.sub(self._replace_mac, text)
             text = _IPV6_PATTERN.sub(self._replace_ipv6, text)
-        return _IPV4_PATTERN.sub(self._replace_ipv4, text)
+        return _DOTTED_NUMBERS.sub(self._replace_dotted_numbers, text)
 
     def _pseudonym(self, old: str, template: str) -> str:
         """Return the existing pseudonym for `old`, or create the next one from the template."""
@@ -129,6 +132,20 @@ class Anonymizer:
             n = self._counts[template] = self._counts.get(template, 0) + 1
             self.replacements[old] = template.format(n=n, high=n >> 8 & 255, low=n & 255)
         return self.replacements[old]
+
+    def _replace_dotted_numbers(self, match: re.Match[str]) -> str:
+        """Replace an address. Among more than four numbers, as in a version or an OID, only known networks count."""
+        numbers = match[0].split(".")
+        start = 0
+        while start + 4 <= len(numbers):
+            network = ".".join(numbers[start : start + 3])
+            is_address = len(numbers) == 4 or network in self._networks or network in self._node_networks
+            if is_address and (address := _IPV4_PATTERN.fullmatch(f"{network}.{numbers[start + 3]}")):
+                numbers[start : start + 4] = self._replace_ipv4(address).split(".")
+                start += 4
+            else:
+                start += 1
+        return ".".join(numbers)
 
     def _replace_ipv4(self, match: re.Match[str]) -> str:
         a, b, c, d = map(int, match.groups())

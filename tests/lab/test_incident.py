@@ -23,7 +23,9 @@ LAB = {"nodes": 2, "disks": 1, "disk_mb": 300}
 
 
 def test_incident_bundle_without_prior_recording(cluster: Lab, tmp_path: Path) -> None:
-    cluster.sh(1, "gluster --mode=script volume create data node1:/bricks/d1/data")
+    cluster.sh(1, "gluster --mode=script volume create data 10.77.0.11:/bricks/d1/data")
+    cluster.sh(1, "gluster volume start data && mount -t glusterfs node1:/data /mnt")
+    login = cluster.sh(1, "sed -En 's/^(username|password)=//p' /var/lib/glusterd/vols/data/info").stdout.split()
     cluster.sh(1, "echo login user=nas password=hunter2hunter2 port=25 | systemd-cat -t backup")
     target = tmp_path / "sent.nasrec"
     arguments = ("incident", str(target), "--other-names", "--json", "--cluster", str(cluster.profile_path))
@@ -34,6 +36,8 @@ def test_incident_bundle_without_prior_recording(cluster: Lab, tmp_path: Path) -
     texts = b"".join(all_contents(target))
     assert b"login user=nas password=*** port=25" in texts
     assert b"hunter2" not in texts
+    assert b"option password ***" in texts
+    assert [secret.encode() in texts for secret in login] == [False, False]
     assert b"10.77." not in texts
     with closing(Playback([target])) as playback:
         playback.clock.seek(playback.clock.end_time)

@@ -40,6 +40,8 @@ TEMPLATES = {  # %s stands for the secret.
     "query": "GET /api?user=nas&token=%s&port=25 HTTP/1.1",
     "log": "Dec 22 10:00:00 nas1 app[7]: login user=nas password=%s port=25",
     "log in quotes": "Dec 22 10:00:00 nas1 app[7]: wrong password '%s' for nas",
+    "client volfile": "  9:     option password %s\n 10:     option ping-timeout 25\n",
+    "brick volfile": "145:     option auth.login.admin.password %s\n",
     "netrc": "machine nas1 login nas password %s\n",
     "bearer": "Authorization: Bearer %s\n",
 }
@@ -47,6 +49,9 @@ _KEY = "\n".join("".join(random.Random(n).choices(string.ascii_letters + string.
 TOKENS = (
     "SWMTKN-1-3pu6hszjas19xyp7ghgosyx9k8atbfcr8p2is99znpy26u2lkl-7p73s1dx5in4tatdymyhg9hu2",
     "$6$saltsalt$qFmFH.bQmmtXzyBY0s9v7Oicd2z4XSIecDzlB5KiA2/jctKu9YterLp8wwnSq.qc.eoxqOmSuNp2xS0ktL3nh/",
+    "AQBkZXN0AAAAABAAdGVzdC10ZXN0LXRlc3QtMQ==",
+    "AgBkZXN0AAAAACAAdGVzdC10ZXN0LXRlc3QtdGVzdC10ZXN0LXRlc3QtMTI=",
+    f"K10{'5a' * 32}::server:0123456789abcdef",
     "$apr1$x9x9x9x9$nZt3mHn8kJ0TeDDbqqLT11",
     "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJuYXMifQ.dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk",
 )
@@ -138,3 +143,22 @@ def test_secret_names() -> None:
     plain = ("password_min_length", "/cluster/config/smb/password_policy", "workgroup", "keys", "bypass", "token_ttl")
     assert [name for name in secret if not is_secret_name(name)] == []
     assert [name for name in plain if is_secret_name(name)] == []
+
+
+@pytest.mark.parametrize(
+    "template",
+    [
+        "8: option username {0}",
+        "9: option auth.login.{0}.password {0}",
+        "10: option auth.login./bricks/d1/data.allow {0}",
+        "0-auth/login: allowed user names: {0}",
+        "username={0}\npassword={0}\n",
+    ],
+)
+def test_internal_login_of_a_volume_is_masked(template: str) -> None:
+    assert mask_secrets(template.format("0b1c2d3e-1111-4222-8333-444455556666")) == template.format(SECRET_MASK)
+
+
+@pytest.mark.parametrize("template", ['encrypt = "%s"', '{"encrypt": "%s"}', "consul agent -encrypt=%s -server"])
+def test_gossip_key_is_masked(template: str) -> None:
+    assert mask_secrets(template % "dGVzdC10ZXN0LXRlc3QtMQ==") == template % SECRET_MASK
