@@ -70,7 +70,7 @@ def _is_lost(status: JobStatus) -> bool:
 def _is_excluded(source: BackupSource, saved: SavedSource, job: BackupJob) -> bool:
     """Return whether the last backup of `saved` has left out the whole source. The job may have been edited since."""
     if saved.excludes is not None:
-        return any(_matches(pattern, PurePosixPath(source.location)) for pattern in saved.excludes)
+        return _excludes_folder(saved.excludes, PurePosixPath(source.location))
     folders = [
         PurePosixPath(source.location).relative_to(root.location) for root in job.sources if root.contains(source)
     ]
@@ -78,18 +78,28 @@ def _is_excluded(source: BackupSource, saved: SavedSource, job: BackupJob) -> bo
     return any(_matches(pattern, folder) for pattern in patterns for folder in folders)
 
 
-def _matches(pattern: str, folder: PurePosixPath) -> bool:
-    """Return whether restic's pattern matches the folder, one above it, or everything in it."""
+def _excludes_folder(patterns: Sequence[str], folder: PurePosixPath) -> bool:
+    """The last matching pattern decides, but "!" cannot bring back anything below an excluded folder."""
+    levels = [(path, False) for path in (*folder.parents[:-1], folder)]
+    for path, by_content in (*levels, (folder, True)):
+        matching = [pattern for pattern in patterns if _matches(pattern.removeprefix("!"), path, by_content=by_content)]
+        if matching and not matching[-1].startswith("!"):
+            return True
+    return False
+
+
+def _matches(pattern: str, folder: PurePosixPath, *, by_content: bool = True) -> bool:
+    """Return whether restic's pattern matches the folder, one above it, or with `by_content` everything in it."""
     pattern = re.sub(r"\\(.)|\[\^", lambda found: glob.escape(found[1]) if found[1] else "[!", pattern)  # for fnmatch
-    return _matches_names(PurePosixPath(pattern.lstrip("/")).parts, folder.parts)
+    return _matches_names(PurePosixPath(pattern.lstrip("/")).parts, folder.parts, by_content)
 
 
-def _matches_names(patterns: Sequence[str], names: Sequence[str]) -> bool:
+def _matches_names(patterns: Sequence[str], names: Sequence[str], by_content: bool) -> bool:
     if not patterns:
         return True
     first, *rest = patterns
     if first == "**":
-        return any(_matches_names(rest, names[skipped:]) for skipped in range(len(names) + 1))
+        return any(_matches_names(rest, names[skipped:], by_content) for skipped in range(len(names) + 1))
     if not names:
-        return first == "*" and set(rest) <= {"**"}
-    return fnmatchcase(names[0], first) and _matches_names(rest, names[1:])
+        return by_content and first == "*" and set(rest) <= {"**"}
+    return fnmatchcase(names[0], first) and _matches_names(rest, names[1:], by_content)

@@ -101,6 +101,7 @@ def validated_job(state: BackupState, job: BackupJob, credentials: JobCredential
             ),
         }
     )
+    _require_unambiguous_patterns(state, job)
     for other in state.jobs:
         if other.name != job.name and target_address(other.job.target) == target_address(job.target):
             raise NameTaken(_("Backup job {name} already uses this target.").format(name=other.name), field="target")
@@ -115,7 +116,24 @@ def validated_job(state: BackupState, job: BackupJob, credentials: JobCredential
 
 
 def _is_valid_pattern(pattern: str) -> bool:
-    return bool(pattern.strip("/* ")) and pattern.isprintable()
+    return bool(pattern.removeprefix("!").strip("/* ")) and pattern.isprintable()
+
+
+def _require_unambiguous_patterns(state: BackupState, job: BackupJob) -> None:
+    """Refuse new patterns that restic would take literally, so that they would exclude nothing."""
+    installed = {pattern for status in state.jobs if status.name == job.name for pattern in status.job.excludes}
+    for pattern in job.excludes:
+        if pattern not in installed and (hint := _pattern_hint(pattern)):
+            text = _("The exclusion “{pattern}” would not work as it seems to.").format(pattern=pattern)
+            raise InvalidInput(text, field="exclude", hint=hint)
+
+
+def _pattern_hint(pattern: str) -> str:
+    if re.search(r"\\(\w|$|\*$|\*\.)", pattern):
+        return _("Separate folders with “/”. To match a special character, put it in brackets, as in [*].")
+    if re.search(r"[;|]|,\s*\*|\.\w+\s+\*\.|\{.*,.*\}", re.sub(r"\[.+?\]", "x", pattern)):
+        return _("Enter each pattern by itself. To match a separator, put it in brackets, as in [;].")
+    return ""
 
 
 def _job_node(state: BackupState, job: BackupJob, name: str) -> JobNode:

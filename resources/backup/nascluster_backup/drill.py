@@ -75,7 +75,7 @@ def _check_repository(repository: Repository, report: Report) -> None:
     options = []
     if percent > 0:
         options.append("--read-data" if percent >= 100 else f"--read-data-subset={percent}%")
-    repository.run_exclusive("check", *options, default_cause=Cause.REPOSITORY_DAMAGED)
+    repository.run_exclusive("check", *options)
     report.result.read_percent = percent
 
 

@@ -122,12 +122,12 @@ class Repository:
             return Lock(host="", pid=0, time=int(time.time()), exclusive=False, damaged=damaged)
         return Lock(host=data["hostname"], pid=data["pid"], time=parse_time(data["time"]), exclusive=data["exclusive"])
 
-    def run_exclusive(self, *arguments: str, default_cause: Cause = Cause.ERROR) -> None:
+    def run_exclusive(self, *arguments: str) -> None:
         """Run a command as soon as nothing else, such as a restore, holds a lock."""
         deadline = time.monotonic() + _LOCK_WAIT_SECONDS
         while True:
             try:
-                return self.restic.run(*arguments, default_cause=default_cause)
+                return self.restic.run(*arguments)
             except BackupError as error:
                 if error.cause is not Cause.LOCKED or time.monotonic() > deadline:
                     raise

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import IO, Any, NoReturn, TypeVar
 
 from nascluster_backup import system
-from nascluster_backup.diagnosis import condense, find_cause
+from nascluster_backup.diagnosis import condense, find_cause, shows_wrong_content
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.file_errors import unreadable_files
 from nascluster_backup.job import Job
@@ -55,6 +55,7 @@ class ErrorReader(threading.Thread):
         self._is_query = is_query
         self.lines: deque[str] = deque(maxlen=200)
         self.file_errors: list[dict[str, Any]] = []
+        self.damage: list[str] = []  # The first proof, which later lines must not displace
         self.has_seen_error = False
         self.started = time.time()
 
@@ -66,6 +67,8 @@ class ErrorReader(threading.Thread):
                 self.file_errors.append(message)
                 continue
             line = message.get("message") or raw_line.decode("utf-8", "replace").strip()
+            if not self.damage and shows_wrong_content(line):
+                self.damage.append(line)
             self.lines.append(line)
             self.has_seen_error |= line.startswith("error: ")
             if line.startswith("Remove(<snapshot/"):  # An append-only server refuses this, but tagging still works.
@@ -190,7 +193,7 @@ class Restic:
             if unreadable := unreadable_files(errors.file_errors, errors.started):
                 raise BackupError(Cause.SOURCE_UNREADABLE, "\n".join(unreadable))
             return
-        messages = condense(errors.lines) or f"restic exited with {code}"
+        messages = condense((*errors.damage, *errors.lines)) or f"restic exited with {code}"
         if "unable to start the sftp session" in messages and find_cause(messages) is Cause.TARGET_UNREACHABLE:
             lost_lines = [line for line in _ssh_error(self._ssh_command).splitlines() if line not in messages]
             messages = "\n".join((*lost_lines, messages))

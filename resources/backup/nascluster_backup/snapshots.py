@@ -67,7 +67,7 @@ def parse_snapshot(data: dict[str, Any]) -> Snapshot:
         unusual=UNUSUAL in tags,
         suspect=SUSPECT in tags,
         sources=tuple(Source(*name.split("/", 1)) for name in names),
-        excludes=tuple(pattern.removeprefix(prefix) for pattern in data.get("excludes") or ()),
+        excludes=tuple(pattern.replace(prefix, "", 1) for pattern in data.get("excludes") or ()),
         files=numbers.get("files", 0),
         bytes=numbers.get("bytes", 0),
         changed=numbers.get("changed", 0),

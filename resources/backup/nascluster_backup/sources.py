@@ -15,9 +15,11 @@ _OWN_FILES = ("/.nascluster-restore",)
 
 def exclude_options(source: Source, excludes: Sequence[str]) -> Iterator[str]:
     """Anchor each pattern at the source, so that one such as `run` cannot match a directory above it."""
-    for pattern in (*_OWN_FILES, *excludes):
+    for entry in (*excludes, *_OWN_FILES):
+        negation = "!" if entry.startswith("!") else ""
+        pattern = entry.removeprefix("!")
         separator = "" if pattern.startswith("/") else "/**/"
-        yield f"--exclude={escape_pattern(str(source.directory))}{separator}{pattern}"
+        yield f"--exclude={negation}{escape_pattern(str(source.directory))}{separator}{pattern}"
 
 
 def has_files(source: Source, excludes: Sequence[str]) -> bool:
@@ -32,7 +34,7 @@ def has_files(source: Source, excludes: Sequence[str]) -> bool:
             with os.scandir(pending.pop()) as entries:
                 for entry in entries:
                     parts = os.path.relpath(entry.path, source.directory).split("/")
-                    if any(_matches(parts, pattern) for pattern in (*_OWN_FILES, *excludes)):
+                    if _is_excluded(parts, excludes):
                         continue
                     if entry.is_file(follow_symlinks=False):
                         return True
@@ -43,6 +45,12 @@ def has_files(source: Source, excludes: Sequence[str]) -> bool:
         except OSError as error:
             raise BackupError(Cause.SOURCE_UNREADABLE, str(error), subject=source.name) from error
     return False
+
+
+def _is_excluded(parts: Sequence[str], excludes: Sequence[str]) -> bool:
+    """As in restic, the last matching pattern decides, and one that starts with "!" keeps the file."""
+    matching = [entry for entry in (*excludes, *_OWN_FILES) if _matches(parts, entry.removeprefix("!"))]
+    return bool(matching) and not matching[-1].startswith("!")
 
 
 def _matches(parts: Sequence[str], pattern: str) -> bool:

@@ -66,11 +66,14 @@ def test_exclusions_apply_only_below_the_source(pattern):
         ("data/**/team", "none"),
         ("data/**/[^x]e\\am/*", "none"),
         ("data/**/data", "proven"),
+        ("data/shares/* !data/**/team", "proven"),
+        ("data/shares !data/**/team", "none"),
+        ("data/**/team !data/**/team/*", "none"),
         ("data/s*m", "proven"),
         ("data/shares/team/*/*", "proven"),
         ("data/shares/te\\*", "proven"),
     ],
 )
 def test_exclusions_of_the_backup_count_and_not_those_of_the_job(stored, level):
-    saved = replace(repository().sources[0], excludes=(stored,))
+    saved = replace(repository().sources[0], excludes=tuple(stored.split()))
     assert with_backups(SHARE, state(repository=replace(repository(), sources=(saved,)))).level == level

@@ -97,6 +97,11 @@ def test_every_node_opens_the_new_repository_and_no_secret_is_shown():
         ({"sources": ()}, "sources"),
         ({"sources": (BackupSource("typo"),)}, "sources"),
         ({"excludes": ("/*",)}, "exclude"),
+        ({"excludes": ("!",)}, "exclude"),
+        ({"excludes": ("Privat\\Fotos",)}, "exclude"),
+        ({"excludes": ("*.bak; *.iso",)}, "exclude"),
+        ({"excludes": ("*.bak *.iso",)}, "exclude"),
+        ({"excludes": ("*.{bak,iso}",)}, "exclude"),
         ({"nodes": (JobNode("node9"),)}, "nodes"),
         ({"target": parse_target("disk:ab/c")}, "node"),
         ({"target": parse_target("sftp://u@h/c")}, "ssh_key"),
@@ -127,6 +132,11 @@ def test_an_edit_needs_the_target_only_for_new_nodes_or_credentials():
     assert runner_calls(edit(excludes=("*.tmp",))) == []
     assert runner_calls(edit(nodes=(*JOB.nodes, JobNode("node3")))) == [("node3", "snapshots")]
     assert len(runner_calls(edit(entered=credentials("other-19ab")))) == 2
+
+
+def test_literal_separators_and_installed_exclusions_are_accepted():
+    assert edit(excludes=("a[;]b", "Smith, John", "Copy of *.doc", "\\[old\\]", "!keep.log")).steps
+    assert edit(state(replace(JOB, excludes=("a;b",))), excludes=("a;b", "c")).steps
 
 
 def test_keeping_fewer_backups_needs_caution():
