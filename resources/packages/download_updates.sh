@@ -13,7 +13,7 @@ kernels=$(echo "$simulation" | grep -v '^Inst [^ ]*-dbg' |
   grep -Ec '^Inst (linux-image(-unsigned)?|(proxmox|pve)-kernel)-[0-9]+\.[0-9]+\.[0-9]')
 if [ "$kernels" != 0 ] && [ -d /boot ]; then
   needed=$((kernels * ($(largest_mib /boot/vmlinuz-*) + $(largest_mib /boot/initrd.img-*) + $(largest_mib /boot/System.map-*))))
-  free=$(df -Pm /boot | awk 'END { print $4 }')
+  free=$(df -Pk /boot | awk 'END { print int($4 / 1024) }')
   [ "$free" -ge $needed ] || { echo "/boot needs $needed MiB and has $free MiB"; exit 1; }
 fi
 with_upgrade_action apt_get --no-remove --download-only

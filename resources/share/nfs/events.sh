@@ -52,12 +52,21 @@ save_clients() {
     cp -r $recovery/v4recov/node1 $recovery/released
 }
 
+# The stat of uutils lacks --cached. It asks for all fields, so the kernel refreshes those that have expired.
+current_inode() {
+    if stat --cached=never / >/dev/null 2>&1; then
+        stat --cached=never -c %i "$1"
+    else
+        stat -c %i "$1"
+    fi
+}
+
 # Ganesha looks up an export's directory once. It skips the export if that fails, and never notices a later loss.
 check_exports() {
     served=$(ganesha /org/ganesha/nfsd/ExportMgr org.ganesha.nfsd.exportmgr ShowExports) || return
     mkdir -p $checks
     exports | while read -r id volume directory; do
-        if ! is_available "$volume" || ! inode=$(stat --cached=never -c %i "/srv/gluster/$volume$directory"); then
+        if ! is_available "$volume" || ! inode=$(current_inode "/srv/gluster/$volume$directory"); then
             echo "@unavailable $id"
         elif ! echo "$served" | grep -qF "[$id,\"/"; then
             [ "$reloaded" ] || systemctl reload nfs-ganesha
