@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import os
+import stat
 
 from probe_runner import CANNOT_RUN, DENIED, NO_INODES, NO_SPACE, PERMISSION, READ_ONLY, Deadline, ProbeFailure
 
@@ -63,6 +64,20 @@ def can_enter(deadline: Deadline, path: str, user: list[int]) -> None:
         raise ProbeFailure(CANNOT_RUN, error.strerror or "") from None
     if not user_has_access(user, ".", write=False):
         raise ProbeFailure(DENIED, f"User {user[0]} cannot enter {path} ({permissions(path)})")
+
+
+def is_open_to_users(deadline: Deadline, path: str) -> None:
+    """Fail if the directory is as it was created for the user nobody, and no subdirectory is another user's."""
+    try:
+        if permissions(path) != f"owner {NOBODY}:{NOBODY}, mode 775" or has_acl(path):
+            return
+        for directory in subdirectories(path):
+            deadline.remaining()
+            if owner(directory) != [NOBODY, NOBODY] or os.stat(directory).st_mode & stat.S_IWOTH:
+                return
+    except OSError as error:  # Faults of the directory are left to `access`.
+        raise ProbeFailure(CANNOT_RUN, error.strerror or "") from None
+    raise ProbeFailure(PERMISSION, f"Ordinary users cannot write to {path} ({permissions(path)})")
 
 
 def can_list(deadline: Deadline, path: str) -> None:

@@ -84,6 +84,23 @@ def test_round_trips_use_an_export_that_clients_do_not_see(cluster: Lab, run: Co
     assert "probe" not in cluster.exec(2, "cat", CONFIG_FILE).stdout
 
 
+@pytest.mark.long
+def test_directory_that_only_root_can_write_to_is_reported_and_opened(cluster: Lab, run: CommandLine) -> None:
+    def is_reported() -> bool:
+        return any("share nfs set-owner old everyone" in str(problem) for problem in run.data("status")["problems"])
+
+    cluster.exec(1, "install", "-d", "-m", "775", "-o", "65534", "-g", "65534", f"{MOUNT_POINT}/old")
+    run("share nfs create old --volume files --directory old --rw 10.77.0.0/24 --yes")
+    with closing(NfsClient(ADDRESS, "/old", uid=3000)) as user:
+        with pytest.raises(OSError, match="ACCESS"):
+            after_grace(lambda: user.write("/letter", b"x"))
+        assert is_reported()
+        run("share nfs set-owner old everyone --yes")
+        assert not is_reported()
+        user.write("/letter", b"x")
+    run("share nfs delete old --yes")
+
+
 def test_lock_excludes_another_client_of_the_same_address(run: CommandLine) -> None:
     with closing(NfsClient(ADDRESS, "/team")) as first, closing(NfsClient(ADDRESS, "/team")) as second:
         after_grace(lambda: first.write("/ledger", b"0"))
@@ -95,7 +112,8 @@ def test_lock_excludes_another_client_of_the_same_address(run: CommandLine) -> N
 def test_access_rules_apply_to_existing_mounts(cluster: Lab, run: CommandLine) -> None:
     directory = "Büro [1]/it's; } #$(x)"
     clients = "--rw 10.77.0.0/24,fd00:1::/64,2001:db8::5,10.0.0.0/8"
-    run(f"share nfs create odd --volume files --directory {shlex.quote(directory)} {clients} --yes")
+    owner = "--owner 65534:65534"
+    run(f"share nfs create odd --volume files --directory {shlex.quote(directory)} {clients} {owner} --yes")
     with closing(NfsClient(ADDRESS, "/odd")) as root, closing(NfsClient(ADDRESS, "/odd", uid=3000)) as stranger:
         after_grace(lambda: root.write("/squashed", b"x"))
         assert cluster.exec(2, "stat", "-c", "%u", f"{MOUNT_POINT}/{directory}/squashed").stdout == "65534\n"

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.nfs import plans
+from nasclustergui.subsystems.share.nfs.directory import plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.version import plan_set_nfs_version
 from tests.support.nfs import BUILDS, NOT_SET_UP, SERVING, setup_facts
@@ -17,3 +18,4 @@ def examples() -> Iterator[Plan]:
     yield plans.plan_delete_export(SERVING, "builds", "lab")
     yield plans.plan_set_volume_options("files", "node1", "lab")
     yield plan_set_nfs_version(SERVING, "4.1", "lab")
+    yield plan_set_export_owner(SERVING, "builds", "1000:1000", "lab")

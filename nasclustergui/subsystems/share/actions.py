@@ -114,6 +114,15 @@ def _export_actions() -> list[RowAction]:
             "create", _("Create export…"), "plus", _dialog("nfs.dialogs:NfsExportDialog"), needs_no_selection=True
         ),
         RowAction("edit", _("Edit…"), "pencil", _dialog("nfs.dialogs:NfsExportDialog"), applies_to=_is_managed),
+        RowAction(
+            "owner",
+            _("Set owner…"),
+            "shield",
+            _dialog("nfs.dialogs:ExportOwnerDialog"),
+            applies_to=_is_managed,
+            has_button=False,
+            keywords="permissions chown chmod write",
+        ),
         RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, has_button=False),
         RowAction("restore-files", _("Restore files…"), "history", applies_to=_is_managed, works_when_blocked=True),
         *_speed_actions(applies_to=_is_managed),

@@ -43,7 +43,7 @@ def plan_adopt_exports(
         raise InvalidInput(text, hint=_("To adopt the exports anyway, use --accept-differences."))
     nodes = tuple(node_files.setup.node for node_files in files)
     volumes = sorted({export.volume for export in adopted.exports})
-    steps = [step for volume in volumes for step in volume_steps(state, NfsExport("", volume), nodes)]
+    steps = [step for volume in volumes for step in volume_steps(state, volume, nodes)]
     steps += (step for node_files in files for step in _takeover_steps(state, node_files, config))
     paths = summarize_names([export.path for export in adopted.exports])
     consequences = (

@@ -18,9 +18,13 @@ def add_commands(commands: CommandGroup) -> None:
     create = add("create", _("export a volume or one of its directories"), "nfs.cli:create", name, runs_plan=True)
     create.add_argument("--volume", required=True, help=_("the GlusterFS volume"))
     create.add_argument("--directory", default="", help=_("a directory in the volume (default: the whole volume)"))
+    owner_help = _("who may write to the directory: UID:GID or “everyone” (default: everyone, if it is new)")
+    create.add_argument("--owner", default="", help=owner_help)
     _add_settings(create)
     text = _("change the given settings of an export")
     _add_settings(add("set", text, "nfs.cli:edit", name, runs_plan=True, aliases=("edit",)))
+    owner = {"owner": _("UID:GID as on the clients, or “everyone”")}
+    add("set-owner", _("set who may write to an export's directory"), "nfs.cli:set_owner", name | owner, runs_plan=True)
     add("delete", _("delete an export and keep its files"), "nfs.cli:delete", name, runs_plan=True)
 
 

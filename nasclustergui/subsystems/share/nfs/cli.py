@@ -18,13 +18,14 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs import plans
-from nasclustergui.subsystems.share.nfs.columns import export_columns, export_rows
+from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
+from nasclustergui.subsystems.share.nfs.directory import plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.facts import read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
 from nasclustergui.subsystems.share.nfs.validation import split_clients
-from nasclustergui.ui.tables.columns import build_text_rows
+from nasclustergui.ui.tables.columns import Column, build_text_rows
 
 
 def list_exports(session: Session, options: Namespace) -> Exit:
@@ -43,7 +44,10 @@ def _show_export(state: ShareState, options: Namespace) -> Exit:
     is_complete = not any(server.error for server in state.nfs.servers)
     data = select_objects(options, nfs_json(state)["exports"], itemgetter("name"), is_complete=is_complete)
     rows = [row for row in export_rows(state) if row.export and row.export.name == options.shown_name]
-    return print_objects(options, data, build_text_rows(export_columns(), rows))
+    command_column: Column[ExportRow] = Column(
+        _("Mount command"), lambda row: row.export and mount_command(state, row.export)
+    )
+    return print_objects(options, data, build_text_rows([*export_columns(), command_column], rows))
 
 
 def set_up(session: Session, options: Namespace) -> Exit:
@@ -54,12 +58,17 @@ def set_up(session: Session, options: Namespace) -> Exit:
 
 def create(session: Session, options: Namespace) -> Exit:
     export = NfsExport(options.name, options.volume, directory=options.directory, **_given_settings(options))
-    plan = plans.plan_create_export(read_state(session), export, session.profile.name)
+    plan = plans.plan_create_export(read_state(session), export, session.profile.name, options.owner)
     return run_plan_command(session, plan, options)
 
 
 def edit(session: Session, options: Namespace) -> Exit:
     plan = plans.plan_change_export(read_state(session), options.name, _given_settings(options), session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def set_owner(session: Session, options: Namespace) -> Exit:
+    plan = plan_set_export_owner(read_state(session), options.name, options.owner, session.profile.name)
     return run_plan_command(session, plan, options)
 
 

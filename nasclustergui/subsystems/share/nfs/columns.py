@@ -88,10 +88,12 @@ def mount_command(state: ShareState, export: NfsExport) -> str:
     """Return the command for a Linux client, or "" if no floating address is known.
 
     All exports of a volume get the same address, because only clients of the same node see each other's locks.
+    With cached lookups, a save overwrites the file that another client has just renamed.
+    Without `noacl`, an NFS 3 client of Ganesha 15 cannot create files.
     """
     if not state.public_addresses:
         return ""
     address = state.public_addresses[crc32(export.volume.encode()) % len(state.public_addresses)].address
     host = f"[{address}]" if ":" in address else address
-    options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock"
-    return f"mount -t nfs -o hard,{options} {host}:{export.path} /mnt"
+    options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock,noacl"
+    return f"mount -t nfs -o hard,{options},lookupcache=none {host}:{export.path} /mnt"

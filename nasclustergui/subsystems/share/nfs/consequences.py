@@ -40,28 +40,39 @@ def overwrite_warnings(servers: Iterable[NfsServer]) -> Iterator[Consequence]:
             yield Consequence(Severity.WARN, title.format(node=server.node, paths=summarize_names(paths, 5)))
 
 
+def overlapping_shares(state: ShareState, export: NfsExport) -> list[str]:
+    return [share.name for share in state.shares if share.volume == export.volume and share.overlaps(export.directory)]
+
+
+def stale_content_warning() -> Consequence:
+    """Ganesha's GlusterFS back end drops the nanoseconds of the times by which clients validate their caches."""
+    text = _(
+        "It keeps an old listing, or a file's old content if the size is the same, so updates under a separate lock "
+        "file can be lost. Append, or use NFS 4 and lock the file itself. Always mount with “lookupcache=none”."
+    )
+    return Consequence(Severity.WARN, _("A client can miss the second of two changes within one second"), text)
+
+
 def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
     if ALL_CLIENTS in (*export.read_write, *export.read_only):
         text = _("NFS asks for no password, and trusts the user IDs that a client sends.")
         yield Consequence(Severity.WARN, _("Every computer that reaches the cluster has access"), text)
     if export.squash is Squash.NONE:
         yield Consequence(Severity.WARN, _("File permissions do not restrict root on the clients"))
-    shares = [
-        share.name for share in state.shares if share.volume == export.volume and share.overlaps(export.directory)
-    ]
-    if shares:
+    if shares := overlapping_shares(state, export):
         title = _("The same files are shared over SMB: {shares}").format(shares=summarize_names(shares, 5))
         text = _(
             "NFS ignores SMB's user lists, exclusive opens and oplocks. Do not edit a file through both protocols "
             "at the same time."
         )
         yield Consequence(Severity.WARN, title, text)
+    yield stale_content_warning()
     if export.read_write and 4 in export.versions:
         title = _("Clients that lock the same files must mount from the same address")
         text = _("Otherwise two of them can get the same lock. Locks between NFS and SMB are never reliable.")
         yield Consequence(Severity.WARN, title, text)
     if 3 in export.versions:
-        yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
+        yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock,noacl”"))
 
 
 def readdir_failure_note() -> Consequence:

@@ -12,6 +12,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.dialogs import FactsForm
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import squash_labels
+from nasclustergui.subsystems.share.nfs.directory import EVERYONE, plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import GANESHA_NOBODY, NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
@@ -23,6 +24,7 @@ from nasclustergui.ui.plans.state_form import StateForm
 from nasclustergui.ui.widgets.parts import combo, side_by_side
 
 _EXPORT_SIZE = QSize(680, 620)
+_OWNER_SIZE = QSize(560, 380)
 _VERSIONS = ((4,), (3, 4), (3,))
 
 
@@ -44,6 +46,22 @@ def _id_editor(number: int) -> QSpinBox:
         editor.setSpecialValueText(str(number))
         return editor
     return QSpinBox(minimum=1, maximum=MAX_ID, value=number)
+
+
+def _owner_hint() -> str:
+    return _("UID:GID as on the clients, or “everyone”")
+
+
+class ExportOwnerDialog(StateForm[ShareState]):
+    def __init__(self, context: ShareDialogContext, name: str) -> None:
+        self._name = require_config(context.state).require_export(name).name
+        title = _("Set the owner of export {name}").format(name=self._name)
+        super().__init__(context, title, _("Choose who may write to the export's top directory."), _OWNER_SIZE)
+        self.owner = QLineEdit(EVERYONE)
+        self.build_form(self.add_field("owner", _("Owner"), self.owner, _owner_hint()))
+
+    def make_plan(self) -> Plan:
+        return plan_set_export_owner(self._state, self._name, self.owner.text().strip(), self._cluster_name)
 
 
 class NfsExportDialog(StateForm[ShareState]):
@@ -70,11 +88,12 @@ class NfsExportDialog(StateForm[ShareState]):
         self.anonymous_gid = _id_editor(export.anonymous_gid)
         self.versions = combo((", ".join(map(str, versions)), versions) for versions in _VERSIONS)
         self.versions.setCurrentIndex(_VERSIONS.index(export.versions))
+        self.owner = QLineEdit(placeholderText=_("Everyone, if the directory is new"))
         self._add_fields()
 
     def _add_fields(self) -> None:
         example = _("For example 192.168.1.0/24, or * for all clients.")
-        rows = (
+        rows = [
             side_by_side(
                 self.add_field("name", _("Name"), self.name),
                 self.add_field("volume", _("Volume"), self.volume),
@@ -90,7 +109,9 @@ class NfsExportDialog(StateForm[ShareState]):
                 self.add_field("anonymous_uid", _("Anonymous UID"), self.anonymous_uid),
                 self.add_field("anonymous_gid", _("Anonymous GID"), self.anonymous_gid),
             ),
-        )
+        ]
+        if not self._initial.name:
+            rows.append(side_by_side(self.add_field("owner", _("Owner"), self.owner, _owner_hint())))
         self.build_form(*rows)
 
     def make_plan(self) -> Plan:
@@ -108,7 +129,7 @@ class NfsExportDialog(StateForm[ShareState]):
             allows_any_port=self._initial.allows_any_port,
         )
         if not self._initial.name:
-            return plan_create_export(self._state, export, self._cluster_name)
+            return plan_create_export(self._state, export, self._cluster_name, self.owner.text().strip())
         # Only the edited fields, so that another administrator's changes are kept.
         changes = dict(asdict(export).items() - asdict(self._initial).items())
         return plan_change_export(self._state, export.name, changes, self._cluster_name)

@@ -33,6 +33,7 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
         probes += (probe for node in nodes for probe in _access_probes(state, node, export))
         probes += (probe for address in addresses for probe in _mount_probes(state, export, address))
         probes += _anonymous_user_probes(state, nodes, export)
+        probes += _ordinary_user_probes(state, nodes, export)
         floating = [address for address in addresses if address.host in state.addresses_on(address.node)]
         if export.read_write and state.allows_round_trips(export.volume):
             probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
@@ -158,6 +159,28 @@ def _anonymous_user_probes(state: ShareState, nodes: Sequence[str], export: NfsE
         may_be_unused=True,
         interval=directory_interval(state),
         advice=advice.format(path=path, command="nasclustergui probe --forget-reached"),
+    )
+
+
+def _ordinary_user_probes(state: ShareState, nodes: Sequence[str], export: NfsExport) -> Iterator[Probe]:
+    """Find a directory that was created for a read-only export or by an earlier release, and never opened to users."""
+    mounted = tuple(name for name in nodes if _local_path(state, name, export))
+    if not export.has_unsquashed_writers or not mounted:
+        return
+    advice = _(
+        "Only root on the clients can write to it. Choose “Set owner…” for the export, or run “{command}”. "
+        "To keep it for root, set the owner 65534:65534."
+    )
+    yield Probe(
+        "shares.is_open_to_users",
+        _("The directory of NFS export {path}").format(path=export.path),
+        {"path": _local_path(state, mounted[0], export)},
+        level=ProbeLevel.ACCESS,
+        site=ProbeSite.NODE,
+        runs_on=mounted,
+        is_advisory=True,
+        interval=directory_interval(state),
+        advice=advice.format(command=f"nasclustergui share nfs set-owner {export.name} everyone"),
     )
 
 

@@ -53,6 +53,10 @@ class NfsExport:
     def path(self) -> str:
         return f"/{self.name}"
 
+    @property
+    def has_unsquashed_writers(self) -> bool:
+        return bool(self.read_write) and self.squash is not Squash.ALL
+
     def admits(self, address: str) -> bool:
         networks = (*self.read_write, *self.read_only)
         return ALL_CLIENTS in networks or any(ip_address(address) in ip_network(network) for network in networks)

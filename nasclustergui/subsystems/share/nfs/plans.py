@@ -6,15 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
-from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.core.resources import load_script
-from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
 from nasclustergui.subsystems.share.nfs.consequences import (
@@ -24,6 +20,7 @@ from nasclustergui.subsystems.share.nfs.consequences import (
     overwrite_warnings,
     readdir_failure_note,
 )
+from nasclustergui.subsystems.share.nfs.directory import directory_consequences, directory_steps
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
@@ -43,7 +40,8 @@ from nasclustergui.subsystems.share.volume_options import (
 
 
 @rebuildable_from_fresh_state
-def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Plan:
+def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner: str = "") -> Plan:
+    """Plan a new export. `owner` is as for `plan_set_export_owner`, or "" for the default."""
     config = require_config(state)
     export = replace(validate_export(export), id=config.revision + 1)
     if existing := config.find_export(export.name):
@@ -59,13 +57,19 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         title=_("Create export {name}").format(name=export.name),
         consequences=(
             *export_warnings(state, export),
+            *directory_consequences(state, export, owner),
             readdir_failure_note(),
             volume_options_consequence(export.volume),
         ),
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
-    steps = (*volume_steps(state, export, plan.nodes), *_round_trip_steps(state, export.volume), *plan.steps)
+    steps = (
+        *volume_steps(state, export.volume, plan.nodes),
+        *directory_steps(state, export, owner),
+        *_round_trip_steps(state, export.volume),
+        *plan.steps,
+    )
     return replace(plan, steps=steps, locked_resources=(*LOCKED_RESOURCES, f"gluster/{export.volume}/settings"))
 
 
@@ -156,22 +160,13 @@ def _plan_exports(
     )
 
 
-def volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) -> Iterator[Step]:
+def volume_steps(state: ShareState, volume: str, nodes: tuple[str, ...]) -> Iterator[Step]:
     """Prepare the volume. Ganesha does not use the mount, but the nodes tell from it that the volume is available."""
-    volume = export.volume
     # Ganesha needs the same options as Samba. With write-behind, a client can read a file that is cut short.
     yield volume_options_step(volume, nodes[0])
     root = mount_point(volume)
     mounted = {node.name for node in state.nodes if (mount := node.mount_of(root)) and mount.is_mounted}
     yield from mount_steps(volume, (node for node in nodes if node not in mounted))
-    if export.directory:
-        path = f"{root}/{export.directory}"
-        script = load_script("share", "nfs", "create_directory.sh")
-        create = shell(script, root, export.directory, str(export.anonymous_uid), str(export.anonymous_gid))
-        exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
-        yield Step(
-            _("Create {path} if it is missing").format(path=path), nodes[0], create, driver="nodes"
-        ).with_postconditions(exists)
 
 
 def _round_trip_steps(state: ShareState, volume: str) -> Iterator[Step]:

@@ -125,7 +125,7 @@ def ganesha_install_step(facts: NfsNodeFacts) -> Step:
         step = replace(step, command=apt_script_command(script, "trixie-backports", *PACKAGES))
     elif facts.has_crashing_release:
         text = _("{node} has NFS-Ganesha 5 or 6, which crashes with GlusterFS.").format(node=facts.node)
-        raise InvalidInput(text, hint=_("Install release 4 or 9."))
+        raise InvalidInput(text, hint=_("Install release 4, or 9 or later."))
     description = _("NFS-Ganesha is not release 5 or 6, which crash with GlusterFS")
     return step.with_postconditions(command_succeeds(description, shell(_IS_STABLE)))
 

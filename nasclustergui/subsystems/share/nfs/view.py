@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.i18n import N_, _, join_sentences
 from nasclustergui.core.objects import (
     nfs_export_path,
 )
@@ -15,6 +15,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
+from nasclustergui.subsystems.share.nfs.consequences import stale_content_warning
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.row_details import RowDescription
@@ -54,9 +55,11 @@ class ExportsTable(ShareStateTable[ExportRow]):
         export = row.data.export
         facts = []
         if export is not None:
+            limit = stale_content_warning()
             facts = [
                 (_("Served by"), ", ".join(self.state.nfs.serving_nodes(export))),
                 (_("Mount command"), mount_command(self.state, export)),
+                (_("Known limit"), join_sentences(limit.title, limit.text)),
             ]
         return RowDescription(_("NFS export"), nfs_export_path(row.key), facts)
 

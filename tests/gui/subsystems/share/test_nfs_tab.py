@@ -24,7 +24,7 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     page.run_action("share.nfs:node3:/scans")
     assert not table.trigger_action("remove")
     page.run_action("share.nfs.copy:/builds")
-    assert QApplication.clipboard().text() == "mount -t nfs -o hard,vers=4 10.20.0.203:/builds /mnt"
+    assert QApplication.clipboard().text() == "mount -t nfs -o hard,vers=4,lookupcache=none 10.20.0.203:/builds /mnt"
     save_screenshot(window, output / "nfs-exports.png")
     table.trigger_action("edit")
     assert not table.dialog.review_button.isEnabled()
@@ -36,5 +36,28 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     table.dialog.setFixedHeight(320)
     QApplication.processEvents()
     assert panel.height() >= panel.heightForWidth(panel.width()) > 100
+    table.dialog.reject()
+    window.close()
+
+
+def test_owner_is_chosen_for_a_new_or_an_existing_export(qtbot: QtBot, output: Path) -> None:
+    page = SharesPage(PROFILE)
+    page.set_state(SERVING)
+    window = show_with_header(page, "Shares", qtbot, QSize(1142, 640))
+    table = page.tables["nfs"]
+    page.run_action("share.nfs.owner:/builds")
+    assert table.dialog.plan.steps[0].title.endswith("the mode 777")
+    table.dialog.owner.setText("alice")
+    assert not table.dialog.review_button.isEnabled()
+    save_screenshot(table.dialog, output / "nfs-owner-dialog.png")
+    table.dialog.reject()
+    save_screenshot(window, output / "nfs-export-details.png")
+    table.trigger_action("create")
+    for field, text in {"name": "new", "directory": "new", "read_write": "10.20.0.9", "owner": "7:8"}.items():
+        getattr(table.dialog, field).setText(text)
+    assert any(step.title.endswith("the owner 7:8 and the mode 2775") for step in table.dialog.plan.steps)
+    panel = table.dialog.consequences_panel
+    qtbot.waitUntil(lambda: panel.height() >= panel.heightForWidth(panel.width()) > 100)
+    save_screenshot(table.dialog, output / "nfs-create-dialog.png")
     table.dialog.reject()
     window.close()

@@ -1,0 +1,21 @@
+# shellcheck shell=sh
+# Give an export's directory an owner and a mode. The action "create" does so only for a new one or an unused volume.
+# Arguments: create, set or create-and-set; the mount point; the relative path; UID:GID; the mode; the probes' directory.
+set -e
+action=$1 directory=./$3 owner=$4 mode=$5
+mountpoint "$2" >&2
+cd -P "$2"
+[ "$(realpath -m "$directory")" = "$PWD${3:+/$3}" ] || { echo "The path contains a symbolic link." >&2; exit 1; }
+if [ "$action" != set ] && [ ! -d "$directory" ]; then
+    install -d -m "00$mode" -o "${owner%:*}" -g "${owner#*:}" "$directory"
+    exit
+fi
+cd -P "$directory"
+stat -c 'Found owner %u:%g, mode %a' .
+if [ "$action" = create ]; then
+    [ -z "$3" ] && [ "$(stat -c '%u:%g %a' .)" = '0:0 755' ] || exit 0
+    content=$(find . -mindepth 1 -maxdepth 1 ! -name .trashcan ! -name "$6" -print -quit)
+    [ -z "$content" ] || exit 0
+fi
+chown "$owner" .
+chmod "00$mode" . # Without the zeros, a directory keeps its setgid bit.
