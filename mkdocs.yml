@@ -287,6 +287,7 @@ nav:
           - design/scaling.md
           - design/setup.md
           - design/rebuild.md
+          - design/share-coherence.md
           - design/share-speed.md
           - design/shares.md
           - design/ssh.md

@@ -73,9 +73,8 @@ def fuse_clients():
     for process in filter(str.isdigit, os.listdir("/proc")):
         if read_lines(f"/proc/{process}/comm")[:1] == ["glusterfs"]:
             words = "".join(read_lines(f"/proc/{process}/cmdline")).rstrip("\0").split("\0")
-            options = re.findall(r" --((?:attribute|entry|negative)-timeout)[= ](\d+(?:\.\d+)?)", " ".join(words))
-            if options:
-                clients[words[-1].rstrip("/")] = dict(options)
+            options = re.findall(r" --(\S+-timeout|direct-io-mode)[= ](\S+)", " ".join(words))
+            clients[words[-1].rstrip("/")] = dict(options)
     return clients
 
 
@@ -319,7 +318,21 @@ def config_and_bricks():
 
 
 def sessions():
-    return run("smbstatus --json --byterange")
+    """In Samba 4.17, the JSON output panics while a file is open with the right WRITE_OWNER, as for full access."""
+    result = run("smbstatus --json --byterange --option=panicaction=")  # Debian's action would send a mail each time.
+    if result["status"] in (0, -1):
+        return result
+    parts = run_all(
+        sessions="smbstatus --json --processes",
+        tcons="smbstatus --json --shares",
+        locks="smbstatus --locks --byterange",
+    )
+    if any(part["status"] for part in parts.values()):
+        return result
+    data = {"lock_tables": parts.pop("locks")["stdout"]}
+    for name, part in parts.items():
+        data[name] = json.loads(part["stdout"][part["stdout"].index("{") :])[name]
+    return {"status": 0, "stdout": json.dumps(data), "stderr": ""}
 
 
 PARTS = {"status": status, "config": config, "config-and-bricks": config_and_bricks, "sessions": sessions}

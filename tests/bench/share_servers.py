@@ -11,34 +11,19 @@ from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareB
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
-from tests.lab.procs import wait_until
+from tests.lab.plain_samba import PLAIN_PORT, PLAIN_ROOT, PLAIN_SHARE, start_daemon, start_plain_samba
 from tests.lab.roots import NodeOS
 from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, SMB_USER, VOLUME
 from tests.lab.smb_cluster import SETUP, run_app
 
 USER_ID = 2001
 HOST = "127.0.0.1"
-OTHER_SMB_PORT = 4450
 OTHER_NFS_PORT = 12049
 OTHER_MOUNT_PORT = 12048
 STOCK_ROOT = "/srv/stock"
-PLAIN_ROOT = "/bricks/d1/plain"
 TEST_DIRECTORY = f"{SMB_USER}/test"
 
 STOCK_SHARE = f"[stock]\npath = {STOCK_ROOT}/{TEST_DIRECTORY}\nread only = no\nvfs objects = glusterfs_fuse\n"
-PLAIN_SMB_CONF = f"""\
-[global]
-smb ports = {OTHER_SMB_PORT}
-private dir = /run/plain
-lock directory = /run/plain
-state directory = /run/plain
-cache directory = /run/plain
-pid directory = /run/plain
-ncalrpc dir = /run/plain/ncalrpc
-[plain]
-path = {PLAIN_ROOT}/{TEST_DIRECTORY}
-read only = no
-"""
 OTHER_GANESHA_CONF = f"""\
 NFS_CORE_PARAM {{
     Protocols = 3; NFS_Port = {OTHER_NFS_PORT}; MNT_Port = {OTHER_MOUNT_PORT}; Mount_Path_Pseudo = true;
@@ -86,7 +71,7 @@ class ShareServer:
 OURS = ShareServer("ours", MOUNT_POINT, nfs_port=NFS_PORT, mount_port=MOUNT_PORT)
 OFFICE = ShareServer("office", MOUNT_POINT, has_nfs=False)  # the same files, with the profile for office files
 STOCK = ShareServer("stock", STOCK_ROOT)
-PLAIN = ShareServer("plain", PLAIN_ROOT, smb_port=OTHER_SMB_PORT)
+PLAIN = ShareServer(PLAIN_SHARE, PLAIN_ROOT, smb_port=PLAIN_PORT)
 
 
 def start_servers(lab: Lab) -> None:
@@ -98,7 +83,8 @@ def start_servers(lab: Lab) -> None:
     _add_user(lab)
     _share_ours(lab)
     _share_stock_volume(lab)
-    _start_plain_samba(lab)
+    _create_directories(lab, PLAIN_ROOT)
+    start_plain_samba(lab, {PLAIN_SHARE: f"{PLAIN_ROOT}/{TEST_DIRECTORY}"})
     _start_other_ganesha(lab)
     install_program(lab)
 
@@ -139,22 +125,8 @@ def _share_stock_volume(lab: Lab) -> None:
     lab.exec(1, "net", "conf", "import", "/run/stock.conf", STOCK.name)
 
 
-def _start_plain_samba(lab: Lab) -> None:
-    config = "/run/plain/smb.conf"
-    _create_directories(lab, PLAIN_ROOT)
-    lab.exec(1, "mkdir", "/run/plain")
-    lab.exec(1, "tee", config, text=PLAIN_SMB_CONF)
-    lab.exec(1, "smbpasswd", "-c", config, "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
-    _start_daemon(lab, OTHER_SMB_PORT, "smbd", "--foreground", "--no-process-group", f"--configfile={config}")
-
-
 def _start_other_ganesha(lab: Lab) -> None:
     config = "/run/plain/ganesha.conf"
     lab.exec(1, "tee", config, text=OTHER_GANESHA_CONF)
     options = ("-F", "-f", config, "-p", "/run/plain/ganesha.pid", "-L", "/run/plain/ganesha.log")
-    _start_daemon(lab, OTHER_MOUNT_PORT, "ganesha.nfsd", *options)
-
-
-def _start_daemon(lab: Lab, port: int, *argv: str) -> None:
-    lab.exec(1, "systemd-run", f"--unit=port-{port}", *argv)
-    assert wait_until(lambda: bool(lab.exec(1, "ss", "-Hltn", f"sport = {port}").stdout), 120, pause=1), argv
+    start_daemon(lab, OTHER_MOUNT_PORT, "ganesha.nfsd", *options)

@@ -33,6 +33,15 @@ def run_app(lab: Lab, *words: str, status: int = 0) -> str:
     return output
 
 
+def set_up_team_folder(lab: Lab) -> None:
+    """Set up clustered SMB, the user and the share with the application's defaults."""
+    password_file = lab.paths.root / "smb-password"
+    password_file.write_text(SMB_PASSWORD)
+    run_app(lab, *SETUP, "--yes")
+    run_app(lab, "share", "user", "create", SMB_USER, f"--password-file={password_file}", "--yes")
+    run_app(lab, "share", "create", SHARE, VOLUME, "--yes")
+
+
 def smbclient(lab: Lab, address: str, commands: str, *, share: str = SHARE, seconds: int = 120) -> Completed:
     argv = ("smbclient", f"//{address}/{share}", f"--user={SMB_USER}%{SMB_PASSWORD}", f"--command={commands}")
     return lab.hub("timeout", str(seconds), *argv, check=False, timeout=seconds + 60)

@@ -20,32 +20,21 @@ from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.netns import on_hub
 from tests.lab.nfs_client import NfsClient, after_grace
-from tests.lab.paths import SCRIPTS
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
-from tests.lab.services.shares import MOUNT_POINT, SHARE, SMB_PASSWORD, SMB_USER, VOLUME
-from tests.lab.smb_cluster import SETUP, run_app
+from tests.lab.services.shares import MOUNT_POINT, SHARE, VOLUME
+from tests.lab.smb_cluster import run_app, set_up_team_folder
+from tests.lab.smb_model import failed_coherence_scenarios
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True}
 SMALL = ("--size=4", "--files=10", "--entries=600")  # A listing of this size needs more than one response.
 TEST_DIRECTORY = f"{MOUNT_POINT}/{PROBE_DIRECTORY}/benchmark"
-# No cache is involved in these, so they must hold at the first look.
-IMMEDIATE = (
-    "create after a negative look-up",
-    "new name after a rename",
-    "other case after a negative look-up",
-    "name in another case is taken",
-)
 
 
 @pytest.fixture(scope="module")
 def lab(cluster: Lab) -> Lab:
-    password_file = cluster.paths.root / "smb-password"
-    password_file.write_text(SMB_PASSWORD)
-    run_app(cluster, *SETUP, "--yes")
-    run_app(cluster, "share", "user", "create", SMB_USER, f"--password-file={password_file}", "--yes")
-    run_app(cluster, "share", "create", SHARE, VOLUME, "--yes")
+    set_up_team_folder(cluster)
     run_app(cluster, "share", "nfs", "setup", "--yes")
     export = (f"--volume={VOLUME}", "--directory=work", "--rw=10.77.0.0/24", "--versions=3,4", "--squash=none")
     run_app(cluster, "share", "nfs", "create", "work", *export, "--yes")
@@ -65,14 +54,6 @@ def leftovers(lab: Lab) -> str:
 
 def settings(lab: Lab) -> set[str]:
     return set(lab.sh(1, f"gluster volume info {VOLUME}; net conf showshare {SHARE}").stdout.splitlines())
-
-
-def assert_other_node_sees_smb_changes(lab: Lab) -> None:
-    script = (str(SCRIPTS / "smb_coherence.py"), lab.address(1), lab.address(2), SHARE, SMB_USER, SMB_PASSWORD)
-    delays = json.loads(lab.hub("/usr/bin/python3", "-I", *script, timeout=600).stdout)
-    print(delays)
-    assert [scenario for scenario, seconds in delays.items() if seconds is None] == []
-    assert [scenario for scenario in IMMEDIATE if delays[scenario]] == []
 
 
 def assert_other_node_sees_nfs_changes(lab: Lab) -> None:
@@ -105,7 +86,7 @@ def assert_other_node_sees_nfs_changes(lab: Lab) -> None:
 
 
 def test_client_of_another_node_sees_every_change(lab: Lab) -> None:
-    assert_other_node_sees_smb_changes(lab)
+    assert failed_coherence_scenarios(lab) == {}
     assert_other_node_sees_nfs_changes(lab)
 
 
@@ -149,7 +130,7 @@ def test_tuning_is_measured_and_can_be_undone(lab: Lab, app: App, workload: str)
 def test_no_profile_hides_a_change(lab: Lab, workload: str) -> None:
     before = settings(lab)
     run_app(lab, "share", "tune", SHARE, workload, "--no-benchmark", "--yes")
-    assert_other_node_sees_smb_changes(lab)
+    assert failed_coherence_scenarios(lab) == {}
     assert_other_node_sees_nfs_changes(lab)
     run_app(lab, "share", "tune", SHARE, "general", "--no-benchmark", "--yes")
     assert settings(lab) == before

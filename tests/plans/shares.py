@@ -9,15 +9,26 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
-from nasclustergui.subsystems.share.model import CtdbFlag
+from nasclustergui.subsystems.share.model import CtdbFlag, MountOrigin
+from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
+from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.users import plans as users
 from nasclustergui.subsystems.share.users.model import AccountState
-from tests.support.shares import MOUNT, OFFICE, PROFILE, USER_MISSING, WITH_ROUND_TRIPS, with_flag
+from tests.support.shares import (
+    MOUNT,
+    OFFICE,
+    PROFILE,
+    USER_MISSING,
+    WITH_ROUND_TRIPS,
+    WITHOUT_PROGRAMS,
+    with_caching_mounts,
+    with_flag,
+)
 
 
 def examples() -> Iterator[Plan]:
@@ -29,6 +40,9 @@ def examples() -> Iterator[Plan]:
     yield plan_change_smb_server(OFFICE, AnnouncerFacts(), "lab", require_signing=True, announce=True)
     yield plan_change_smb_server(OFFICE, AnnouncerFacts(working_nodes=("node1",)), "lab", announce=False)
     yield plan_delete_share(OFFICE, "sales", "lab")
+    yield plan_allow_programs(WITHOUT_PROGRAMS, "team", "lab")
+    yield plan_remount_volumes(with_caching_mounts(), "lab")
+    yield plan_remount_volumes(with_caching_mounts(MountOrigin.FSTAB), "lab")
     yield plan_close_session(OFFICE, "4711", "lab")
     yield plan_close_file(OFFICE, "4711-7", "lab")
     yield plan_move_address(OFFICE, "10.20.0.202", "node3", "lab")

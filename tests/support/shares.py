@@ -14,6 +14,7 @@ from nasclustergui.subsystems.share.model import (
     FailedCheck,
     LocalGroup,
     LocalUser,
+    MountOrigin,
     NewRestriction,
     OpenFile,
     PoolVolume,
@@ -30,7 +31,7 @@ from nasclustergui.subsystems.share.model import (
     VolumeMount,
 )
 from nasclustergui.subsystems.share.smb.model import ShareSpec
-from nasclustergui.subsystems.share.smb.parameters import new_parameters
+from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, new_parameters
 from tests.support import cluster_scenes
 
 NODES = ("node1", "node2", "node3")
@@ -102,6 +103,17 @@ def with_nodes(state: ShareState, *names: str, **changes: Any) -> ShareState:
     return replace(state, nodes=tuple(replace(node, **changes) if node.name in names else node for node in state.nodes))
 
 
+def with_caching_mounts(origin: MountOrigin = MountOrigin.SERVICE) -> ShareState:
+    mounts = (replace(MOUNT, origin=origin), *NODE.mounts[1:])
+    return with_nodes(OFFICE, *NODES, mounts=mounts, long_mount_caches={MOUNT.path: "entry-timeout=1"})
+
+
+def with_former_file_modes(current: SmbShare) -> SmbShare:
+    parameters = {**current.parameters, "create mask": "0664", "force create mode": "0660"}
+    del parameters[ALLOW_EXECUTE]
+    return replace(current, parameters=parameters, refuses_programs=True)
+
+
 def with_flag(flag: CtdbFlag, *names: str) -> ShareState:
     """Flag these nodes, and move their addresses to node1."""
     members = tuple(replace(member, flags=(flag,)) if member.node in names else member for member in CTDB.members)
@@ -117,6 +129,7 @@ FAILED_CHECK = FailedCheck("50.samba", "samba not listening on TCP port 445")
 UNHEALTHY = with_nodes(with_flag(CtdbFlag.UNHEALTHY, "node3"), "node3", failed_checks=(FAILED_CHECK,))
 NODE_DOWN = with_nodes(with_flag(CtdbFlag.DISCONNECTED, "node3"), "node3", error="No route.", ctdb_leader="")
 STANDALONE = with_nodes(replace(OFFICE, ctdb=None), *NODES, is_clustered=False, ctdb_running=False, ctdb_leader="")
+WITHOUT_PROGRAMS = replace(OFFICE, shares=(with_former_file_modes(share("team")),))
 USER_MISSING = with_nodes(OFFICE, "node3", users=(ALICE,))
 TYPING_ERROR = with_nodes(
     OFFICE,
@@ -211,9 +224,8 @@ TROUBLES = {
     "Clients can see missing or outdated files on volume files": with_nodes(
         OFFICE, *NODES, volumes=(PoolVolume("files", caches_lookups=True),)
     ),
-    "Clients of node2 can see missing or outdated files": with_nodes(
-        OFFICE, "node2", long_mount_caches={MOUNT.path: "entry-timeout=600"}
-    ),
+    "SMB clients can read or overwrite the wrong file on volume files": with_caching_mounts(),
+    "Programs cannot be started from share team": WITHOUT_PROGRAMS,
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
     "Samba on node2 cannot load its configuration": TYPING_ERROR,
     "Samba on node2 is not configured for the cluster": with_nodes(

@@ -12,9 +12,11 @@ from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import domain_actions
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
+from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
+from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
 
@@ -75,6 +77,15 @@ def _share_actions() -> list[RowAction]:
             applies_to=lambda share: share_spec(share).audit,
             works_when_blocked=True,
             keywords="full_audit renamed log",
+        ),
+        RowAction(
+            "allow-programs",
+            _("Allow programs…"),
+            "play",
+            plan_allow_programs,
+            applies_to=lambda share: share.refuses_programs,
+            has_button=False,
+            keywords="execute exe create mask",
         ),
         *_speed_actions(applies_to=lambda share: share.volume),
         RowAction(
@@ -194,6 +205,15 @@ def _node_actions() -> list[RowAction]:
             "pencil",
             _dialog("ctdb.dialogs:FloatingAddressesDialog"),
             needs_no_selection=True,
+        ),
+        RowAction(
+            "remount",
+            _("Remount volumes…"),
+            "refresh-cw",
+            plan_remount_volumes,
+            needs_no_selection=True,
+            has_button=False,
+            keywords="cache mount options",
         ),
         RowAction(
             "teardown",

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.ctdb.health import show_nodes_action
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model import MountOrigin, ShareNode, ShareState, VolumeMount
+from nasclustergui.subsystems.share.mounts import UNCACHED_OPTIONS
 from nasclustergui.subsystems.share.volume_options import cache_corrections
 
 
@@ -28,23 +29,48 @@ def cache_problems(state: ShareState) -> Iterator[Problem]:
     yield from _mount_problems(state)
 
 
-def _mount_problems(state: ShareState) -> Iterator[Problem]:
+def caching_mounts(state: ShareState, node: ShareNode) -> list[VolumeMount]:
+    """Return the node's mounts whose caches keep changes on other nodes from its SMB clients."""
     if len(state.clustered_nodes) < 2:
-        return
-    shares = [share for share in state.shares if not share.uses_libgfapi and not is_share_disabled(share)]
-    for node in state.clustered_nodes:
-        for mount in dict.fromkeys(node.mount_of(share.path) for share in shares if node.name in share.nodes):
-            if mount and (options := node.long_mount_caches.get(mount.path)):
-                text = _("{node} mounts {path} with {options}, which hides changes made through other nodes.")
-                yield Problem(
-                    key=f"share/volumes/{mount.volume}/mount-cache/{node.name}{mount.path}",
-                    severity=Severity.WARN,
-                    title=_("Clients of {node} can see missing or outdated files").format(node=node.name),
-                    text=text.format(node=node.name, path=mount.path, options=options),
-                    advice=(_("Remove these options from /etc/fstab or the mount's unit, then reboot the node."),),
-                    action=show_nodes_action(),
-                    subject=mount.volume,
-                )
+        return []
+    shares = (share for share in state.shares if not share.uses_libgfapi and not is_share_disabled(share))
+    used = {node.mount_of(share.path) for share in shares if node.name in share.nodes}
+    stopped_volumes = {volume.name for volume in node.volumes if not volume.is_started}
+    return [
+        mount
+        for mount in node.mounts
+        if mount in used and mount.path in node.long_mount_caches and mount.volume not in stopped_volumes
+    ]
+
+
+def manual_remount_advice() -> str:
+    text = _("Set the mount options {options}, then reboot one node at a time.")
+    return text.format(options=", ".join(UNCACHED_OPTIONS))
+
+
+def _mount_problems(state: ShareState) -> Iterator[Problem]:
+    found = [(node, mount) for node in state.clustered_nodes for mount in caching_mounts(state, node)]
+    if any(mount.origin is MountOrigin.OTHER for _node, mount in found):
+        advice = manual_remount_advice()
+        action = show_nodes_action()
+    else:
+        advice = _("Remount the volumes on the Shares page, or with “share remount”. It takes one node at a time.")
+        action = Action("share.nodes.remount", subject="", label=_("Remount volumes…"))
+    for volume in dict.fromkeys(mount.volume for _node, mount in found):
+        options = {node.name: node.long_mount_caches[mount.path] for node, mount in found if mount.volume == volume}
+        text = _(
+            "Its mount on {nodes} has caches ({options}). Just after a change through another node, "
+            "a client can read outdated data or overwrite a renamed file."
+        )
+        yield Problem(
+            key=f"share/volumes/{volume}/mount-cache",
+            severity=Severity.WARN,
+            title=_("SMB clients can read or overwrite the wrong file on volume {volume}").format(volume=volume),
+            text=text.format(nodes=summarize_names(options), options="; ".join(dict.fromkeys(options.values()))),
+            advice=(advice,),
+            action=action,
+            subject=volume,
+        )
 
 
 def _repair_actions(state: ShareState) -> dict[str, Action]:

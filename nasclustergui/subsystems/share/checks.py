@@ -46,6 +46,21 @@ class CtdbNodeEnabled(Check[Nodes], postcondition="ctdb-node-enabled"):
 
 
 @dataclass(frozen=True)
+class MountIsUncached(Check[Nodes], postcondition="share-mount-uncached"):
+    node: str
+    path: str
+
+    def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
+        status = query_node(nodes[self.node], "status", parse_status, job)
+        if status.ctdb is None:  # The options are read only while CTDB runs.
+            return status.ctdb_error or _("CTDB does not report this change.")
+        if not any(mount.path == self.path and mount.is_mounted for mount in status.mounts):
+            return _("{path} is not mounted.").format(path=self.path)
+        options = status.long_mount_caches.get(self.path)
+        return _("The mount still has {options}.").format(options=options) if options else ""
+
+
+@dataclass(frozen=True)
 class SessionOrFileClosed(Check[Nodes], postcondition="smb-closed"):
     node: str
     id: str

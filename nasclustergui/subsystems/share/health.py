@@ -15,6 +15,7 @@ from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.size_limits.health import size_limit_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
 from nasclustergui.subsystems.share.smb.prerequisites import prerequisite_problems
+from nasclustergui.subsystems.share.smb.program_health import program_problems
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
@@ -32,6 +33,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *share_problems(state),
         *cache_problems(state),
         *unsafe_parameter_problems(state),
+        *program_problems(state),
         *prerequisite_problems(state, state.shares),
         *size_limit_problems(state),
         *announcement_problems(state),

@@ -9,6 +9,7 @@ from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.subsystems.share.availability import serving_nodes, takeover_candidates, takeover_fault
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
+from nasclustergui.subsystems.share.sessions.locks import lost_lock_effects
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 
@@ -106,3 +107,4 @@ def _session_effects(state: ShareState, scenario: FailureScenario) -> Iterator[F
             title.format(n=len(sessions)),
             join_sentences(connected_clients_text(sessions), unsaved_files_text(files)),
         )
+        yield from lost_lock_effects(sessions)

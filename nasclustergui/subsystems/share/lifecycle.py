@@ -16,6 +16,7 @@ from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
 from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal
+from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
@@ -76,7 +77,8 @@ def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
     )
     title = _("The SMB and NFS clients of {node} reconnect to other nodes").format(node=node)
     text = _("CTDB enables the node again when it restarts.")
-    return LifecycleSteps((step,), (Consequence(Severity.INFO, title, text),))
+    lost_locks = lost_lock_consequences(state.sessions_on(node))
+    return LifecycleSteps((step,), (*lost_locks, Consequence(Severity.INFO, title, text)))
 
 
 def _is_enabled(node: str) -> Postcondition:

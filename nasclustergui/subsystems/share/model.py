@@ -23,6 +23,14 @@ def parse_smb_bool(value: str) -> bool:
     return value.lower() in ("yes", "true", "on", "1")
 
 
+class MountOrigin(StrEnum):
+    """What configures a mount. SERVICE is the application's own unit."""
+
+    SERVICE = "service"
+    FSTAB = "fstab"
+    OTHER = "other"
+
+
 @dataclass(frozen=True)
 class VolumeMount:
     """A GlusterFS volume, or its `directory`, that is mounted at `path`, or is configured to be."""
@@ -31,6 +39,7 @@ class VolumeMount:
     path: str
     is_mounted: bool = True
     directory: str = ""
+    origin: MountOrigin = MountOrigin.OTHER
 
     def contains(self, path: str) -> bool:
         return f"{path}/".startswith(f"{self.path}/")
@@ -215,7 +224,7 @@ class ShareNode:
 
     Attributes:
         error: Why it cannot be read. Its configuration is then the last known one.
-        long_mount_caches: By mount point, the options that make the kernel cache for more than a second.
+        long_mount_caches: By mount point, the options, including defaults, with which it caches.
         samba_version: "" if Samba is not installed.
         is_clustered: Whether Samba is configured with `clustering = yes`.
         ctdb_error: Why the running CTDB does not respond.
@@ -384,6 +393,7 @@ class SmbShare:
         inherited_parameters: Those from `[global]`, or from a section of its name in smb.conf.
         differing_nodes: The nodes that define it differently from the first one.
         is_on_local_disk: Whether its directory was found only on the nodes' own disks.
+        refuses_programs: Whether its files get no execute right, only because an earlier release made it so.
     """
 
     name: str
@@ -395,6 +405,7 @@ class SmbShare:
     inherited_parameters: Mapping[str, str] = field(default_factory=dict)
     differing_nodes: tuple[str, ...] = ()
     is_on_local_disk: bool = False
+    refuses_programs: bool = False
 
     def parameter_value(self, parameter: str, default: str = "") -> str:
         """Return the share's own or inherited value."""

@@ -6,6 +6,7 @@ A mount is named like its volume, except for the second one of `snapshot_mount_n
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
@@ -15,6 +16,15 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
+
+
+class CacheOption(NamedTuple):
+    """A mount option, with its default and the value that turns its cache off."""
+
+    name: str
+    default: str
+    uncached: str
+
 
 MOUNT_ROOT = "/srv/gluster"
 LOCK_DIRECTORY = ".ctdb"  # In the root of the volume that has CTDB's cluster lock. It must not be shared.
@@ -26,6 +36,15 @@ _CLIENT = (
     "glusterfs --process-name fuse --volfile-server=/run/glusterd.socket --volfile-server-transport=unix "
     "--xlator-option=*-snapd-client.remote-host=localhost"
 )
+# Each of these caches can hide another node's change from the next operation. See docs/design/share-coherence.md.
+CACHE_OPTIONS = (
+    CacheOption("entry-timeout", default="1", uncached="0"),
+    CacheOption("negative-timeout", default="0", uncached="0"),
+    CacheOption("attribute-timeout", default="1", uncached="0"),
+    CacheOption("xlator-option=*-md-cache.md-cache-timeout", default="1", uncached="0"),
+    CacheOption("direct-io-mode", default="auto", uncached="enable"),
+)
+UNCACHED_OPTIONS = tuple(f"{option.name}={option.uncached}" for option in CACHE_OPTIONS)
 # Unlike an entry in /etc/fstab, a service keeps trying. After a power cut, the bricks are not online at first.
 _UNIT = f"""\
 [Unit]
@@ -37,7 +56,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=forking
-ExecStart={_CLIENT} {{option}} --volfile-id=/{{volume}} {MOUNT_ROOT}/%i
+ExecStart={_CLIENT} {{options}} --volfile-id=/{{volume}} {MOUNT_ROOT}/%i
 ExecStartPost=/usr/bin/test -d {MOUNT_ROOT}/%i
 ExecStopPost=-/bin/umount --lazy {MOUNT_ROOT}/%i
 Restart=always
@@ -81,10 +100,11 @@ def mount_steps(name: str, nodes: Iterable[str]) -> tuple[Step, ...]:
     unit = mount_unit(name)
     if name == volume:
         file = mount_unit("")  # The template for all volumes
-        content = _UNIT.format(option="--acl", volume="%i").encode()
+        options = " ".join(f"--{option}" for option in ("acl", *UNCACHED_OPTIONS))
+        content = _UNIT.format(options=options, volume="%i").encode()
     else:
         file = unit
-        content = _UNIT.format(option="--read-only", volume=volume).encode()
+        content = _UNIT.format(options="--read-only", volume=volume).encode()
     script = with_replace_file(load_script("share", "mount.sh"))
     path = f"{_UNIT_DIRECTORY}/{file}"
     mount = shell(script, mount_point(name), unit, path, str(len(content)), stdin=content, timeout=120.0)

@@ -30,14 +30,18 @@ def node_shutdown_steps(state: ShareState, node: str) -> LifecycleSteps:
         script=load_script("share", "hand_over.sh"),
         runs_before=(*_UNITS, *_SUPPORTING_UNITS),
     )
-    return LifecycleSteps((step,), (_pause_consequence(state),))
+    return LifecycleSteps((step,), (pause_consequence(state),))
 
 
-def _pause_consequence(state: ShareState) -> Consequence:
+def pause_consequence(state: ShareState) -> Consequence:
     title = _("SMB shares pause briefly when a node leaves CTDB, and again when it returns")
     if not state.public_addresses:
         return Consequence(Severity.INFO, title)
-    text = _("When a floating address moves, its SMB clients must reopen their files. A copy in progress may fail.")
+    text = _(
+        "When a floating address moves, its SMB clients lose their locks and must reopen their files. "
+        "A copy in progress may fail. Addresses move again as soon as CTDB has restarted on the node, "
+        "even if it was disabled before."
+    )
     if state.nfs.exports:
         nfs_text = _("NFS 4 clients of all nodes then cannot open or lock files for about {seconds} seconds.")
         text = join_sentences(text, nfs_text.format(seconds=GRACE_SECONDS))

@@ -1,19 +1,17 @@
-"""Change files through one server, and print how long a client of another one still saw the old state.
+"""Change files through one server, and check the very next operation of a client of another one.
 
 Usage: smb_coherence.py ADDRESS OTHER_ADDRESS SHARE USER PASSWORD. It needs the system's Python. The output is a JSON
-object with the seconds for each scenario: 0 if the first look was right, and null if the state stayed wrong.
+object with what the client saw in each scenario that went wrong.
 """
 
 import json
 import os
 import sys
-import time
 
 from samba import NTSTATUSError
 from samba.credentials import Credentials
 from samba.samba3 import libsmb_samba_internal, param
 
-PATIENCE_SECONDS = 30
 NOT_FOUND = 0xC0000034
 NAME_COLLISION = 0xC0000035
 READ_AND_WRITE = 0xC0000000
@@ -32,7 +30,7 @@ writer = libsmb_samba_internal.Conn(address, share, settings, credentials)
 reader = libsmb_samba_internal.Conn(other_address, share, settings, credentials)
 folder = os.urandom(4).hex()
 writer.mkdir(folder)
-results = {}
+failures = {}
 
 
 def path(name):
@@ -58,19 +56,17 @@ def is_name_taken(name):
     return False
 
 
+def expect(scenario, seen, expected):
+    if seen != expected:
+        failures[scenario] = repr(seen)
+
+
 def check(scenario, change, look, expected):
     """Look before the change too, which fills the caches of the reader's node."""
     before = look()
     assert before != expected, scenario
     change()
-    started = time.monotonic()
-    results[scenario] = 0
-    while look() != expected:
-        results[scenario] = time.monotonic() - started
-        if results[scenario] > PATIENCE_SECONDS:
-            results[scenario] = None
-            return
-        time.sleep(0.05)
+    expect(scenario, look(), expected)
 
 
 def save(name, data):
@@ -107,13 +103,17 @@ check("other case after a negative look-up", save("Report", b"seven"), lambda: c
 check("rename to another case", rename(("Report", "rePORT")), listing, {"rePORT": 5})
 check("other case after a delete", lambda: writer.unlink(path("report")), lambda: content("REPORT"), None)
 
+save("log", b"old")()
+expect("read before a rename", content("log"), b"old")
+rename(("log", "log.1"))()
+reader.savefile(path("log"), b"new")
+expect("save under the old name after a rename", (content("log.1"), content("log")), (b"old", b"new"))
+
 assert content("budget") is None
 save("Budget", b"old")()
-results["name in another case is taken"] = 0 if is_name_taken("budget") else None
+expect("name in another case is taken", is_name_taken("budget"), True)
 writing = open_file(writer, "Budget")
 reading = open_file(reader, "Budget")
 check("write to an open file", lambda: writer.write(writing, b"new", 0), lambda: reader.read(reading, 0, 3), b"new")
-# A brick does not wait for its invalidation to arrive, so a single read may still overtake it.
-stale_reads = sum(not is_write_seen_at_once(number) for number in range(300))
-results["many writes to an open file"] = 0 if stale_reads <= 3 else None
-print(json.dumps(results))
+expect("outdated reads of an open file", sum(not is_write_seen_at_once(number) for number in range(1000)), 0)
+print(json.dumps(failures))

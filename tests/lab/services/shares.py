@@ -15,7 +15,8 @@ SMB_PASSWORD = "lab-alice"
 FLOATING_ADDRESSES = ("10.77.0.201", "10.77.0.202", "10.77.0.203")
 HEALTHY_SECONDS = 240
 
-FSTAB_LINE = f"localhost:/{VOLUME} {MOUNT_POINT} glusterfs defaults,acl,_netdev,noauto 0 0"
+MOUNT_OPTIONS = "entry-timeout=0,attribute-timeout=0,xlator-option=*-md-cache.md-cache-timeout=0,direct-io-mode=enable"
+FSTAB_LINE = f"localhost:/{VOLUME} {MOUNT_POINT} glusterfs defaults,acl,_netdev,noauto,{MOUNT_OPTIONS} 0 0"
 SMB_CONF = """\
 [global]
   clustering = yes

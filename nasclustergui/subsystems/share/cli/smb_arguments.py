@@ -33,6 +33,8 @@ def _add_share_commands(commands: CommandGroup) -> None:
     _add_share_settings(create)
     text = _("change the given settings of an SMB share")
     _add_share_settings(commands.add_command("set", text, "smb.cli:edit", share, runs_plan=True, aliases=("edit",)))
+    text = _("let clients start programs from an SMB share")
+    commands.add_command("allow-programs", text, "smb.cli:allow_programs", share, runs_plan=True)
     commands.add_command("delete", _("delete an SMB share and keep its files"), "smb.cli:delete", share, runs_plan=True)
 
 
@@ -133,6 +135,7 @@ def _add_node_commands(commands: CommandGroup) -> None:
         "node", "enable", text, "ctdb.cli:enable_node", node, runs_plan=True, moved_from="enable-node"
     )
     add_change = partial(commands.add_command, runs_plan=True)
+    add_change("remount", _("remount the volumes of SMB shares without caches, node by node"), "remount.cli:remount")
     target = {"address": _("the floating address")} | node
     add_change("move-address", _("move a floating address to another node"), "ctdb.cli:move_address", target)
     change = add_change("change-addresses", _("add and remove floating addresses"), "ctdb.cli:change_addresses")

@@ -11,6 +11,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.availability import takeover_candidates
 from nasclustergui.subsystems.share.checks import CtdbNodeEnabled, HoldsAddress
 from nasclustergui.subsystems.share.model import DRIVER, RESUME_COMMANDS, CtdbFlag, CtdbMember, ShareState
+from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 
 _LOCKED_RESOURCES = ("share/addresses",)
@@ -43,6 +44,7 @@ def plan_move_address(state: ShareState, address: str, node: str, cluster: str) 
         steps=(step.with_postconditions(HoldsAddress(**names).as_postcondition(is_held_text, timeout=60.0)),),
         consequences=(
             Consequence(Severity.WARN, _("Clients that use {address} must reconnect").format(**names), text),
+            *lost_lock_consequences(sessions),
             Consequence(Severity.INFO, _("CTDB may move the address again the next time it rebalances addresses")),
         ),
         undo_text=_("Move the address back."),

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.model import (
 )
 from nasclustergui.subsystems.share.parse.failure import failure_text
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, is_probe_share
+from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, has_former_file_modes
 
 Sections = dict[str, dict[str, str]]
 
@@ -224,7 +225,11 @@ def _served_shares(effective: Sections, registry: Sections, settings: Mapping[st
             own = registry.get(name, parameters)
             defaults = {**settings, **{key: value for key, value in parameters.items() if key not in own}}
             inherited = {key: value for key in _INHERITED if (value := find_parameter(defaults, key)) is not None}
-            yield SmbShare(name, own, in_registry=name in registry, inherited_parameters=inherited)
+            in_registry = name in registry
+            refuses_programs = in_registry and has_former_file_modes(own) and ALLOW_EXECUTE not in {**defaults, **own}
+            yield SmbShare(
+                name, own, in_registry=in_registry, inherited_parameters=inherited, refuses_programs=refuses_programs
+            )
 
 
 def parse_announcer_fault(unit_states: list[str]) -> AnnouncerFault | None:

@@ -9,10 +9,10 @@ from datetime import datetime
 from typing import Any
 
 from nasclustergui.subsystems.share.model import OpenFile, SmbSession
+from nasclustergui.subsystems.share.parse.lock_tables import Process, parse_lock_tables
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
 
 Entry = Mapping[str, Any]
-Process = tuple[int, int]  # CTDB's node number and the process ID
 
 
 def parse_sessions(text: str, node_names: Mapping[int, str], queried_node: str) -> tuple[SmbSession, ...]:
@@ -21,7 +21,7 @@ def parse_sessions(text: str, node_names: Mapping[int, str], queried_node: str) 
     connections: dict[str, list[Entry]] = defaultdict(list)
     for connection in data.get("tcons", {}).values():
         connections[connection["session_id"]].append(connection)
-    files = _files_by_process(data)
+    files = parse_lock_tables(data["lock_tables"]) if "lock_tables" in data else _files_by_process(data)
     sessions = []
     for session_id, entry in data["sessions"].items():
         if entry["username"] == PROBE_ACCOUNT or _is_logging_in(entry):

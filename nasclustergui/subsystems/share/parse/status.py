@@ -8,11 +8,20 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from nasclustergui.core.command import Result
-from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress, VolumeMount
-from nasclustergui.subsystems.share.mounts import mount_point, volume_of_mount
+from nasclustergui.subsystems.share.model import (
+    Ctdb,
+    CtdbFlag,
+    CtdbMember,
+    FailedCheck,
+    MountOrigin,
+    PublicAddress,
+    VolumeMount,
+)
+from nasclustergui.subsystems.share.mounts import CACHE_OPTIONS, mount_point, volume_of_mount
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 _MEMBER = re.compile(r"^pnn:(\d+) +(\S+) +(\S+)( \(THIS NODE\))?", re.MULTILINE)
+_VALUE_SYNONYMS = {"0.0": "0", "on": "enable", "yes": "enable", "true": "enable"}
 _LEADER = re.compile(r"^(?:Leader|Recovery master):(\d+)", re.MULTILINE)
 _FAILED_CHECK = re.compile(r"^(\S+) +(ERROR|TIMEDOUT|SIGNAL) .*\n?((?s:.*))", re.MULTILINE)
 
@@ -37,13 +46,7 @@ class NodeStatus:
 
 
 def parse_status(data: Mapping[str, Any]) -> NodeStatus:
-    mount_names = (unit.partition("@")[2].removesuffix(".service") for unit in data["mount_units"])
-    mounts = (
-        *(VolumeMount(volume_of_mount(name), mount_point(name), is_mounted=False) for name in mount_names),
-        *_parse_mounts(data["fstab"], is_mounted=False),
-        *_parse_mounts(data["mounts"], is_mounted=True),
-    )
-    status = NodeStatus(tuple(data["daemons"]), tuple({mount.path: mount for mount in mounts}.values()))
+    status = NodeStatus(tuple(data["daemons"]), _merge_mounts(data))
     if "ctdb" not in data:
         return replace(status, bound_addresses=_parse_bound_addresses(data.get("listeners", "")))
     status = replace(status, long_mount_caches=dict(_long_caches(data.get("fuse_clients", {}))))
@@ -62,6 +65,20 @@ def parse_status(data: Mapping[str, Any]) -> NodeStatus:
         failed_checks=checks,
         bound_addresses=_parse_bound_addresses(results["listeners"].stdout) if "listeners" in results else (),
     )
+
+
+def _merge_mounts(data: Mapping[str, Any]) -> tuple[VolumeMount, ...]:
+    """Combine the configured mounts with the active ones."""
+    mounts = {}
+    for unit in data["mount_units"]:
+        name = unit.partition("@")[2].removesuffix(".service")
+        path = mount_point(name)
+        mounts[path] = VolumeMount(volume_of_mount(name), path, is_mounted=False, origin=MountOrigin.SERVICE)
+    for mount in _parse_mounts(data["fstab"], is_mounted=False):
+        mounts[mount.path] = replace(mount, origin=MountOrigin.FSTAB)
+    for mount in _parse_mounts(data["mounts"], is_mounted=True):
+        mounts[mount.path] = replace(mount, origin=mounts.get(mount.path, mount).origin)
+    return tuple(mounts.values())
 
 
 def _parse_bound_addresses(listeners: str) -> tuple[str, ...]:
@@ -91,9 +108,15 @@ def _parse_ctdb(results: Mapping[str, Result]) -> Ctdb:
 
 
 def _long_caches(clients: Mapping[str, Mapping[str, str]]) -> Iterator[tuple[str, str]]:
-    for path, timeouts in clients.items():
-        if options := [f"{name}={value}" for name, value in timeouts.items() if float(value) > 1]:
-            yield path, ", ".join(options)
+    for path, given in clients.items():
+        values = {option: given.get(option.name, option.default) for option in CACHE_OPTIONS}
+        caching = [
+            f"{option.name.rpartition('.')[2]}={value}"
+            for option, value in values.items()
+            if _VALUE_SYNONYMS.get(value, value) != option.uncached
+        ]
+        if caching:
+            yield path, ", ".join(caching)
 
 
 def _parse_mounts(lines: Iterable[str], *, is_mounted: bool) -> Iterator[VolumeMount]:

@@ -28,6 +28,7 @@ from nasclustergui.subsystems.share.smb.plans import (
     require_registry_share,
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec
+from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 from nasclustergui.ui.tables.columns import build_text_rows
 
@@ -74,6 +75,11 @@ def edit(session: Session, options: Namespace) -> Exit:
     volume = require_registry_share(state, options.name).volume
     quotas = _read_quotas(session, volume) if volume and "size_limit" in changes else None
     plan = plan_edit_share(state, options.name, changes, session.profile.name, quotas)
+    return run_plan_command(session, plan, options)
+
+
+def allow_programs(session: Session, options: Namespace) -> Exit:
+    plan = plan_allow_programs(read_state(session), options.name, session.profile.name)
     return run_plan_command(session, plan, options)
 
 

@@ -27,10 +27,13 @@ ENCRYPTION = "server smb encrypt"
 AUDIT_TAG = "smb-audit"
 _LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')
 _RECYCLE_BIN = {"recycle:repository": ".recycle-%U", "recycle:keeptree": "yes", "recycle:versions": "yes"}
+ALLOW_EXECUTE = "acl allow execute always"  # Also for files without an execute bit, such as those from NFS clients
+# Samba grants full access, which many programs ask for, only to those who have all of rwx.
+COMMON_FILE_MODES = {"create mask": "0775", "force create mode": "0770"}
+_FORMER_FILE_MODES = {"force group": COMMON_GROUP, "create mask": "0664", "force create mode": "0660"}
 _COMMON_GROUP = {
     "force group": COMMON_GROUP,
-    "create mask": "0664",
-    "force create mode": "0660",
+    **COMMON_FILE_MODES,
     "directory mask": "0775",
     "force directory mode": "0770",
 }
@@ -116,6 +119,11 @@ def has_standard_recycle_bin(share: SmbShare) -> bool:
     return is_standard and bool(share.volume) and not share.uses_libgfapi and "%" not in share.parameter_value("path")
 
 
+def has_former_file_modes(parameters: Mapping[str, str]) -> bool:
+    """Return whether a share has the modes without execute bits that earlier releases set."""
+    return _FORMER_FILE_MODES.items() <= parameters.items()
+
+
 def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
     modules = [module for module in parse_list(settings.get("vfs objects", "")) if not module.startswith("glusterfs")]
@@ -140,6 +148,8 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
 
 def _purpose_parameters(purpose: SharePurpose, path: str) -> dict[str, str]:
     parameters = {} if purpose is SharePurpose.TEAM else {PURPOSE_PARAMETER: purpose.value}
+    if purpose in (SharePurpose.TEAM, SharePurpose.ARCHIVE):
+        parameters[ALLOW_EXECUTE] = "yes"
     if purpose is SharePurpose.WINDOWS:
         # Samba derives the first inheritable entries from the masks. By default, they would let everyone read.
         parameters |= {"map acl inherit": "yes", "create mask": "0700", "directory mask": "0700"}

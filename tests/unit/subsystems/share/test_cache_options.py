@@ -9,7 +9,6 @@ import pytest
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.parse.config import _parse_volume
-from nasclustergui.subsystems.share.parse.status import _long_caches
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.support.nfs import with_servers
@@ -63,10 +62,3 @@ def test_volume_with_only_an_export_is_reported() -> None:
 def test_caches_that_ganesha_reports_count_only_for_exported_volumes() -> None:
     (problem,) = cache_problems(with_servers(MEASURABLE, "node2", caching_volumes=("files", "media")))
     assert "performance.write-behind = off, performance.quick-read = off" in problem.advice[0]
-
-
-@pytest.mark.parametrize(("seconds", "count"), [("600", 1), ("1.0", 0), ("0", 0)])
-def test_long_kernel_cache_of_a_mount_is_reported(seconds: str, count: int) -> None:
-    caches = dict(_long_caches({"/srv/gluster/files": {"entry-timeout": seconds}}))
-    problems = cache_problems(with_nodes(MEASURABLE, "node2", long_mount_caches=caches))
-    assert [problem.title for problem in problems] == ["Clients of node2 can see missing or outdated files"] * count

@@ -18,6 +18,7 @@ from tests.support.shares import NODES, PROFILE
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "share"
 TEAM = "/srv/gluster/files/team"
+FORMER_MODES = "Programs cannot be started from share sales"  # An earlier release made the recorded share.
 TIMED_OUT = {"status": -1, "stdout": "", "stderr": "timed out"}
 
 
@@ -49,7 +50,7 @@ def read(reader: SambaReader) -> ShareState:
 @pytest.mark.parametrize("scene", scenes("healthy"))
 def test_healthy_cluster_on_a_network_that_the_profile_does_not_use(scene: str) -> None:
     state = read(SambaReader(recorded_nodes(scene)))
-    assert SHARE.problems(state) == ()
+    assert [problem.title for problem in SHARE.problems(state)] == [FORMER_MODES]
     assert tuple(member.node for member in state.ctdb.members) == NODES
     assert [(share.volume, share.directory) for share in state.shares] == [("files", "sales"), ("files", "team")]
     assert [
@@ -94,7 +95,8 @@ def test_malformed_output_makes_only_that_node_unreadable(part: str, output: obj
     nodes = recorded_nodes("healthy-4.17")
     nodes["node3"].outputs[part] = output
     assert [problem.title for problem in SHARE.problems(read(SambaReader(nodes)))] == [
-        "Samba's status cannot be read on node3"
+        "Samba's status cannot be read on node3",
+        FORMER_MODES,
     ]
 
 

@@ -1,0 +1,29 @@
+"""Report the shares from earlier releases whose file modes keep Windows from starting programs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.availability import is_share_disabled
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE
+
+
+def program_problems(state: ShareState) -> Iterator[Problem]:
+    for share in state.shares:
+        if share.refuses_programs and not is_share_disabled(share):
+            refusal = _("If that is intended, set “{setting}” for the share with “net conf setparm”.")
+            yield Problem(
+                key=f"share/smb/{share.name}/programs",
+                severity=Severity.WARN,
+                title=_("Programs cannot be started from share {name}").format(name=share.name),
+                text=_("Its files lack the execute right, so Samba also refuses to open them for full access."),
+                advice=(
+                    _("Allow programs on the Shares page, or with “share allow-programs”."),
+                    refusal.format(setting=f"{ALLOW_EXECUTE} = no"),
+                ),
+                action=Action("share.smb.allow-programs", subject=share.name, label=_("Allow programs…")),
+                subject=share.name,
+            )

@@ -1,0 +1,30 @@
+"""Check that two nodes serve a share as one Samba would."""
+
+import json
+import sys
+
+from tests.lab.cluster import Lab
+from tests.lab.paths import SCRIPTS
+from tests.lab.plain_samba import PLAIN_PORT, PLAIN_SHARE
+from tests.lab.services.shares import SHARE, SMB_PASSWORD, SMB_USER
+
+
+def model_difference(lab: Lab, *, seed: int, count: int) -> str:
+    """Return the first result that differs from the plain Samba's with the operations before it, or ""."""
+    password_hash = lab.exec(1, "pdbedit", "-w", SMB_USER).stdout.split(":")[3]
+    servers = (f"{lab.address(1)}:{PLAIN_PORT}/{PLAIN_SHARE}", *(f"{lab.address(n)}:445/{SHARE}" for n in (1, 2)))
+    script = (str(SCRIPTS / "smb_model.py"), str(seed), str(count), SMB_USER, password_hash, *servers)
+    transcripts = json.loads(lab.hub(sys.executable, "-B", *script, timeout=840).stdout)
+    plain = transcripts["plain"]
+    assert sum(": ok " in line for line in plain) > count / 2, "too few operations succeed to prove anything"
+    assert ": ok " in plain[-1], "the final tree was not read"
+    for turn, line in enumerate(transcripts["cluster"]):
+        if line != plain[turn]:
+            return "\n".join((*plain[: turn + 1][-20:], "but on the cluster:", line))
+    return ""
+
+
+def failed_coherence_scenarios(lab: Lab) -> dict[str, str]:
+    script = (str(SCRIPTS / "smb_coherence.py"), lab.address(1), lab.address(2), SHARE, SMB_USER, SMB_PASSWORD)
+    failures: dict[str, str] = json.loads(lab.hub("/usr/bin/python3", "-I", *script, timeout=600).stdout)
+    return failures
