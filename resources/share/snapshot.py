@@ -110,7 +110,7 @@ def volumes():
     """Read glusterd's files, because its command line would take the pool's lock."""
     wanted = ("status=", "features.", "server.", "geo-replication.", "performance.")
     defaults = ["performance.write-behind=on", "performance.quick-read=on"]  # Later lines override them.
-    defaults += ["features.cache-invalidation=off", "performance.cache-invalidation=off"]
+    defaults += ["features.cache-invalidation=off", "performance.cache-invalidation=off", "performance.open-behind=on"]
     return {
         path.split("/")[-2]: defaults + [line for line in read_lines(path) if line.startswith(wanted)]
         for path in sorted(glob.glob(f"{GLUSTERD}/vols/*/info"))

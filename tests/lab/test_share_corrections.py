@@ -88,6 +88,7 @@ def test_reboot_check_and_maintenance_name_a_lock(cluster: Lab) -> None:
 
 def test_remount_survives_a_busy_mount_and_loses_no_write(cluster: Lab) -> None:
     assert MOUNT_WARNING not in run_app(cluster, "share", "list")
+    cluster.exec(1, "gluster", "volume", "reset", VOLUME, "performance.open-behind")
     for n, script in ((1, FORMER_SERVICE), (2, FSTAB_MOUNT), (3, FORMER_SERVICE)):
         cluster.exec(n, "sh", "-ec", f"systemctl stop ctdb\n{script}\nsystemctl start ctdb")
     wait_for_ctdb(cluster.spec)
@@ -106,7 +107,7 @@ def test_remount_survives_a_busy_mount_and_loses_no_write(cluster: Lab) -> None:
             client.wait_for_writes(3)
     print("Longest pauses:", [client.longest_outage() for client in clients])
     assert [client.lost_files() for client in clients] == [[], [], []]
-    assert MOUNT_WARNING not in run_app(cluster, "share", "list")
+    assert f"on volume {VOLUME}" not in run_app(cluster, "share", "list")
     cluster.exec(1, "gluster", "volume", "set", VOLUME, "client.event-threads", "3")  # The mounts load a new volfile.
     start_plain_samba(cluster)  # CTDB ends every smbd when it starts.
     assert model_difference(cluster, seed=1, count=200) == ""

@@ -29,6 +29,8 @@ _SAFE_CACHES = {
     "performance.md-cache-timeout": "1",
     # With it, a mount can keep serving a file that a rebalance has moved as empty and unreadable.
     "performance.parallel-readdir": "off",
+    # It delays the open on the bricks, so the handle becomes stale if another node replaces the file meanwhile.
+    "performance.open-behind": "off",
 }
 # With these, clients of other nodes read files that are cut short or outdated.
 _SAFE_DATA_CACHES = {"performance.write-behind": "off", "performance.quick-read": "off"}
@@ -60,6 +62,13 @@ def volume_options_step(volume: str, node: str) -> Step:
     description = _("Volume {volume} has the options for Samba").format(volume=volume)
     step = Step(title, node, _change_command("set-with-group", volume, _OWN_OPTIONS), driver="nodes")
     return step.with_postconditions(_options_are_set(description, volume, expected))
+
+
+def cache_corrections_step(volume: str, node: str, corrections: Mapping[str, str]) -> Step:
+    title = _("Set the options for Samba on volume {volume}").format(volume=volume)
+    description = _("Volume {volume} has the options for Samba").format(volume=volume)
+    step = Step(title, node, _change_command("set", volume, corrections), driver="nodes")
+    return step.with_postconditions(_options_are_set(description, volume, corrections))
 
 
 def serve_snapshots_step(volume: str, node: str) -> Step:

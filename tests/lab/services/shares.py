@@ -85,6 +85,7 @@ class Shares(Service):
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.parallel-readdir", "off")
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.md-cache-timeout", "1")
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.quick-read", "off")
+        in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.open-behind", "off")
         script = f"""
             echo '{FSTAB_LINE}' >> /etc/fstab
             mount {MOUNT_POINT}

@@ -39,6 +39,7 @@ _RISKY_CACHES = (
     "performance.parallel-readdir",
     "performance.write-behind",
     "performance.quick-read",
+    "performance.open-behind",
 )
 _CACHE_TIMEOUT = "performance.md-cache-timeout"
 _RETAINING_OPTIONS = ("features.trash", "features.worm", "features.worm-file-level", "geo-replication.indexing")

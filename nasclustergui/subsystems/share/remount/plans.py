@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.mounts import UNCACHED_OPTIONS, mount_steps,
 from nasclustergui.subsystems.share.power import pause_consequence
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
+from nasclustergui.subsystems.share.volume_options import cache_corrections, cache_corrections_step
 
 
 @rebuildable_from_fresh_state
@@ -38,14 +39,27 @@ def plan_remount_volumes(state: ShareState, cluster: str) -> Plan:
     mounts = {node.name: found for node in leader_last if (found := caching_mounts(state, node))}
     if not mounts:
         raise AlreadyInEffect(_("No volume needs to be remounted."))
+    volumes = {mount.volume: node for node, found in mounts.items() for mount in found}
+    steps = []
+    consequences = list(dict.fromkeys(_consequences(state, list(mounts))))
+    for volume, node in volumes.items():
+        if corrections := cache_corrections(state, volume):
+            steps.append(cache_corrections_step(volume, node, corrections))
+            title = _("The options of volume {volume} change for all of its clients").format(volume=volume)
+            consequences.append(Consequence(Severity.INFO, title))
+    steps += (step for node, found in mounts.items() for step in _node_steps(node, found))
     return Plan(
         title=_("Remount the volumes of SMB shares"),
         cluster=cluster,
-        steps=tuple(step for node, found in mounts.items() for step in _node_steps(node, found)),
-        consequences=sort_by_severity(dict.fromkeys(_consequences(state, list(mounts)))),
+        steps=tuple(steps),
+        consequences=sort_by_severity(consequences),
         undo_text=_("The new mount options stay."),
         cancel_effect_text=_("If you cancel, CTDB starts again on the current node. Repeat the plan for the rest."),
-        locked_resources=("share", *(resource_path("node", node) for node in mounts)),
+        locked_resources=(
+            "share",
+            *(f"gluster/{volume}/settings" for volume in volumes),
+            *(resource_path("node", node) for node in mounts),
+        ),
         icon="refresh-cw",
     )
 

@@ -31,6 +31,7 @@ def with_option(name: str, value: str) -> ShareState:
         ("performance.md-cache-timeout", "600", "1"),
         ("performance.write-behind", "on", "off"),
         ("performance.quick-read", "on", "off"),
+        ("performance.open-behind", "on", "off"),
         ("features.cache-invalidation", "off", "on"),
         ("performance.cache-invalidation", "off", "on"),
     ],

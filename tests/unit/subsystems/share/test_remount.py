@@ -11,11 +11,11 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.subsystems.share.cache_health import cache_problems
-from nasclustergui.subsystems.share.model import CtdbFlag, MountOrigin
+from nasclustergui.subsystems.share.model import CtdbFlag, MountOrigin, PoolVolume
 from nasclustergui.subsystems.share.mounts import UNCACHED_OPTIONS
 from nasclustergui.subsystems.share.parse.status import _long_caches
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
-from tests.support.shares import MOUNT, OFFICE, with_caching_mounts, with_flag, with_nodes
+from tests.support.shares import MOUNT, NODES, OFFICE, with_caching_mounts, with_flag, with_nodes
 
 UNCACHED = dict(option.rsplit("=", 1) for option in UNCACHED_OPTIONS)
 OPTIONS = ",".join(UNCACHED_OPTIONS)
@@ -48,6 +48,12 @@ def test_mounts_without_caches_or_shares_are_left_alone() -> None:
         assert not list(cache_problems(state))
         with pytest.raises(AlreadyInEffect):
             plan_remount_volumes(state, "lab")
+
+
+def test_options_of_the_volume_are_corrected_first() -> None:
+    volume = PoolVolume("files", risky_cache_options=("performance.open-behind",))
+    plan = plan_remount_volumes(with_nodes(with_caching_mounts(), *NODES, volumes=(volume,)), "lab")
+    assert plan.steps[0].command.argv[-3:] == ("files", "performance.open-behind", "off")
 
 
 def test_drained_node_prevents_the_plan() -> None:
