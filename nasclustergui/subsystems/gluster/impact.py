@@ -15,6 +15,7 @@ from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskStat
 from nasclustergui.subsystems.gluster.options.health import is_read_only
 from nasclustergui.subsystems.gluster.quorum_rules import Access, has_server_quorum_enabled, peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.rebalance.meter import create_rebalance_meter
+from nasclustergui.subsystems.gluster.replicas.good_copies import last_good_holders
 from nasclustergui.subsystems.gluster.safety import (
     Availability,
     BrickSetImpact,
@@ -53,6 +54,7 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
         effects += client_effects(_without_disks(volume, scenario), state, scenario)
         effects += full_brick_effects(volume, scenario)
         effects += _corruption_effects(volume, scenario)
+        effects += _difference_effects(volume, scenario)
         yield from effects
         if not any(effect.harm >= Harm.UNKNOWN for effect in effects):
             available.append(volume.name)
@@ -102,6 +104,20 @@ def _corruption_effects(volume: Volume, scenario: FailureScenario) -> Iterator[F
             _("Corrupted files of {volume} may have no good copy left").format(volume=volume.name),
             _("The scrubber has found corrupted copies on {bricks}.").format(bricks=summarize_names(needed)),
             _("Heal the files from their good copies."),
+        )
+
+
+def _difference_effects(volume: Volume, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    if not volume.verification.difference_count:
+        return
+    if needed := last_good_holders(volume, [brick.name for brick in volume.bricks if _is_lost(brick, scenario)]):
+        yield FailureEffect(
+            Harm.OUTAGE,
+            _("Corrupted files of {volume} may have no good copy left").format(volume=volume.name),
+            _("The bricks differ, and the right copies may be only on {brick}.").format(
+                brick=summarize_names(sorted(needed))
+            ),
+            _("Repair the differences first."),
         )
 
 

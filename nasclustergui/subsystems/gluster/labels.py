@@ -178,6 +178,8 @@ def _data_badge(volume: Volume) -> StatusBadge | None:
     paths = [printable(reached.path) for reached in volume.quota.reached_limits]
     if "/" in paths:
         return StatusBadge("critical", _("Quota reached"))
+    if volume.verification.difference_count:
+        return StatusBadge("critical", _("Bricks differ"))
     if n := volume.scrub.corrupted_count:
         files = ngettext("{n} file", "{n} files", n).format(n=format_count(n))
         return StatusBadge("critical" if volume.scrub.unreadable_count else "warn", _("Corrupted"), files)

@@ -92,6 +92,18 @@ class Difference:
     def is_decided(self) -> bool:
         return all(self.verdict.values())
 
+    @property
+    def good_copy_holders(self) -> set[tuple[int, ...]]:
+        """The positions of the bricks that share a copy, for each copy that is or may be the right one."""
+        if self.is_decided:
+            return {tuple(positions) for positions in self.verdict.values()}
+        values = compared_values(self.copies)
+        return {
+            tuple(position for position, value in enumerate(values) if value == values[index])
+            for index, copy in enumerate(self.copies)
+            if copy.exists and not copy.is_blank and copy.checksum != UNREADABLE
+        }
+
 
 @dataclass
 class Scan:
@@ -162,6 +174,9 @@ class Report:
         """Return two lines of JSON: a summary, which the application polls, and the findings."""
         summary = dict(vars(self), revision=self.revision)
         summary["difference_count"] = len(summary.pop("differences"))
+        summary["good_copy_holders"] = sorted(
+            {holders for item in self.differences.values() for holders in item.good_copy_holders}
+        )
         summary["skipped_count"] = len(summary.pop("skipped"))
         differences = [
             dict(vars(difference), copies=[copy._asdict() for copy in difference.copies])

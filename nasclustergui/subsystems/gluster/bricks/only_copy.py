@@ -22,6 +22,7 @@ from nasclustergui.subsystems.gluster.commands.response import failed_on_non_utf
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
+from nasclustergui.subsystems.gluster.replicas.good_copies import last_good_holders
 
 # By brick name: the entries pending heal, only their number, or None if unknown.
 PendingLists = dict[str, frozenset[str] | int | None]
@@ -160,6 +161,9 @@ class _SetCheck:
     pending: PendingHeals
 
     def check(self, brick: Brick) -> OnlyGoodCopy | None:
+        if brick.name in last_good_holders(self.volume, self.leaving):
+            text = _("The bricks differ, and the right copies may be only on {brick}.")
+            return self._finding(brick, entries=None, text=text)
         if self.volume.type is VolumeType.DISTRIBUTE:
             text = _("{brick} holds the only copy of its files: the volume is not replicated.")
             return self._finding(brick, entries=None, text=text)

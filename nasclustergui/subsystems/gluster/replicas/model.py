@@ -83,6 +83,7 @@ class SetReport:
         paused: "user", "limit" (too many differences) or "".
         requested: When the last manual or scheduled scan began.
         skipped_count: Entries that were changing or pending heal at every attempt.
+        good_copy_holders: Groups of brick positions. Each has a copy that the others lack, and that may be right.
         revision: Identifies the differences.
         error: Why the last attempt failed. The nodes try again by themselves.
     """
@@ -97,6 +98,7 @@ class SetReport:
     difference_count: int = 0
     skipped_count: int = 0
     repaired_count: int = 0
+    good_copy_holders: tuple[tuple[int, ...], ...] = ()
     revision: str = ""
     error: str = ""
 

@@ -106,7 +106,7 @@ def _require_spare_redundancy(volume: Volume, brick: Brick, state: GlusterState)
     if is_heal_daemon_disabled(volume):
         text = _("The heal of {brick} cannot be verified.").format(brick=brick.name)
         raise InvalidInput(text, hint=heal_daemon_advice(volume, bricks=()))
-    if volume.scrub.corrupted_count or volume.split_brain_count:
+    if volume.scrub.corrupted_count or volume.verification.difference_count or volume.split_brain_count:
         raise InvalidInput(
             _("Repair the corrupted and split-brain files of {volume} first.").format(volume=volume.name)
         )

@@ -206,8 +206,15 @@ def test_application_reads_the_report(folders: FolderReplicas) -> None:
     text = folders.verify().to_text()
     ((_key, summary),) = parse_reports(response(text.splitlines()[0]))
     (difference,) = parse_findings(response(text)).differences
+    assert summary.good_copy_holders == ((1, 2),)
     assert (summary.difference_count, summary.revision) == (1, difference.revision)
     assert (difference.path, difference.verdict) == ("/d1/latin\udce9", {"content": (1, 2)})
+
+
+def test_copy_that_two_bricks_have_lost_is_needed(folders: FolderReplicas) -> None:
+    for brick in folders.bricks[:2]:
+        damage(brick, "/d1/f1", "zeros")
+    assert folders.verify().differences["/d1/f1"].good_copy_holders == {(2,)}
 
 
 def judge(contents: str, suspects: str = "...", changed: float = 9000) -> Any:

@@ -8,8 +8,11 @@ import pytest
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
+from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.replicas.health import verification_problems
 from nasclustergui.subsystems.gluster.replicas.model import SCHEDULE_OPTION, SetReport
 from nasclustergui.subsystems.gluster.replicas.plans import plan_repair_replicas
@@ -60,6 +63,15 @@ def test_unread_reports_are_not_taken_for_missing_ones(errors: dict[str, str]) -
 def test_differences_are_critical_while_the_scan_still_runs() -> None:
     (problem,) = verification_problems(verified(scans=(SCAN,), difference_count=1))
     assert problem.severity is Severity.CRITICAL
+
+
+@pytest.mark.parametrize(("position", "is_needed"), [(0, False), (2, True)])
+def test_brick_with_the_only_good_copy_may_not_leave(position: int, is_needed: bool) -> None:
+    differing = verified(difference_count=2, good_copy_holders=((0, 1), (2,)))
+    brick = differing.bricks[position]
+    effects = failure_effects(state(differing), FailureScenario(failed_nodes=frozenset({brick.node})))
+    assert any(effect.harm >= Harm.OUTAGE for effect in effects) is is_needed
+    assert bool(only_good_copies(differing, [brick.name], {brick.name: 0})) is is_needed
 
 
 def test_last_verified_says_what_was_left_out() -> None:
