@@ -7,6 +7,7 @@ NAS Cluster GUI, which starts it by nascluster-bricks.timer.
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
@@ -18,6 +19,7 @@ KNOWN, RUN = Path("/var/lib/glusterd"), Path("/run/gluster/vols")
 FIGURES = Path("/var/lib/prometheus/node-exporter/nascluster-bricks.prom")
 BLOCK_DEVICES = Path("/sys/block")
 SCHEDULE_RESULTS = Path("/var/lib/nasclustergui")
+VERIFICATION_REPORTS = Path("/var/lib/nascluster/verify")
 
 
 def fields(file: Path) -> dict[str, str]:
@@ -100,6 +102,24 @@ def target(link: str) -> str:
     return ""
 
 
+def difference_metrics() -> Iterator[str]:
+    """Yield how many entries differ in the sets of this node. Reports about former bricks do not count."""
+    reports = []
+    for path in VERIFICATION_REPORTS.glob("*.report"):
+        with suppress(OSError, ValueError), path.open() as file:
+            reports.append(json.loads(file.readline()))
+    for info in sorted(KNOWN.glob("vols/*/info")) if reports else ():
+        volume = fields(info)
+        members = (fields(info.parent / "bricks" / volume[f"brick-{n}"]) for n in range(int(volume["count"])))
+        ids = [f"{brick['uuid']}:{brick['path']}" for brick in members]
+        size = int(volume["sub_count"]) or 1
+        sets = [ids[start : start + size] for start in range(0, len(ids), size)]
+        own = (report for report in reports if report["volume_id"] == volume["volume-id"])
+        if current := [report for report in own if report["bricks"] in sets]:
+            count = sum(report["difference_count"] for report in current)
+            yield f'nascluster_replica_differences{{volume="{escaped(info.parent.name)}"}} {count}\n'
+
+
 def escaped(text: str) -> str:
     text = text.encode("utf-8", "surrogateescape").decode("utf-8", "replace")
     return text.replace("\\", "\\\\").replace('"', '\\"')
@@ -113,6 +133,7 @@ def main() -> None:
     if found:
         lines += sorted(thin_pool_metrics())
     lines += schedule_metrics()
+    lines += difference_metrics()
     new.write_text("".join(lines), "utf-8")
     new.replace(FIGURES)
 

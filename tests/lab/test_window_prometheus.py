@@ -385,6 +385,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "etcd-no-quorum",
         "probe-failed",
         "probes-unknown",
+        "replicas-differ",
         "snapshot-failed",
         "split-brain",
         "split-brain-unknown",

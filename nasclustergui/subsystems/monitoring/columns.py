@@ -45,6 +45,7 @@ _BUILTIN_CONDITIONS = {
     "thin-pool-down": N_("Thin pool not writable for {time}"),
     "split-brain": N_("Files in split-brain for {time}"),
     "split-brain-unknown": N_("Split-brain check failing for {time}"),
+    "replicas-differ": N_("Replicas differ for {time}"),
     "etcd-no-quorum": N_("etcd without a leader for {time}"),
     "virtual-ip-down": N_("Virtual IP on no node for {time}"),
     "snapshot-failed": N_("Snapshot schedule failed for {time}"),

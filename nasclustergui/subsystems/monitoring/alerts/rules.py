@@ -196,6 +196,14 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
             query=_ETCD_QUORUM_QUERY,
             note=_("No reachable etcd member has a leader. Start the members that are down."),
         ),
+        AlertRule(
+            "replicas-differ",
+            query='max by (volume) (nascluster_replica_differences{job="node"})',
+            threshold=0,
+            for_seconds=300,
+            severity=critical,
+            note=_("A verification has found entries that differ between the bricks. Repair them."),
+        ),
         outage(
             "virtual-ip-down",
             query=_VIRTUAL_IP_QUERY,

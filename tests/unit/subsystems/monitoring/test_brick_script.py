@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import runpy
 from collections.abc import Iterator
@@ -55,6 +56,7 @@ class FakeGlusterNode:
     def run_script(self) -> list[str]:
         """Run the script and return the metrics it wrote."""
         script: dict[str, Any] = runpy.run_path(str(bundled_path("monitoring", "bricks.py")))
+        script["main"].__globals__.update(VERIFICATION_REPORTS=self.state_dir)
         script["main"].__globals__.update(KNOWN=self.state_dir, RUN=self.run, FIGURES=self.metrics_file)
         script["main"]()
         return self.metrics_file.read_text().splitlines()
@@ -105,3 +107,13 @@ def test_failing_script_keeps_previous_metrics(node: FakeGlusterNode, served: st
     with pytest.raises(KeyError):
         node.run_script()
     assert node.metrics_file.read_text() == ""
+
+
+def test_only_differences_of_the_current_sets_count(node: FakeGlusterNode) -> None:
+    node.volume("data", Path("/d"))
+    with (node.state_dir / "vols/data/info").open("a") as info:
+        info.write("volume-id=current\n")
+    for count, volume_id, other_path in ((1, "current", "/d1"), (2, "deleted", "/d1"), (4, "current", "/replaced")):
+        report = {"volume_id": volume_id, "bricks": [f"{OTHER}:{other_path}", f"{NODE}:/d1"], "difference_count": count}
+        (node.state_dir / f"{count}.report").write_text(json.dumps(report))
+    assert node.run_script()[-1] == 'nascluster_replica_differences{volume="data"} 1'

@@ -80,6 +80,7 @@ def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
         pytest.param("backup-unusual", RETENTION_PAUSED | {RETENTION_ACTIVE: "200x30"}, False, id="resumed"),
         pytest.param("snapshot-failed", SNAPSHOT_FAILURE | {SNAPSHOT_TAKEN: "50x30"}, True, id="failed last"),
         pytest.param("snapshot-failed", SNAPSHOT_FAILURE | {SNAPSHOT_TAKEN: "160x30"}, False, id="taken later"),
+        pytest.param("replicas-differ", {'nascluster_replica_differences{job="node"}': "2x30"}, True, id="differences"),
         pytest.param("thin-pool-data", {'nascluster_thin_pool_data_percent{job="node"}': "91x30"}, True, id="91 %"),
         pytest.param("thin-pool-data", {'nascluster_thin_pool_data_percent{job="node"}': "89x30"}, False, id="89 %"),
         pytest.param("thin-pool-down", {'nascluster_thin_pool_writable{job="node"}': "0x30"}, True, id="full pool"),
