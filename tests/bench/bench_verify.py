@@ -18,7 +18,7 @@ from tests.support.replica_folders import FolderReplicas, assign_gfid
 
 FEW_FILES = 20_000
 MANY_FILES = 200_000
-LARGE_MIB = 500
+LARGE_MIB = 200
 ROUNDS = 3
 LAB = True  # For root
 TIMEOUT = 1800
@@ -26,19 +26,19 @@ TINY = {"FEW_FILES": 5, "MANY_FILES": 50, "LARGE_MIB": 1, "ROUNDS": 1}
 
 
 def run() -> Iterator[Figure]:
-    with TemporaryDirectory(dir="/var/tmp") as folder:
-        folders = FolderReplicas(Path(folder))
-        _add_files(folders, range(FEW_FILES), size=10_000)
-        yield _speed("Verify small files / sha256sum", folders)
-        _add_files(folders, range(FEW_FILES, FEW_FILES + LARGE_MIB), size=1 << 20)
-        yield _speed("Verify mixed files / sha256sum", folders)
-    with TemporaryDirectory(dir="/var/tmp") as folder:
+    yield _speed("Verify mixed files / sha256sum", small_files=FEW_FILES // 10, large_mib=LARGE_MIB)
+    yield _memory()
+    yield _speed("Verify small files / sha256sum", small_files=FEW_FILES, large_mib=0)
+
+
+def _memory() -> Figure:
+    with TemporaryDirectory(dir="/dev/shm") as folder:
         folders = FolderReplicas(Path(folder))
         _add_files(folders, range(FEW_FILES), size=0)
         few = _verify(folders)
         _add_files(folders, range(FEW_FILES, MANY_FILES), size=0)
         many = _verify(folders)
-        yield multiple("Verify: peak memory with ten times the files", many, few, 1.1, f"{many} KiB / {few} KiB")
+    return multiple("Verify: peak memory with ten times the files", many, few, 1.1, f"{many} KiB / {few} KiB")
 
 
 def _add_files(folders: FolderReplicas, numbers: range, size: int) -> None:
@@ -50,8 +50,12 @@ def _add_files(folders: FolderReplicas, numbers: range, size: int) -> None:
             assign_gfid(brick, name)
 
 
-def _speed(title: str, folders: FolderReplicas) -> Figure:
-    pairs = [(_measure(_verify, folders), _measure(_sha256sum, folders)) for _round in range(ROUNDS)]
+def _speed(title: str, *, small_files: int, large_mib: int) -> Figure:
+    with TemporaryDirectory(dir="/var/tmp") as folder:
+        folders = FolderReplicas(Path(folder))
+        _add_files(folders, range(small_files), size=10_000)
+        _add_files(folders, range(small_files, small_files + large_mib), size=1 << 20)
+        pairs = [(_measure(_verify, folders), _measure(_sha256sum, folders)) for _round in range(ROUNDS)]
     ours, theirs = ([median(values) for values in zip(*runs, strict=True)] for runs in zip(*pairs, strict=True))
     detail = f"{ours[0]:.1f} s / {theirs[0]:.1f} s; CPU time {ours[1]:.1f} s / {theirs[1]:.1f} s"
     return multiple(title, ours[0], theirs[0], 1.2, detail)
