@@ -9,6 +9,8 @@ import pytest
 
 from tests.support.recording_scenes import recording
 
+pytestmark = pytest.mark.extended
+
 ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -10,7 +10,10 @@ from tests.bench.__main__ import names, needs_lab
 from tests.bench.local_sshd import SSHD
 from tests.bench.smoke import assert_runs_at_tiny_size
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the benchmarks are written for Linux")
+pytestmark = [
+    pytest.mark.extended,
+    pytest.mark.skipif(sys.platform != "linux", reason="the benchmarks are written for Linux"),
+]
 
 
 @pytest.mark.parametrize("name", [name for name in names() if not needs_lab(name)])

@@ -32,6 +32,8 @@ from tests.gui.walk import Walk
 from tests.gui.whole_window import open_window, settle
 from tests.support.recording_scenes import recording
 
+pytestmark = pytest.mark.extended
+
 # text scale and available screen size, by theme
 APPEARANCES = {"light": (1.0, QSize(1440, 900)), "dark": (2.0, QSize(1920, 1032))}
 SMALL_SCREEN = QSize(1366, 768) - ASSUMED_PANEL_SIZE - WINDOW_FRAME_SIZE

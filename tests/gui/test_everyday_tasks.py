@@ -58,6 +58,8 @@ from tests.support.discoverable_cluster import PASSWORD, DiscoverableCluster
 from tests.support.fake_shell import FakeShells
 from tests.support.monitoring_states import healthy_monitoring
 
+pytestmark = pytest.mark.extended
+
 MAX_CLICKS = 4
 
 

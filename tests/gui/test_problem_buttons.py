@@ -90,6 +90,7 @@ def show_state(space: Workspace, state: ClusterState) -> None:
     space.refresh()
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("what", "state"), TROUBLES, ids=[what for what, _state in TROUBLES])
 def test_button_leads_to_its_subject(space: Workspace, what: str, state: ClusterState) -> None:
     show_state(space, state)

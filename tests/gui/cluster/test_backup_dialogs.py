@@ -34,6 +34,7 @@ def review_and_run(qtbot, dialog):
     assert dialog.banner.state == DisplayState.OK
 
 
+@pytest.mark.extended
 def test_a_backup_ends_the_reminder(qtbot, jobs, monkeypatch, output):
     monkeypatch.setattr(sessions, "read_backup", lambda *_arguments: BACKUP)
     monkeypatch.setattr("nasclustergui.cluster.backup.reminder.wall_time", lambda: BACKUP.created_at)
@@ -56,6 +57,7 @@ def test_a_backup_ends_the_reminder(qtbot, jobs, monkeypatch, output):
         qtbot.waitUntil(page.backup_card.isHidden, timeout=TIMEOUT_MS)
 
 
+@pytest.mark.extended
 def test_restores_the_workstation_and_asks_about_each_host_key(qtbot, jobs, output):
     theme.apply_theme("dark", 1.0)
     dialog = ClusterRestoreDialog(jobs, lambda _profile: Credentials(), None)

@@ -31,6 +31,8 @@ from nasclustergui.window.main_window import MainWindow
 from tests.recorded.states import having
 from tests.support import cluster_scenes
 
+pytestmark = pytest.mark.extended
+
 NOW = time.time()
 EVENTS = (
     Event(NOW - 120, Severity.OK, "vm-images healed 214 files", "node2"),

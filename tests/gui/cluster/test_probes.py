@@ -20,6 +20,8 @@ from tests.gui.test_problem_buttons import IdleJobs, StaticSession, show_state
 from tests.support import cluster_scenes
 from tests.support.probe_states import office, probed_cluster, result, share, smb_probe
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def space(qapp: QApplication) -> Iterator[Workspace]:

@@ -20,6 +20,8 @@ from nasclustergui.ui.widgets.parts import Button, ElidedLabel, Label
 from tests.gui import sheet_window
 from tests.gui.ui import component_sheet, state_sheet
 
+pytestmark = pytest.mark.extended
+
 ROOT = Path(__file__).resolve().parents[3]
 
 

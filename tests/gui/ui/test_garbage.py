@@ -57,6 +57,7 @@ def test_timer_collects_young_generation(collector: GarbageCollector, monkeypatc
     assert reference() is None
 
 
+@pytest.mark.extended
 def test_few_new_objects_trigger_no_pass(collector: GarbageCollector) -> None:
     gc.collect()
     reference = make_cycle()

@@ -5,6 +5,8 @@ from __future__ import annotations
 import subprocess
 import sys
 
+import pytest
+
 SCRIPT = """
 import threading
 from unittest.mock import patch
@@ -20,6 +22,7 @@ with patch.object(threading.Thread, "start", lambda _thread: print(missing_types
 """
 
 
+@pytest.mark.extended
 def test_types_exist_before_the_plotting_library_is_imported() -> None:
     result = subprocess.run((sys.executable, "-c", SCRIPT), capture_output=True, text=True, check=True)
     assert result.stdout.split() == ["True", "[]"]

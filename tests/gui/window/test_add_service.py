@@ -24,6 +24,8 @@ from tests.gui.demo_window import demo_window
 from tests.recorded.ceph_states import CEPH_PROFILE
 from tests.support import cluster_scenes, storage_scenes
 
+pytestmark = pytest.mark.extended
+
 PROFILE = Profile("lab", cluster_scenes.PROFILE.nodes)
 GLUSTER_ONLY = ClusterState(PROFILE, states_by_subsystem={"gluster": storage_scenes.pool()})
 

@@ -19,6 +19,7 @@ from nasclustergui.window.main_window import MainWindow
 PROFILE = Profile("gone", (NodeProfile("n1", "127.0.0.1", port=1),), ssh=SshDefaults("root", config=""))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("days", [7, 0])
 def test_open_cluster_is_recorded_if_enabled(qtbot: QtBot, days: int) -> None:
     frame = MainWindow()

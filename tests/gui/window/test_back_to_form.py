@@ -34,6 +34,8 @@ from tests.gui import all_dialogs
 from tests.gui.test_problem_buttons import IdleJobs, StaticSession
 from tests.support.cluster_scenes import PROFILE
 
+pytestmark = pytest.mark.extended
+
 PLAN = Plan("Change something", PROFILE.name, (Step("Change", "node1", Command(("true",)), "nodes"),))
 
 

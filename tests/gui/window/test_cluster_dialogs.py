@@ -292,6 +292,7 @@ def test_custom_text_size_from_the_file_is_offered(qtbot: QtBot, jobs: JobRunner
     assert dialog.scale_choice.currentData() == 133
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("name", "scale"), [("light", 1.0), ("dark", 1.0), ("light", 1.5)])
 def test_screenshots(
     qtbot: QtBot,

@@ -12,6 +12,8 @@ from nasclustergui.ui.widgets.fields import SearchField
 from tests.gui.walk import visible_widgets
 from tests.gui.whole_window import open_window, settle
 
+pytestmark = pytest.mark.extended
+
 
 def test_every_page_has_one_row_of_tabs_and_one_filter(qapp: object, monkeypatch: pytest.MonkeyPatch) -> None:
     opener = open_window(monkeypatch, QSize(1366, 768))

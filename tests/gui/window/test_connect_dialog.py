@@ -30,6 +30,8 @@ from tests.gui.window.test_host_key_dialog import changed_key
 from tests.support.discoverable_cluster import PASSWORD, DiscoverableCluster
 from tests.support.ssh_server import HOST_KEYS, FakeSshd
 
+pytestmark = pytest.mark.extended
+
 ETCD_WITH_TLS = ServiceDetection(settings={"endpoints": "https://127.0.0.1:2379", "ca_file": "/etc/etcd/ca.crt"})
 
 

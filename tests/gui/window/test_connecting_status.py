@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import pytest
 from PySide6.QtWidgets import QApplication
 
 from nasclustergui.subsystems.etcd.subsystem import SUBSYSTEM as ETCD
@@ -11,6 +12,7 @@ from tests.gui.test_problem_buttons import IdleJobs, StaticSession
 from tests.support import cluster_scenes
 
 
+@pytest.mark.extended
 def test_status_bar_names_the_first_subsystem(qapp: QApplication) -> None:
     jobs = IdleJobs()
     window = MainWindow()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from PySide6.QtWidgets import QApplication, QPushButton
 from pytestqt.qtbot import QtBot
 
@@ -18,6 +19,8 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder
 from tests.gui.demo_window import demo_window
 from tests.gui.walk import visible_widgets
+
+pytestmark = pytest.mark.extended
 
 
 def test_totals_are_not_clipped(qtbot: QtBot) -> None:

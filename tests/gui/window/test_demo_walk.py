@@ -18,7 +18,7 @@ from tests.demo.walk.forms import sample_texts
 from tests.demo.walk.walker import Outcome, Visit, Walker
 from tests.gui.demo_window import DrivenWindow, demo_window
 
-pytestmark = pytest.mark.qt_log_ignore("This plugin does not support", extend=True)
+pytestmark = [pytest.mark.extended, pytest.mark.qt_log_ignore("This plugin does not support", extend=True)]
 PLAN_TITLES = {
     StoryMoment.FAILED_DISK: "Replace",
     StoryMoment.LOST_NODE: "Rebuild nas4",

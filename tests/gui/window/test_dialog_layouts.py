@@ -134,6 +134,7 @@ def test_profile_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path) -> Non
     assert_fits(qtbot, dialog, output, "profile-discard")
 
 
+@pytest.mark.extended
 def test_connect_dialog_fits(qtbot: QtBot, jobs: JobRunner, output: Path, tmp_path: Path) -> None:
     window = QWidget()
     for dialog in connect_dialogs(window, jobs, changed_key(tmp_path)):

@@ -31,6 +31,8 @@ from nasclustergui.ui.widgets.placeholders import LoadingPlaceholder
 from tests.gui.demo_window import DrivenWindow, demo_window
 from tests.gui.walk import visible_widgets
 
+pytestmark = pytest.mark.extended
+
 # The tables whose rows are not objects, by page and accessible name, each with the reason
 NOT_OBJECTS = {
     ("audit", "Changes"): "log entries, shown in full beside the table",

@@ -25,6 +25,8 @@ from tests.gui.all_dialogs import dialog_classes
 from tests.gui.ui.plans.test_plan_dialog import PLAN
 from tests.gui.whole_window import open_window
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def opener(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> Iterator[ClusterOpener]:

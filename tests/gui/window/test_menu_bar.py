@@ -27,6 +27,8 @@ from tests.gui.whole_window import open_window
 from tests.support import fake_shell
 from tests.support.cluster_scenes import PROFILE
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture
 def opener(monkeypatch: pytest.MonkeyPatch, qtbot: QtBot) -> Iterator[ClusterOpener]:

@@ -29,6 +29,8 @@ from nasclustergui.window.player import RecordingPlayer
 from tests.gui import widget_checks
 from tests.support.recording_scenes import BACK, CLUSTER, FAILS, FIRST, LAST, PROBLEM_KEY, recording
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def file(tmp_path_factory: pytest.TempPathFactory) -> Path:

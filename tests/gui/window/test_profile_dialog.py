@@ -322,6 +322,7 @@ def test_invalid_key_path_is_shown_at_the_node_name(qtbot: QtBot) -> None:
     assert "is a relative path" in form.nodes_form.model.problem(form.nodes_form.model.index(0, 1))
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("name", "scale"), [("light", 1.0), ("dark", 1.0), ("light", 1.5)])
 def test_screenshots(qtbot: QtBot, jobs: JobRunner, window: QWidget, output: Path, name: str, scale: float) -> None:
     theme.apply_theme(name, scale)

@@ -20,6 +20,8 @@ from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder
 from tests.gui.demo_window import demo_window
 from tests.gui.walk import visible_widgets
 
+pytestmark = pytest.mark.extended
+
 
 def make_answers_older(monkeypatch: pytest.MonkeyPatch) -> float:
     """Let all further answers date from ten minutes ago, and return that time."""

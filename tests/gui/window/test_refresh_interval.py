@@ -21,6 +21,8 @@ from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 from tests.support import cluster_scenes
 
+pytestmark = pytest.mark.extended
+
 INTERVAL = 5
 PAGES = [entry.id for entry in registry_entries() if entry.id and entry.has_page]
 

@@ -12,6 +12,8 @@ from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 
+pytestmark = pytest.mark.extended
+
 ACTION = "share.create-on:files"
 
 

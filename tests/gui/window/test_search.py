@@ -21,6 +21,8 @@ from nasclustergui.window import search
 from nasclustergui.window.shortcuts_dialog import ShortcutsDialog
 from tests.gui.demo_window import DrivenWindow, demo_window
 
+pytestmark = pytest.mark.extended
+
 KEY = SearchItem("/config/timezone", "page:config", SearchKind.SETTING)
 
 

@@ -30,6 +30,8 @@ from nasclustergui.ui.widgets.placeholders import LoadingPlaceholder
 from tests.gui.demo_window import DrivenWindow, demo_window
 from tests.gui.walk import visible_widgets
 
+pytestmark = pytest.mark.extended
+
 # Buttons whose action the search has under another title
 SEARCH_TITLES = {"Log in as…": "Log in…", "Edit policy…": "Edit…", "Delete policy…": "Delete…"}
 CLIENT_QUORUMS = ["Automatic", "At least 1 brick", "At least 2 bricks", "At least 3 bricks", "None", "Gluster default"]

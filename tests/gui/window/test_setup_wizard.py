@@ -35,6 +35,8 @@ from nasclustergui.window.welcome import WelcomePage
 from tests.support.setup_facts import fresh_facts, with_thin_support
 from tests.support.setup_surveys import DESCRIPTION, inspection_of, report_with, survey
 
+pytestmark = pytest.mark.extended
+
 ONLY_NODES = StorageDescription(client_networks=())
 PLAN = Plan("Set up cluster web", "web", (Step("Install", "node1", Command(("true",)), "nodes"),))
 

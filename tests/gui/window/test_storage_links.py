@@ -30,6 +30,8 @@ from tests.gui.whole_window import ImmediateJobs, open_window, settle
 from tests.recorded.states import having
 from tests.support import cluster_scenes, nfs, shares, storage_scenes
 
+pytestmark = pytest.mark.extended
+
 BRICK = "node3:/bricks/sdd/data"
 DEAD_DISK = MachineFacts(
     devices=(BlockDevice("/dev/sdd", mounts=("/bricks/sdd",)),),

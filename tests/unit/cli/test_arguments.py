@@ -38,6 +38,7 @@ def undocumented(parser: argparse.ArgumentParser) -> list[str]:
     return missing_help
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("width", [40, 80, 300])
 def test_every_command_has_a_help(width: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", str(width))

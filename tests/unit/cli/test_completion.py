@@ -38,6 +38,7 @@ def test_bash_does_not_fall_back_to_file_names(capsys) -> None:
     assert "default" not in registration.split()
 
 
+@pytest.mark.extended
 @pytest.mark.skipif(sys.platform != "linux" or not shutil.which("bash"), reason="needs a current Bash")
 @pytest.mark.parametrize(
     ("line", "expected"),

@@ -60,6 +60,7 @@ def test_ctrl_c_is_deferred_during_import(tmp_path: Path, monkeypatch: pytest.Mo
         load()
 
 
+@pytest.mark.extended
 @unix
 @pytest.mark.parametrize("command", ["status", "gluster volume stop data --yes", "node show n1", "etcd get /k"])
 def test_ctrl_c_ends_waiting_command(command: str, tmp_path: Path) -> None:

@@ -44,6 +44,7 @@ def test_show_prints_an_item_of_the_demo(group: str, key: str, capsys) -> None:
     assert json.loads(capsys.readouterr().out) == item
 
 
+@pytest.mark.extended
 def test_show_prints_an_item_of_a_generated_cluster(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     program = offline(monkeypatch, tmp_path)
     # Generated silences have always expired.

@@ -24,6 +24,8 @@ from tests.support.consul_cluster import ConsulCluster, running_consul
 from tests.support.real_stores import running_servers
 from tests.support.store_cli import StoreCli
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def consul(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ConsulCluster]:

@@ -27,6 +27,8 @@ from tests.recorded.pools import peer, state, volume, with_bricks
 from tests.recorded.states import having
 from tests.support.docker_states import engine, member, service, task
 
+pytestmark = pytest.mark.extended
+
 NODES = (1, 2, 3, 4)
 PROFILE = Profile(
     "lab",

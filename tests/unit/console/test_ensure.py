@@ -25,6 +25,8 @@ from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeT
 from tests.support.source import PACKAGE, calls
 from tests.unit.subsystems.gluster.volumes.test_cli import PROFILE, STATE, FakeSession, bricks, lines
 
+pytestmark = pytest.mark.extended
+
 CREATE = ("create", "new", "replica", "3", *(f"node{n}:/bricks/d1/new" for n in (1, 2, 3)))
 CREATED = Volume("new", "id9", VolumeType.REPLICATE, VolumeStatus.CREATED, bricks("new", 3), replica=3)
 YES = ("--yes", "--json")

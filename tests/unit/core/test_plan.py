@@ -76,6 +76,7 @@ def profile(environment: Environment) -> Profile:
     return Profile("lab", (NodeProfile("node1", "10.0.0.1"),), environment=environment)
 
 
+@pytest.mark.extended
 @given(plans)
 def test_json_round_trip(plan: Plan) -> None:
     assert from_json(to_json(plan)) == plan
@@ -94,6 +95,7 @@ def test_plans_from_earlier_releases_load_and_keep_their_id() -> None:
     assert from_json(json.dumps({**data, "lane": ""})).locked_resources == ()
 
 
+@pytest.mark.extended
 @given(plans, st.data())
 def test_corrupt_json_is_rejected_or_gives_valid_plan(plan: Plan, data: st.DataObject) -> None:
     tree = json.loads(to_json(plan))

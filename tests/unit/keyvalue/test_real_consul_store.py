@@ -37,6 +37,8 @@ from tests.support import consul_cluster
 from tests.support.etcd_cluster import wait_for
 from tests.support.real_stores import PATIENCE, ConsulServers
 
+pytestmark = pytest.mark.extended
+
 PROFILE = Profile("lab", (NodeProfile("node1", "127.0.0.1"),), consul=ConsulProfile(nodes=("node1",)), gluster=False)
 PLAN = Plan("Heal volume data", "lab", (), locked_resources=("gluster",))
 

@@ -33,6 +33,8 @@ from nasclustergui.remote.keyvalue.types import (
 from tests.support.etcd_cluster import wait_for
 from tests.support.real_stores import PATIENCE, Servers, put_patiently, running_servers
 
+pytestmark = pytest.mark.extended
+
 PLAN = Plan("Heal volume data", "lab", (), locked_resources=("gluster",))
 
 

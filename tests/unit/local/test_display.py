@@ -18,6 +18,7 @@ ROOT = Path(__file__).resolve().parents[3]
 NO_DISPLAY = "The window cannot open: no display is available."
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("variables", "sentence"),
     [

@@ -19,6 +19,7 @@ def replace_process(monkeypatch: pytest.MonkeyPatch, program: str) -> None:
     monkeypatch.setattr(health_check, "application_command", lambda: [sys.executable, "-c", program])
 
 
+@pytest.mark.extended
 def test_unreachable_cluster_is_unknown() -> None:
     with socket.socket() as closed_port:
         closed_port.bind(("127.0.0.1", 0))

@@ -228,6 +228,7 @@ anything = st.recursive(
 )
 
 
+@pytest.mark.extended
 @given(st.dictionaries(st.sampled_from(["name", "nodes", "ssh", "etcd", "colour", "read_only", "y"]), anything))
 def test_arbitrary_tables_do_not_crash(data: dict[str, Any]) -> None:
     try:
@@ -292,6 +293,7 @@ profiles = st.builds(
 )
 
 
+@pytest.mark.extended
 @given(profiles)
 def test_profile_round_trip(profile: Profile) -> None:
     assert profile_validation.profile_errors(profile) == ()

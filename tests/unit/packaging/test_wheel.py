@@ -8,6 +8,8 @@ from zipfile import ZipFile
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 ROOT = Path(__file__).parents[3]
 INSPECT_SCRIPT = """
 from nasclustergui.core.resources import bundled_path

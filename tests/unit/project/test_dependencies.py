@@ -22,6 +22,7 @@ DISTRIBUTION_BY_MODULE = {
 }
 
 
+@pytest.mark.extended
 def test_declared_libraries_are_the_imported_ones() -> None:
     graph = grimp.build_graph("nasclustergui", include_external_packages=True, cache_dir=None)
     imported = {module.partition(".")[0] for module in graph.modules} - sys.stdlib_module_names - {"nasclustergui"}

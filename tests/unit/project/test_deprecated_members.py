@@ -7,7 +7,11 @@ import sys
 from pathlib import Path
 from textwrap import dedent
 
+import pytest
+
 from tests.support.source import PACKAGE
+
+pytestmark = pytest.mark.extended
 
 _SETUP = """
 import os, nasclustergui

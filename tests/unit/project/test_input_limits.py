@@ -23,7 +23,10 @@ import pytest
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.recording.find import demo_files
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux's limit of address space")
+pytestmark = [
+    pytest.mark.extended,
+    pytest.mark.skipif(sys.platform != "linux", reason="needs Linux's limit of address space"),
+]
 
 MIB = 2**20
 LIMITED = """

@@ -7,6 +7,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
 import nasclustergui
 
 PACKAGE = Path(nasclustergui.__file__).parent
@@ -51,6 +53,7 @@ def findings(source: str) -> Iterator[str]:
             yield f"{node.lineno}: use unit_step or unit_command"
 
 
+@pytest.mark.extended
 def test_the_package_has_no_long_script_strings_or_own_systemctl_commands() -> None:
     paths = sorted(set(PACKAGE.rglob("*.py")) - EXEMPT_FILES)
     found = {f"{path.relative_to(PACKAGE)}:{text}" for path in paths for text in findings(path.read_text("utf-8"))}

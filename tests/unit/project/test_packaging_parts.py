@@ -118,6 +118,7 @@ print(*(name.partition(".")[2] for name in sys.modules if name.startswith("PySid
 """
 
 
+@pytest.mark.extended
 def test_every_qt_module_that_the_window_loads_is_shipped() -> None:
     done = subprocess.run([sys.executable, "-c", ALL_OF_QT], cwd=ROOT, capture_output=True, text=True, check=True)
     used = set(done.stdout.split())

@@ -32,6 +32,7 @@ def test_every_problem_has_a_button(what: str, state: ClusterState) -> None:
             assert problem.advice or problem.text
 
 
+@pytest.mark.extended
 def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.MonkeyPatch) -> None:
     """A new kind of problem needs a new sample cluster, so that its button is tested."""
     seen: set[tuple[str, int]] = set()

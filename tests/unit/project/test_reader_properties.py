@@ -118,6 +118,7 @@ def test_recording_round_trip(tmp_path: Path) -> None:
         assert list(file.answers_between(0, math.inf)) == answers
 
 
+@pytest.mark.extended
 def test_corrupted_recording_is_read_or_rejected(tmp_path: Path) -> None:
     path = tmp_path / "file"
     with closing(RecordingFile.create(path, {"span": [100, 200]})) as file:

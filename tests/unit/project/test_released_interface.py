@@ -31,6 +31,8 @@ from tests.recorded.released import (
     released,
 )
 
+pytestmark = pytest.mark.extended
+
 RELEASED = released()
 SOURCE = Path(nasclustergui.__file__).parent
 

@@ -17,6 +17,8 @@ import pytest
 from nasclustergui.deprecated import _table
 from tests.support.source import PACKAGE
 
+pytestmark = pytest.mark.extended
+
 RELEASED = (Path(__file__).parents[2] / "recorded" / "released_python.txt").read_text("utf-8").splitlines()
 
 

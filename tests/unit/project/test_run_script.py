@@ -15,6 +15,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 SCRIPT = Path(__file__).resolve().parents[3] / "run"
 USAGE = "./run lab ARGS…"
 TIMEOUT = 30.0  # seconds; far more than needed

@@ -5,7 +5,11 @@ from __future__ import annotations
 import subprocess
 import sys
 
+import pytest
+
 from tests.support.source import PACKAGE
+
+pytestmark = pytest.mark.extended
 
 DEFERRED_MODULES = ("asyncio", "cryptography", "etcd3", "grpc", "invoke", "lxml", "paramiko", "pyte", "tomlkit", "yaml")
 

@@ -130,6 +130,7 @@ def test_stored_names_never_change() -> None:
     assert current - released == set(), "add new names to tests/recorded/stored_names.txt"
 
 
+@pytest.mark.extended
 def test_every_recorded_state_is_read_without_loss() -> None:
     subsystems = set()
     with closing(RecordingFile(RELEASE / "office.nasrec")) as recording:

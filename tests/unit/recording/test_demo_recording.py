@@ -39,6 +39,8 @@ from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.demo.office.scale_up import multiply
 from tests.unit.recording.test_secrets import all_contents
 
+pytestmark = pytest.mark.extended
+
 OFFICE = bundled_path("demo", "office.nasrec")
 LEFT_OVER = re.compile(
     rb"10\.77\.|\bnode[1-4]\b|naslab|nasclustergui-lab|not-in-the-recording|/var/tmp/|/\.venv/|-fc-v"

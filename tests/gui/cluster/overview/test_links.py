@@ -10,6 +10,8 @@ from tests.gui.whole_window import open_window, settle
 from tests.recorded.states import having
 from tests.support import docker_states
 
+pytestmark = pytest.mark.extended
+
 PAGES_BY_CELL = {
     ("nodes", "node3"): "nodes",
     ("gluster/data/2", ""): "gluster",

@@ -349,6 +349,7 @@ def test_problem_actions_select_their_subject(page: BalancerPage) -> None:
     assert not page.run_action("gluster.show:smb")
 
 
+@pytest.mark.extended
 def test_every_search_item_is_handled(page: BalancerPage) -> None:
     for item in search_items(scenes.busy()):
         assert run_on_page(page, item.action_id), item

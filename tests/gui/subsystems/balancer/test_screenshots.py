@@ -18,6 +18,8 @@ from nasclustergui.ui.theme import manager as theme
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support import balancer_scenes as scenes
 
+pytestmark = pytest.mark.extended
+
 LARGE = QSize(1216, 864)
 SMALL = QSize(1056, 764)
 

@@ -18,6 +18,8 @@ from tests.recorded.ceph_states import healthy
 from tests.recorded.ceph_troubles.cephfs import BLOCKLISTED, TROUBLES, metadata_host, with_file_system
 from tests.support.page_actions import run_on_page
 
+pytestmark = pytest.mark.extended
+
 TABS = ("cephfs", "cephfs-directories", "cephfs-clients")
 
 

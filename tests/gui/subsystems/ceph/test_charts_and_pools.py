@@ -32,6 +32,7 @@ def sampled_series() -> SeriesStore:
     return store
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize(("colours", "language"), [("light", "en"), ("dark", "de")])
 def test_charts_leave_room_for_the_checks(qtbot: QtBot, output: Path, colours: str, language: str) -> None:
     set_language(language)

@@ -22,6 +22,8 @@ from tests.recorded.ceph_states import TROUBLES, degraded, healthy, without_mana
 from tests.support.cluster_scenes import PROFILE
 from tests.support.page_actions import run_on_page
 
+pytestmark = pytest.mark.extended
+
 SIZE = QSize(1140, 660)
 
 

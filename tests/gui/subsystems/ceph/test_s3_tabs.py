@@ -22,6 +22,8 @@ from tests.recorded.ceph_states import healthy
 from tests.recorded.ceph_troubles.s3 import TROUBLES, WEB_KEY, with_store
 from tests.support.cluster_scenes import PROFILE
 
+pytestmark = pytest.mark.extended
+
 SIZE = QSize(1140, 660)
 DIALOGS = (
     *("buckets.create", "buckets.edit:archive", "buckets.remove:downloads", "buckets.edit:archive\told-versions"),

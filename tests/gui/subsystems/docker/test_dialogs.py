@@ -87,6 +87,7 @@ def test_invalid_line_is_reported_at_its_field(opened: DialogOpener) -> None:
     assert consequence_titles(dialog) == ["The tasks of shop_web are replaced in a rolling update", "Published ports"]
 
 
+@pytest.mark.extended
 def test_edit_dialog_starts_from_current_settings(opened: DialogOpener) -> None:
     for service in states.busy().services:
         dialog = opened(ServiceDialog, states.busy(), service.name)

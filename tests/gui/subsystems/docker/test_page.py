@@ -241,6 +241,7 @@ def test_details_follow_the_selected_service_task_or_stack(page: DockerPage) -> 
     assert not page.details.summary.isVisible()
 
 
+@pytest.mark.extended
 def test_every_search_item_is_handled(page: DockerPage) -> None:
     for item in search_items(states.busy()):
         choose(page, item)
@@ -485,6 +486,7 @@ def test_unreadable_logs_show_reason(qtbot: QtBot) -> None:
     page.shut_down()
 
 
+@pytest.mark.extended
 def test_ten_megabytes_of_logs_are_drawn_in_small_batches(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
     batches = []
     write = OutputView.write

@@ -22,6 +22,7 @@ SMALL = QSize(1056, 764)
 TITLE = "Docker Swarm"
 
 
+@pytest.mark.extended
 def test_page(qtbot: QtBot, output: Path) -> None:
     page = DockerPage(states.PROFILE)
     page.set_state(states.busy())

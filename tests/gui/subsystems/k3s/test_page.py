@@ -23,6 +23,8 @@ from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support.k3s import CRASHING, PROFILE, RUNNING, cluster, deployment, node, office, pod
 from tests.support.search import choose
 
+pytestmark = pytest.mark.extended
+
 SIZE = QSize(1142, 720)  # in a window of 1366 × 768
 DOWN = ServiceDown("No K3s server is ready.")
 

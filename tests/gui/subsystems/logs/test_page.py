@@ -24,6 +24,8 @@ from nasclustergui.subsystems.logs.page.rows import MESSAGE, SEVERITY, entry_cel
 from nasclustergui.subsystems.logs.read.message_ids import explain_message_id
 from nasclustergui.ui.jobs.runner import JobRunner
 
+pytestmark = pytest.mark.extended
+
 BEGAN = round(time.time() * 1e6) - 3600 * 10**6
 
 

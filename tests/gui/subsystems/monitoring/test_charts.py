@@ -156,6 +156,7 @@ APPEARANCES = {
 }
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("look", APPEARANCES)
 @pytest.mark.parametrize(("count", "seconds"), [(4, 3600), (6, 86400), (200, 3600)])
 def test_screenshots(
@@ -427,6 +428,7 @@ def test_pointer_highlights_row_and_dragging_pans(
     assert view.since == pytest.approx(since - 900, abs=10)
 
 
+@pytest.mark.extended
 def test_live_samples_are_not_appended_to_past_range(
     qtbot: QtBot, book: SeriesStore, made: Callable[..., ChartsSection]
 ) -> None:

@@ -180,6 +180,7 @@ def test_rules_show_condition_apart_from_advice(alerts: AlertsPage) -> None:
     assert not alerts.run_action("monitoring.open-rule:gone")
 
 
+@pytest.mark.extended
 def test_every_search_item_is_handled(
     page: MonitoringPage, alerts: AlertsPage, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -417,6 +417,7 @@ def test_window_title_names_cluster_node_and_user(scene: TerminalScene) -> None:
 # ---- Colours
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("name", ["light", "dark", "contrast-light", "contrast-dark"])
 def test_every_colour_is_readable_on_every_background(name: str) -> None:
     colors = palette.PALETTES[name]

@@ -229,6 +229,7 @@ STEPS = st.lists(
 )
 
 
+@pytest.mark.extended
 @pytest.mark.filterwarnings("ignore:Generating overly large repr")  # As an error, it would hide the actual failure.
 @pytest.mark.usefixtures("_no_constants")
 @settings(

@@ -53,6 +53,7 @@ def test_a_wrong_passphrase():
         decrypt_backup(SAMPLE, Secret("something else entirely"))
 
 
+@pytest.mark.extended
 def test_a_name_cannot_leave_its_folder():
     backup = replace(BACKUP, workstation=replace(BACKUP.workstation, credentials={"../outside": b""}))
     with pytest.raises(InvalidInput, match="damaged"):

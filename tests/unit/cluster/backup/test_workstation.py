@@ -81,6 +81,7 @@ def test_extraction(tmp_path):
     assert (tmp_path / "out/etcd/snapshot.gz").read_text() == "snapshot"
 
 
+@pytest.mark.extended
 def test_an_incomplete_backup_is_written_but_is_no_success(tmp_path, monkeypatch):
     monkeypatch.setattr(sessions, "read_backup", lambda *_arguments: replace(BACKUP, gaps=(BackupGap("No node3."),)))
     with closing(sessions.BackupSession(replace(PROFILE, read_only=True), None)) as session:

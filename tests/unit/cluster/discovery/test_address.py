@@ -58,6 +58,7 @@ def test_address_is_refused(text: str, message: str) -> None:
     assert "hunter2" not in raised.value.message_with_hint
 
 
+@pytest.mark.extended
 @given(st.text() | st.text("sh -p:@/[]1a'"))
 def test_any_text_gives_a_valid_host_or_an_error(text: str) -> None:
     try:

@@ -75,6 +75,7 @@ def test_only_absent_local_devices_block_the_boot(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("source", ["/dev/drbd0", "/dev/drbd/by-res/r0/0", "/dev/mapper/on-drbd", "LABEL=data"])
 def test_drbd_device_in_fstab_blocks_the_boot(tmp_path: Path, source: str) -> None:
     (text,) = obstacles(tmp_path, {"etc/fstab": f"{source} /srv ext4 defaults 0 2"})

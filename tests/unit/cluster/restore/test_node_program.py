@@ -100,6 +100,7 @@ def node(request, saved, tmp_path, monkeypatch) -> LocalNode:
     return local
 
 
+@pytest.mark.extended
 @both_sources
 def test_everything_survives_or_the_limitation_is_named(node):
     os.setxattr(node.volume, "system.posix_acl_default", ACL)
@@ -114,6 +115,7 @@ def test_everything_survives_or_the_limitation_is_named(node):
     assert is_altered == ("link-targets" in result["limitations"]) == (result["altered_links"] == ["bad-link"])
 
 
+@pytest.mark.extended
 @both_sources
 def test_exactly_the_named_files_are_restored_with_the_folders_above(node):
     names = set(NAMES) - {"a1xy.txt", "bad\udcfe"}
@@ -124,6 +126,7 @@ def test_exactly_the_named_files_are_restored_with_the_folders_above(node):
     assert (node.volume / "team").stat().st_mode == (node.saved / "team").stat().st_mode
 
 
+@pytest.mark.extended
 @both_sources
 def test_listing_search_and_versions(node):
     node.write("team/odd/bad\udcff")
@@ -242,6 +245,7 @@ def test_share_that_is_a_link_is_not_an_empty_one(node):
     assert "cause" not in node.restore(link)
 
 
+@pytest.mark.extended
 def test_intact_files_of_a_damaged_backup_are_restored_but_overwrite_nothing(node, tmp_path, monkeypatch):
     folder = tmp_path / "volumes/data/docs"
     folder.mkdir(parents=True)

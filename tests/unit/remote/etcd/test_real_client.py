@@ -35,6 +35,8 @@ from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, require_etcd, wait_for
 
+pytestmark = pytest.mark.extended
+
 ClientFactory = Callable[..., EtcdClient]
 
 

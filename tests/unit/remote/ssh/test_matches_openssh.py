@@ -226,6 +226,7 @@ def outcome(resolve: Callable[[Path, str], list[tuple[object, ...]]], config: Pa
         return "no way"
 
 
+@pytest.mark.extended
 @pytest.mark.skipif(shutil.which("ssh") is None, reason="compares with OpenSSH")
 @settings(
     max_examples=EXAMPLES,

@@ -276,6 +276,7 @@ def test_haproxy_accepts_all_presets(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.extended
 @needs_linux("the tools of a node")
 @pytest.mark.parametrize("seed", range(40))
 def test_edits_to_generated_files_affect_only_their_own_lines(seed: int, tmp_path: Path) -> None:

@@ -254,6 +254,7 @@ def test_underivable_option_value_is_not_guessed() -> None:
         edits.add_server(text, "shop", ONE)
 
 
+@pytest.mark.extended
 def test_server_is_removed_among_thousands_of_servers_and_rules() -> None:
     rules = "".join(f" acl is{n} path_beg /{n}\n use_backend pool if is{n}\n" for n in range(3000))
     servers = "".join(f" default-server weight {n % 9}\n server s{n} 10.1.0.1:{n + 1}\n" for n in range(3000))

@@ -32,6 +32,8 @@ from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.support.consul_cluster import ConsulCluster, running_consul
 from tests.unit.subsystems.gluster.volumes.test_cli import FakeAudit
 
+pytestmark = pytest.mark.extended
+
 
 class LoopbackSession:
     """A session whose nodes are the servers on loopback, without SSH."""

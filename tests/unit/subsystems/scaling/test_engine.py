@@ -136,6 +136,7 @@ def kill_at(swarm: FakeSwarm, moment: str) -> Callable[[], None]:
     return killed
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("moment", ["before", "after"])
 def test_leader_dying_midway_loses_and_repeats_nothing(cluster: EngineCluster, swarm: FakeSwarm, moment: str) -> None:
     policy(cluster, maximum=3)

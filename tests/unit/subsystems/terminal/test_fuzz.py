@@ -6,12 +6,15 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from nasclustergui.subsystems.terminal.emulator.cells import styles_of
 from nasclustergui.subsystems.terminal.emulator.grid import CellGrid
 from nasclustergui.subsystems.terminal.emulator.terminal import TerminalEmulator
+
+pytestmark = pytest.mark.extended
 
 _SEQUENCES = st.one_of(
     st.from_regex(rb"\x1b\[[?>=!]?[0-9;:]{0,12}[ $!]?[@-~]", fullmatch=True),

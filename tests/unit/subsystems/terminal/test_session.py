@@ -73,6 +73,7 @@ def test_output_input_replies_and_resizing(harness: SessionHarness) -> None:
     assert harness.session.status.shell_count == 1
 
 
+@pytest.mark.extended
 def test_large_output_is_processed_in_slices(harness: SessionHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     """The reader feeds one slice at a time, and here waits after each until this thread has taken a frame."""
     shell = harness.open()

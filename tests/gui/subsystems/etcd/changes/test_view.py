@@ -303,6 +303,7 @@ def test_each_tab_has_its_own_filter(page: ConfigurationPage, store: HistoryStor
     assert len(feed_rows(page)) == 2
 
 
+@pytest.mark.extended
 def test_burst_of_changes_is_bounded(page: ConfigurationPage, store: HistoryStore, output: Path) -> None:
     """Of 20,000 changes, the newest are listed and the rest are counted."""
     for n in range(0, 20_000, 100):

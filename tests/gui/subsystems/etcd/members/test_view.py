@@ -308,6 +308,7 @@ def test_compact_and_snapshot_dialogs_propose_plans(scene: MembersTabHarness) ->
     ]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("look", ["light", "dark"])
 def test_screenshots(qtbot: QtBot, look: str, output: Any) -> None:
     theme.apply_theme(look)

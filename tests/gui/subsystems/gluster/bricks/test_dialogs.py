@@ -264,6 +264,7 @@ def test_running_removal_can_be_stopped(page: StoragePage) -> None:
     assert [str(step.command).rsplit(" ", 1)[1] for step in plans[0].steps] == ["stop"]
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("name", ["light", "dark", "contrast-light"])
 def test_screenshots(page: StoragePage, output: Path, name: str) -> None:
     theme.apply_theme(name)

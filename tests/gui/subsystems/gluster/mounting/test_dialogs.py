@@ -23,6 +23,8 @@ from nasclustergui.window.workspace import Workspace
 from tests.gui.test_problem_buttons import IdleJobs, StaticSession
 from tests.support import cluster_scenes, storage_scenes
 
+pytestmark = pytest.mark.extended
+
 BACKUPS = "backup-volfile-servers=node2:node3:node4:node5:node6"
 
 

@@ -43,6 +43,7 @@ def fill(page: StoragePage) -> None:
     page.tree.select_key("data")
 
 
+@pytest.mark.extended
 def test_storage(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     fill(page)
     window = show_with_header(page, "GlusterFS", qtbot, WINDOW["light"])

@@ -285,6 +285,7 @@ def test_first_click_on_usage_lists_the_fullest_volume_first(page: StoragePage) 
     assert fractions == sorted(fractions, reverse=True)
 
 
+@pytest.mark.extended
 def test_every_search_item_is_handled(page: StoragePage) -> None:
     items = [item for item in search_items(scenes.pool()) if item.parent_name in ("", "GlusterFS", "data")]
     assert {"gluster.open:data", "gluster.mount:data", "gluster.create"} <= {item.action_id for item in items}

@@ -255,6 +255,7 @@ def test_actions_are_disabled_while_volumes_are_unreadable(page: StoragePage) ->
     assert not section.action_set.button("monitor").isEnabled()
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("mode", ["light", "dark"])
 @pytest.mark.parametrize("size", [(1216, 700), (1056, 560)], ids=["1440", "1280"])
 def test_screenshots(page: StoragePage, output: Path, mode: str, size: tuple[int, int]) -> None:

@@ -20,6 +20,8 @@ from tests.lab.consul_settings import ENVIRONMENT, MANAGEMENT_TOKEN
 from tests.support.consul_cluster import ConsulCluster, running_consul
 from tests.support.store_cli import StoreCli
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def consul(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ConsulCluster]:

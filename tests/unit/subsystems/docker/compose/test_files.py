@@ -239,6 +239,7 @@ def mutated(document: Any, rng: random.Random) -> Any:
     return changed
 
 
+@pytest.mark.extended
 def test_mutated_files_are_rejected_or_sent_unchanged() -> None:
     rng = random.Random(30)
     documents = [yaml.safe_load(text) for name, text in FILES.items() if name != "contents"] + [yaml.safe_load(NEWER)]

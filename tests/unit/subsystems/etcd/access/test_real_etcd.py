@@ -22,6 +22,8 @@ from nasclustergui.subsystems.etcd.access.read import read_access
 from nasclustergui.subsystems.etcd.manager import EtcdManager
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, require_etcd
 
+pytestmark = pytest.mark.extended
+
 ROOT_PASSWORD = Secret("the-root-password")
 
 

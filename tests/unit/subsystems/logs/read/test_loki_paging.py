@@ -73,6 +73,7 @@ class Viewer:
         return Counter(entry.text for entry in self.timeline.entries)
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("seed", range(100))
 def test_each_line_is_shown_once_or_reported_missing(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     rng = random.Random(seed)
