@@ -1,10 +1,12 @@
 """The nodes' comparison, on plain folders. The lab tests it with GlusterFS, and with real repairs."""
 
+import hashlib
 import os
 import socket
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from dataclasses import replace
 from datetime import datetime
 from itertools import product
 from pathlib import Path
@@ -215,6 +217,21 @@ def test_copy_that_two_bricks_have_lost_is_needed(folders: FolderReplicas) -> No
     for brick in folders.bricks[:2]:
         damage(brick, "/d1/f1", "zeros")
     assert folders.verify().differences["/d1/f1"].good_copy_holders == {(2,)}
+
+
+def test_with_an_arbiter_only_a_current_signature_breaks_the_tie(folders: FolderReplicas) -> None:
+    *data_bricks, arbiter = folders.brick_set.bricks
+    folders.brick_set = replace(folders.brick_set, bricks=(*data_bricks, replace(arbiter, is_arbiter=True)))
+    folders.brick_set.settings["features.bitrot"] = "on"
+    for file in filter(Path.is_file, Path(arbiter.path).rglob("*")):
+        os.truncate(file, 0)
+    for path, signed_version in (("/d1/f1", 3), ("/d2/f2", 2)):
+        signature = b"\x01" + signed_version.to_bytes(8, "little") + hashlib.sha256(content_of(path)).digest()
+        os.setxattr(folders.bricks[0] + path, "trusted.bit-rot.signature", signature)
+        os.setxattr(folders.bricks[0] + path, "trusted.bit-rot.version", (3).to_bytes(16, "little"))
+        damage(folders.bricks[0], path, "bit")
+    verdicts = {path: item.verdict for path, item in folders.verify().differences.items()}
+    assert verdicts == {"/d1/f1": {"content": [1]}, "/d2/f2": {"content": []}}
 
 
 def judge(contents: str, suspects: str = "...", changed: float = 9000) -> Any:
