@@ -16,6 +16,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "ceph",
     "drbd",
     "k3s_lab",
+    "kernel_clients",
     "probe_alarms",
     "probes",
     "restore",

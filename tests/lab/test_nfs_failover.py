@@ -10,6 +10,7 @@ import pytest
 
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
+from tests.lab.guests.kernel_client import printed_nfs_command
 from tests.lab.netns import on_hub
 from tests.lab.nfs_client import churn_concurrently
 from tests.lab.paths import SCRIPTS
@@ -23,7 +24,7 @@ SYSTEM = os.environ.get(OS_VARIABLE, NodeOS.DEBIAN13)
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "guests": 1, "shares_installed": True, "os": SYSTEM}
 SERVERS = (1, 2, 3)
 CLIENT = 4
-ADDRESS = FLOATING_ADDRESSES[0]
+ADDRESS = FLOATING_ADDRESSES[2]
 
 
 @pytest.fixture(scope="module")
@@ -34,8 +35,9 @@ def lab(cluster: Lab) -> Iterator[Lab]:
     run_app(cluster, "share", "nfs", "setup", "--yes")
     settings = ("--volume=files", "--directory=work", "--rw=10.77.0.0/24", "--versions=3,4")
     run_app(cluster, "share", "nfs", "create", "work", *settings, "--yes")
-    options = f"vers=4.2,addr={ADDRESS},clientaddr={cluster.address(CLIENT)}"  # The guest has no mount.nfs.
-    cluster.exec(CLIENT, "mount", "-t", "nfs", "-o", options, f"{ADDRESS}:/work", "/mnt", timeout=180)
+    command = printed_nfs_command(cluster, "work")
+    assert ADDRESS in command
+    cluster.sh(CLIENT, command, timeout=180)
     cluster.exec(CLIENT, "tee", "/root/holder.py", text=(SCRIPTS / "nfs_lock_holder.py").read_text())
     cluster.sh(CLIENT, "setsid python3 /root/holder.py /mnt >/root/writes 2>&1 </dev/null &")
     with on_hub(cluster.name):

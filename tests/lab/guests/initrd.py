@@ -39,6 +39,7 @@ def write_initrd(spec: Spec, n: int, image: Path, target: Path) -> None:
     Ssh().install(Context(spec, n, spec.paths.ssh_key.with_suffix(".pub").read_text()), tree)
     _configure_systemd(tree)
     tree.write("/etc/drbd.d/global_common.conf", DRBD_GLOBAL_CONF)
+    tree.write("/etc/protocols", "tcp 6 TCP\nudp 17 UDP\n")  # for NFS 3; the image lacks netbase
     tree.hide(GSYNCD)
     if spec.guest_gluster:
         tree.enable("glusterd.service")
