@@ -69,6 +69,8 @@ class ThinPoolSpace:
 
     Attributes:
         enlarged_disks: For each physical volume whose device has grown, the space that LVM does not use yet.
+        sector_sizes: The logical sector size of each block device of the node.
+        group_sector_size: That of the volume group's disks, or None if unknown.
     """
 
     pool: ThinPool
@@ -77,6 +79,8 @@ class ThinPoolSpace:
     group_free: int
     extent_size: int
     enlarged_disks: Mapping[str, int] = field(default_factory=dict)
+    sector_sizes: Mapping[str, int] = field(default_factory=dict)
+    group_sector_size: int | None = None
 
     @property
     def unused(self) -> int:

@@ -49,6 +49,8 @@ def plan_grow_pool(
         text = _("{pool} already has {size}, and cannot shrink.")
         raise AlreadyInEffect(text.format(pool=pool.label, size=format_size(space.data_size)), field="size")
     device = _require_blank(survey, disk) if disk else None
+    if device:
+        _require_same_sector_size(space, device)
     available = space.unused + (max(device.size - _HEADER_ALLOWANCE, 0) if device else 0)
     data_size, metadata_size = _new_sizes(space, available, size)
     steps = list(_group_steps(space, device))
@@ -80,6 +82,17 @@ def _require_blank(survey: DiskSurvey, name: str) -> SurveyedDevice:
             text.format(disk=device.path, node=survey.node, contents=describe_contents(device)), field="device"
         )
     return device
+
+
+def _require_same_sector_size(space: ThinPoolSpace, device: SurveyedDevice) -> None:
+    size = space.sector_sizes.get(device.path)
+    if size and space.group_sector_size and size != space.group_sector_size:
+        text = _("{disk} has sectors of {size} bytes, but the disks of {pool} have sectors of {other} bytes.")
+        raise InvalidInput(
+            text.format(disk=device.path, size=size, pool=space.pool.label, other=space.group_sector_size),
+            hint=_("LVM cannot combine them. Choose a disk with the same logical sector size."),
+            field="device",
+        )
 
 
 def _lacks_metadata_space(space: ThinPoolSpace) -> bool:

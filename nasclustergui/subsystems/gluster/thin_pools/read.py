@@ -139,6 +139,7 @@ def read_pool_space(pool: Pool, thin_pool: ThinPool, job: Job) -> ThinPoolSpace:
             path: (int(device_size) - int(used_size) - int(header_size)) // extent_size
             for path, device_size, used_size, header_size in map(str.split, tags["disk"])
         }
+        sector_sizes = {path: int(size) for path, size in map(str.split, tags.get("sector-size", ()))}
     except (KeyError, ValueError) as error:
         raise _unexpected_output(thin_pool.node, str(tags)) from error
     enlarged = {path: count * extent_size for path, count in unused_extents.items() if count > 1}
@@ -149,6 +150,8 @@ def read_pool_space(pool: Pool, thin_pool: ThinPool, job: Job) -> ThinPoolSpace:
         group_free=group_free,
         extent_size=extent_size,
         enlarged_disks=enlarged,
+        sector_sizes=sector_sizes,
+        group_sector_size=next((sector_sizes[path] for path in unused_extents if path in sector_sizes), None),
     )
 
 

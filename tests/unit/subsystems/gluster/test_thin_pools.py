@@ -153,3 +153,10 @@ def test_mount_by_uuid_is_corrected_before_the_first_snapshot() -> None:
     by_unit = replace(SHARED_UUID, mount=replace(MOUNT_BY_UUID, fstab_entry=None, unit_entry=MOUNT_BY_UUID.fstab_entry))
     with pytest.raises(InvalidInput, match="manually"):
         with_mount_corrections(plan, SharedUuidMounts(("data",), {"node1": [by_unit]}))
+
+
+def test_disk_with_another_sector_size_is_refused() -> None:
+    space = replace(SPACE, sector_sizes={"/dev/sdc": 4096}, group_sector_size=512)
+    with pytest.raises(InvalidInput, match="sectors of 4096 bytes"):
+        plan_grow_pool(space, SURVEY, "lab", disk="sdc")
+    assert plan_grow_pool(replace(space, group_sector_size=4096), SURVEY, "lab", disk="sdc").steps
