@@ -2,6 +2,7 @@
 
 import json
 import sys
+from collections.abc import Collection
 
 from tests.lab.cluster import Lab
 from tests.lab.paths import SCRIPTS
@@ -9,7 +10,7 @@ from tests.lab.plain_samba import PLAIN_PORT, PLAIN_SHARE
 from tests.lab.services.shares import SHARE, SMB_PASSWORD, SMB_USER
 
 
-def model_difference(lab: Lab, *, seed: int, count: int) -> str:
+def model_difference(lab: Lab, *, seed: int, count: int, known_turns: Collection[int] = ()) -> str:
     """Return the first result that differs from the plain Samba's with the operations before it, or ""."""
     password_hash = lab.exec(1, "pdbedit", "-w", SMB_USER).stdout.split(":")[3]
     servers = (f"{lab.address(1)}:{PLAIN_PORT}/{PLAIN_SHARE}", *(f"{lab.address(n)}:445/{SHARE}" for n in (1, 2)))
@@ -19,7 +20,7 @@ def model_difference(lab: Lab, *, seed: int, count: int) -> str:
     assert sum(": ok " in line for line in plain) > count / 2, "too few operations succeed to prove anything"
     assert ": ok " in plain[-1], "the final tree was not read"
     for turn, line in enumerate(transcripts["cluster"]):
-        if line != plain[turn]:
+        if line != plain[turn] and turn not in known_turns:
             return "\n".join((*plain[: turn + 1][-20:], "but on the cluster:", line))
     return ""
 

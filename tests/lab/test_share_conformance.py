@@ -1,0 +1,76 @@
+"""A team folder passes the tests of smbtorture that a plain Samba passes, except for the known differences."""
+
+from __future__ import annotations
+
+import pytest
+
+from nasclustergui.subsystems.share.smb.model import SharePurpose
+from tests.lab.cluster import Lab
+from tests.lab.plain_samba import PLAIN_PORT, PLAIN_ROOT, start_plain_samba
+from tests.lab.requirements import require_commands
+from tests.lab.services.shares import MOUNT_POINT, SMB_USER, VOLUME
+from tests.lab.smb_cluster import run_app, set_up_team_folder, smbclient
+from tests.lab.smbtorture import failed_tests, list_tests, run_test
+from tests.lab.smbtorture_differences import KNOWN_DIFFERENCES
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True}
+PARALLEL_TESTS = 8
+WRITABLE_PRESETS = {SharePurpose.TEAM: ()}  # With the options that each needs
+
+
+@pytest.fixture(scope="module")
+def plain_passes(cluster: Lab) -> list[str]:
+    """Set up both servers, and return the tests that the plain Samba passes."""
+    require_commands(["smbtorture"])
+    set_up_team_folder(cluster)
+    directories = {f"plain{number}": f"{PLAIN_ROOT}/{number}" for number in range(2 * PARALLEL_TESTS)}
+    start_plain_samba(cluster, directories)
+    names = list_tests(cluster)
+    failures = failed_tests(cluster, names, directories, PLAIN_PORT)
+    print(f"The plain Samba passes {len(names) - len(failures)} of {len(names)}", flush=True)
+    assert len(failures) < len(names) / 3, failures
+    return [name for name in names if name not in failures]
+
+
+def create_shares(lab: Lab, purpose: SharePurpose) -> dict[str, str]:
+    """Create a share, and copy it for subdirectories. Return the user's directory in each copy."""
+    name = f"preset-{purpose}"
+    run_app(lab, "share", "create", name, VOLUME, f"--purpose={purpose}", *WRITABLE_PRESETS[purpose], "--yes")
+    root = f"{MOUNT_POINT}/{name}"
+    section = lab.exec(1, "net", "conf", "showshare", name).stdout
+    directories = {}
+    for number in range(PARALLEL_TESTS):
+        copy = f"{name}{number}"
+        path = f"{root}/{number}"
+        script = (
+            f"mkdir {path} && chmod --reference={root} {path} && cat >/run/copy && net conf import /run/copy {copy}"
+        )
+        lab.exec(1, "sh", "-c", script, text=section.replace(f"[{name}]", f"[{copy}]").replace(root, path))
+        directories[copy] = f"{path}/{SMB_USER}" if purpose.has_user_directories else path
+    return directories
+
+
+def test_archive_is_left_unchanged(cluster: Lab, plain_passes: list[str]) -> None:
+    """Nearly all tests begin by creating a file, so a read-only share gets only those about creating and deleting."""
+    run_app(cluster, "share", "create", "archive", VOLUME, "--purpose=archive", "--yes")
+    assert smbclient(cluster, cluster.address(1), "ls", share="archive").returncode == 0
+    describe = ("find", f"{MOUNT_POINT}/archive", "-printf", "%p %m %T@ %C@\n")
+    before = cluster.exec(1, *describe).stdout
+    outputs = [run_test(cluster, name, "archive") for name in plain_passes if name.startswith(("create.", "delete-"))]
+    assert any("ACCESS_DENIED" in output for output in outputs)
+    assert cluster.exec(1, *describe).stdout == before
+
+
+@pytest.mark.parametrize("purpose", WRITABLE_PRESETS)
+def test_preset_behaves_like_a_plain_samba(cluster: Lab, plain_passes: list[str], purpose: SharePurpose) -> None:
+    directories = create_shares(cluster, purpose)
+    first_failures = failed_tests(cluster, plain_passes, directories)
+    # Many tests give the server only a second for a break or a notification, which the parallel run can exceed.
+    repeated = [name for name in first_failures if name not in KNOWN_DIFFERENCES]
+    unexpected = failed_tests(cluster, repeated, dict([directories.popitem()]))
+    failures = [name for name in first_failures if name in KNOWN_DIFFERENCES or name in unexpected]
+    print(f"{purpose} fails {len(failures)} of {len(plain_passes)}: {failures}; repeated: {repeated}", flush=True)
+    assert unexpected == {}
+    if purpose is SharePurpose.TEAM:
+        assert len(failures) <= 0.03 * len(plain_passes)
