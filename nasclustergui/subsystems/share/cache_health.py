@@ -57,13 +57,15 @@ def _mount_problems(state: ShareState) -> Iterator[Problem]:
         advice = _("Remount the volumes on the Shares page, or with “share remount”. It takes one node at a time.")
         action = Action("share.nodes.remount", subject="", label=_("Remount volumes…"))
     for volume in dict.fromkeys(mount.volume for _node, mount in found):
-        options = {node.name: node.long_mount_caches[mount.path] for node, mount in found if mount.volume == volume}
+        paths = [(node, mount.path) for node, mount in found if mount.volume == volume]
+        options = {node.name: node.long_mount_caches[path] for node, path in paths}
+        first_node, first_path = paths[0]
         text = _(
             "Its mount on {nodes} has caches ({options}). Just after a change through another node, "
             "a client can read outdated data or overwrite a renamed file."
         )
         yield Problem(
-            key=f"share/volumes/{volume}/mount-cache",
+            key=f"share/volumes/{volume}/mount-cache/{first_node.name}{first_path}",
             severity=Severity.WARN,
             title=_("SMB clients can read or overwrite the wrong file on volume {volume}").format(volume=volume),
             text=text.format(nodes=summarize_names(options), options="; ".join(dict.fromkeys(options.values()))),
