@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import os
 import re
 import sys
 from pathlib import Path
@@ -13,6 +14,7 @@ from nasclustergui.local import windows
 
 IS_WINDOWS = sys.platform == "win32"
 needs_windows = pytest.mark.skipif(not IS_WINDOWS, reason="tests a feature of Windows")
+needs_full_device = pytest.mark.skipif(not os.access("/dev/full", os.W_OK), reason="needs to write to /dev/full")
 
 
 def needs_posix(what: str) -> pytest.MarkDecorator:
@@ -23,6 +25,19 @@ def needs_posix(what: str) -> pytest.MarkDecorator:
 def needs_linux(what: str) -> pytest.MarkDecorator:
     """Skip a test on Windows and macOS, which lack `what`."""
     return pytest.mark.skipif(sys.platform != "linux", reason=f"needs {what}, which only Linux has")
+
+
+def needs_login_shell() -> pytest.MarkDecorator:
+    """Skip a test that logs in as the current user if that is a system account, such as nobody."""
+    shell = ""
+    if not IS_WINDOWS:
+        import pwd
+
+        try:
+            shell = pwd.getpwuid(os.getuid()).pw_shell
+        except KeyError:
+            shell = "nologin"
+    return pytest.mark.skipif(Path(shell).name in ("nologin", "false"), reason="this user cannot log in")
 
 
 def is_private(path: Path) -> bool:

@@ -20,10 +20,11 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.units import format_size
+from tests.support.platforms import needs_full_device
 
 PROGRAM = (sys.executable, "-m", "nasclustergui")
 ANSWERS = [["--help"], ["profile", "list"], ["profile", "list", "--json"]]
-unix = pytest.mark.skipif(os.name == "nt", reason="Windows has neither /dev/full nor such pipes")
+unix = pytest.mark.skipif(os.name == "nt", reason="Windows has no such pipes")
 
 
 @pytest.fixture
@@ -33,7 +34,7 @@ def home(tmp_path: Path) -> dict[str, str]:
     return {**os.environ, **places, "LANGUAGE": "en"}
 
 
-@unix
+@needs_full_device
 @pytest.mark.parametrize("words", [*ANSWERS, ["status", "--json", "--nonsense"]])
 def test_full_disk_is_reported(words: list[str], home: dict[str, str], tmp_path: Path) -> None:
     with Path("/dev/full").open("w") as full:

@@ -19,7 +19,7 @@ from nasclustergui.local import audit as audit_module
 from nasclustergui.local.audit import GENESIS_HASH, AuditEntry, AuditLog
 from nasclustergui.local.audit_reader import read_latest_entries, verify_log
 from nasclustergui.local.files import file_lock
-from tests.support.platforms import is_private, needs_linux
+from tests.support.platforms import is_private, needs_full_device
 
 FIELDS = {
     "kind", "cluster", "plan", "title", "step", "steps", "node", "command", "exit_code", "output", "outcome",
@@ -206,7 +206,7 @@ def test_uncreatable_directory_is_reported(tmp_path: Path) -> None:
     assert "No changes are made without an audit entry" in error.value.hint
 
 
-@needs_linux("/dev/full")
+@needs_full_device
 def test_full_disk_is_reported(tmp_path: Path) -> None:
     (tmp_path / "audit.jsonl").symlink_to("/dev/full")
     with pytest.raises(AuditFailed, match="No space left"):

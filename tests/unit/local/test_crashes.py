@@ -11,6 +11,7 @@ import pytest
 
 from nasclustergui.local.bug_log import BugLog
 from nasclustergui.local.crashes import Crash, collect_crash_reports
+from tests.support.platforms import needs_full_device
 
 ROOT = Path(__file__).resolve().parents[3]
 BEGIN = """
@@ -67,7 +68,7 @@ def test_unwritable_directory_does_not_prevent_start(tmp_path: Path) -> None:
     assert collect(tmp_path) is None
 
 
-@pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no device that is always full")
+@needs_full_device
 def test_full_disk_does_not_prevent_exit(tmp_path: Path) -> None:
     (tmp_path / "running").mkdir()
     full = "Path(sys.argv[1], f'{os.getpid()}.txt').symlink_to('/dev/full'); file.start_capture(); file.stop_capture()"

@@ -15,10 +15,11 @@ from nasclustergui.remote.ssh.login_output import BEGIN_MARKER, LoginOutputFilte
 from nasclustergui.remote.ssh.login_shell import ProcessProbe
 from nasclustergui.remote.ssh.node import SshNode
 from tests.bench.local_sshd import SSHD, local_sshd
+from tests.support.platforms import needs_login_shell
 from tests.support.ssh_server import wait_for
 from tests.unit.remote.ssh.test_persistent_shell import node_of
 
-pytestmark = pytest.mark.skipif(SSHD is None, reason="needs OpenSSH")
+pytestmark = [pytest.mark.skipif(SSHD is None, reason="needs OpenSSH"), needs_login_shell()]
 BOTH = Command(("sh", "-c", "echo out; echo err >&2"), needs_root=False)
 
 

@@ -21,9 +21,13 @@ from nasclustergui.core.profile import NodeProfile
 from nasclustergui.remote.ssh import agent as ssh_agent
 from nasclustergui.remote.ssh.nodes import SshNodes
 from tests.bench.local_sshd import SSHD, LocalSshd, local_sshd
+from tests.support.platforms import needs_login_shell
 from tests.support.ssh_server import FakeCredentials, profile_of, wait_for
 
-pytestmark = pytest.mark.skipif(SSHD is None or shutil.which("ssh-agent") is None, reason="needs OpenSSH")
+pytestmark = [
+    pytest.mark.skipif(SSHD is None or shutil.which("ssh-agent") is None, reason="needs OpenSSH"),
+    needs_login_shell(),
+]
 
 SETTINGS = """\
 AuthorizedKeysFile {folder}/authorized

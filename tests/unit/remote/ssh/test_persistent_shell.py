@@ -23,9 +23,10 @@ from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.persistent_shell import COMMAND_TEMPLATE
 from tests.bench.local_sshd import SSHD, LocalSshd, local_sshd
+from tests.support.platforms import needs_login_shell
 from tests.support.ssh_server import wait_for
 
-pytestmark = pytest.mark.skipif(SSHD is None, reason="needs OpenSSH")
+pytestmark = [pytest.mark.skipif(SSHD is None, reason="needs OpenSSH"), needs_login_shell()]
 
 
 def query(*argv: str, timeout: float | None = 20.0) -> Command:

@@ -23,9 +23,11 @@ from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local.files import write_private
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
+from tests.support.platforms import needs_login_shell
 from tests.support.ssh_server import FakeCredentials, profile_of, wait_for
 
 HOST = "127.0.0.1"
+pytestmark = needs_login_shell()
 SERVER_SCRIPT = Path(__file__).parents[3] / "support" / "run_sshd.sh"
 SHELL = ("wsl", "--exec", "sh") if sys.platform == "win32" else ("sh",)
 NO_SERVER = 77  # the script's exit status
