@@ -24,6 +24,8 @@ from nasclustergui.core.text import printable_lines
 FRESH_SECONDS = 2.0  # Seconds for which a state that was read for a plan counts as fresh.
 # The `driver_args` of a step whose standard input is a file without secrets, which the plan then shows.
 SHOW_STDIN: Mapping[str, str] = {"input": "shown"}
+# A key of `driver_args`: if the command fails with this text, the step's task and postconditions still decide.
+TOLERATED_FAILURE = "tolerated_failure"
 LIST_MARKER = "• "
 
 

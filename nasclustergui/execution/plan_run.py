@@ -22,7 +22,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.masking import mask_secret_patterns
 from nasclustergui.core.outcome import StepOutcome, StepState, aborted_plan_summary, shorten_output
-from nasclustergui.core.plan import Plan, Step
+from nasclustergui.core.plan import TOLERATED_FAILURE, Plan, Step
 from nasclustergui.core.plan_json import plan_id, undo_plan_json
 from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.profile import Profile
@@ -221,7 +221,7 @@ class PlanRun:
         job.raise_if_cancelled()
         self._record.begin_step(index, step.command)
         try:
-            result = _run_command(driver, step, job)
+            result = _run_tolerating_failure(driver, step, job)
             self._applied_steps.append(index)
             self._record.store_result(
                 index, result.status, _combined_output(result), _summarize(driver, step.command, result)
@@ -403,6 +403,17 @@ class UndoJob(Job):
 
     def write_output(self, node: str, line: str) -> None:
         self._parent.write_output(node, line)
+
+
+def _run_tolerating_failure(driver: Driver, step: Step, job: Job) -> Result:
+    try:
+        return _run_command(driver, step, job)
+    except CommandFailed as error:
+        tolerated = step.driver_args.get(TOLERATED_FAILURE)
+        if not tolerated or tolerated not in error.output:
+            raise
+        job.write_output(step.node, _("The command reported a failure. The verification decides the outcome."))
+        return Result(error.status, stdout="", stderr=error.output)
 
 
 def _run_command(driver: Driver, step: Step, job: Job) -> Result:

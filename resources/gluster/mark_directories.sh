@@ -9,5 +9,10 @@ glusterfs --volfile-server=/run/glusterd.socket --volfile-server-transport=unix 
 mountpoint -q "$point"
 cd "$point"
 # Clients may delete directories meanwhile. A GlusterFS that does not permit the attribute sets it itself.
-! LC_ALL=C find . -mindepth 1 -type d -exec setfattr -h -n trusted.glusterfs.dht.mds -v 0x00000000 {} + 2>&1 |
+export LC_ALL=C
+! {
+  # The top directory takes its owner and mode from the sets that have a layout for it. This one covers all names.
+  setfattr -n trusted.glusterfs.dht -v 0x000000000000000000000000ffffffff ./
+  find . -mindepth 1 -type d -exec setfattr -h -n trusted.glusterfs.dht.mds -v 0x00000000 {} +
+} 2>&1 |
   grep -vE '^(find: .\.|setfattr: \.)/.*: (No such file or directory|Stale file handle|Operation not permitted)$' >&2

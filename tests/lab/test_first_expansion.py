@@ -18,9 +18,10 @@ for _ in range(4):
 
 def test_directories_keep_their_permissions(cluster: Lab) -> None:
     cluster.sh(1, "gluster volume create data node1:/bricks/d1/data && gluster volume start data")
-    cluster.sh(1, "mount -t glusterfs -o acl node1:/data /mnt && cd /mnt && mkdir -m 770 $(seq 30) && chown 5:6 *")
+    cluster.sh(1, "mount -t glusterfs -o acl node1:/data /mnt && cd /mnt && mkdir -m 770 $(seq 30) && chown 5:6 . *")
     cluster.sh(1, "gluster volume set data features.read-only on")
     run_app(cluster, "gluster", "volume", "add-brick", "data", "node1:/bricks/d2/data", "--yes")
     cluster.sh(1, "gluster volume set data features.read-only off")
     cluster.exec(1, "python3", "-c", VISIT)
     assert cluster.sh(1, "stat -c %u:%g:%a /bricks/d1/data/*").stdout.split() == ["5:6:770"] * 30
+    assert cluster.sh(1, "stat -c %u:%g:%a /bricks/d?/data").stdout.split() == ["5:6:755"] * 2

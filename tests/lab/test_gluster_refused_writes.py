@@ -78,6 +78,7 @@ def wait_for_problems(lab: Lab, *keys: str) -> list[dict[str, Any]]:
 def test_reached_quotas(cluster: Lab, name: str, layout: str) -> None:
     with mounted_volume(cluster, name, layout):
         cluster.sh(1, "mkdir -p '/mnt/home/an na' /mnt/few")
+        gluster(cluster, f"set {name} cluster.use-anonymous-inode no")
         settings = ("enable", "soft-timeout 0", "hard-timeout 0")
         limits = ("limit-usage / 6MB", "limit-usage '/home/an na' 2MB", "limit-objects /few 3")
         gluster(cluster, *(f"quota {name} {words}" for words in (*settings, *limits)))
@@ -93,6 +94,7 @@ def test_reached_quotas(cluster: Lab, name: str, layout: str) -> None:
 @pytest.mark.long
 def test_stopped_quota_daemon(cluster: Lab) -> None:
     with mounted_volume(cluster, "limited"):
+        gluster(cluster, "set limited cluster.use-anonymous-inode no")
         gluster(cluster, "quota limited enable", "quota limited limit-usage / 1GB")
         wait_for_problems(cluster)
         cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")

@@ -9,6 +9,9 @@ from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.gluster.attributes.plans import (
+    plan_repair_attributes,
+)
 from nasclustergui.subsystems.gluster.bitrot import plans as bitrot
 from nasclustergui.subsystems.gluster.bitrot.heal import plan_heal_corrupted
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
@@ -41,6 +44,9 @@ from nasclustergui.subsystems.gluster.performance import plans as performance
 from nasclustergui.subsystems.gluster.quorum import plans as quorum
 from nasclustergui.subsystems.gluster.quota import plans as quota
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    plan_unblock_heals,
+)
 from nasclustergui.subsystems.gluster.rebalance import plans as rebalance
 from nasclustergui.subsystems.gluster.round_trips import directory_steps
 from nasclustergui.subsystems.gluster.snapshots import plans as snapshots
@@ -126,7 +132,7 @@ def _rebalances() -> Iterator[Plan]:
 
 
 def _disks() -> Iterator[Plan]:
-    degraded = state(disk_states.DOWN)
+    degraded = state(disk_states.DOWN, replace(DATA, name="limited", bricks=(), options={"features.quota": "on"}))
     new_disk = disk_states.diagnosis_of()
     yield disks.plan_reset(new_disk, degraded, CLUSTER)
     yield disks.plan_reset(new_disk, degraded, CLUSTER, phase=disks.ResetPhase.START)
@@ -163,6 +169,7 @@ def _quotas() -> Iterator[Plan]:
     yield quota.plan_enable(quota.QuotaTarget(DATA, VolumeQuota(False), POOL, CLUSTER))
     target = quota.QuotaTarget(replace(DATA, options={"features.quota": "on"}), VolumeQuota(True), POOL, CLUSTER)
     yield quota.plan_disable(target)
+    yield plan_unblock_heals(target.volume, POOL, CLUSTER)
     yield quota.plan_limit(target, "/home", "1GB")
     yield quota.plan_remove(target, "/home")
     yield quota.plan_setting(target, "soft-timeout", "30s")
@@ -170,6 +177,7 @@ def _quotas() -> Iterator[Plan]:
 
 def _repairs() -> Iterator[Plan]:
     yield volumes.plan_heal(DATA, POOL, CLUSTER)
+    yield plan_repair_attributes(replace(DATA, replica=1), POOL, CLUSTER)
     yield bitrot.plan_enable(DATA, POOL, CLUSTER)
     signed = replace(DATA, options={"features.bitrot": "on"})
     yield bitrot.plan_disable(signed, POOL, CLUSTER)

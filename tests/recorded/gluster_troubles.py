@@ -34,6 +34,10 @@ TROUBLES = {
     "quotas stop writes": state(
         replace(DATA, quota=QuotaEnforcement((ReachedQuota("/", 1024), ReachedQuota("/home", 9, True)), ("node2",)))
     ),
+    "quotas can block heals": state(
+        replace(DATA, options={"features.quota": "on"}, quota=QuotaEnforcement(is_inspected=True))
+    ),
+    "directory attributes differ": state(replace(DATA, replica=1, differing_directories=("/team",))),
     "a file is corrupted": state(replace(DATA, scrub=ScrubFindings(1, 0, (DATA.bricks[0].name,)))),
     "replicas differ": state(verified(difference_count=2)),
     "a verification is interrupted": state(verified(error="Connection refused")),

@@ -10,6 +10,10 @@ from typing import Generic, NamedTuple, TypeVar
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.gluster.attributes.plans import (
+    plan_repair_attributes,
+    why_no_attribute_repair,
+)
 from nasclustergui.subsystems.gluster.bricks.plans import plan_finish_removal, plan_retry_removal, plan_stop_removal
 from nasclustergui.subsystems.gluster.bricks.removal import find_remove_brick_task
 from nasclustergui.subsystems.gluster.bricks.replica_count import why_not_increase_replicas, why_not_reduce_replicas
@@ -21,6 +25,12 @@ from nasclustergui.subsystems.gluster.model import (
     Volume,
     VolumeStatus,
     VolumeType,
+)
+from nasclustergui.subsystems.gluster.quota.blocked_heals import (
+    can_quota_block_heals,
+)
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    plan_unblock_heals,
 )
 from nasclustergui.subsystems.gluster.volumes import plans
 
@@ -47,6 +57,9 @@ class VolumeAction(StrEnum):
     REBALANCE_STOP = "rebalance-stop"
     HEAL = "heal"
     HEAL_FULL = "heal-full"
+    UNBLOCK_HEALS = "unblock-heals"
+    REPAIR_ATTRIBUTES = "repair-attributes"
+    START_QUOTA_DAEMON = "start-quota-daemon"
     ADD_BRICKS = "add-brick"
     RESTART_BRICKS = "start-force"
     REPLACE_FAILED_DISK = "failed-disk"
@@ -61,6 +74,8 @@ class VolumeAction(StrEnum):
 
 MOUNT_ACTION = "mount"  # as in the action ID "gluster.mount:data"
 REMOVAL_ACTIONS = (VolumeAction.REMOVAL_FINISH, VolumeAction.REMOVAL_RETRY, VolumeAction.REMOVAL_STOP)
+# Listed only while they are available
+OCCASIONAL_ACTIONS = (*REMOVAL_ACTIONS, VolumeAction.UNBLOCK_HEALS, VolumeAction.START_QUOTA_DAEMON)
 
 
 def volume_actions() -> Mapping[VolumeAction, RowAction]:
@@ -79,6 +94,9 @@ def volume_actions() -> Mapping[VolumeAction, RowAction]:
         rebalance(VolumeAction.REBALANCE_STOP, _("Stop rebalance…"), "circle-stop", plans.plan_rebalance_stop),
         heal(VolumeAction.HEAL, _("Index heal…"), "heart-pulse", plans.plan_heal),
         heal(VolumeAction.HEAL_FULL, _("Full heal…"), "search", partial(plans.plan_heal, full=True)),
+        heal(VolumeAction.UNBLOCK_HEALS, _("Unblock heals…"), "gauge", plan_unblock_heals, keywords="quota"),
+        heal(VolumeAction.REPAIR_ATTRIBUTES, _("Repair directory attributes…"), "folder", plan_repair_attributes),
+        bricks(VolumeAction.START_QUOTA_DAEMON, _("Start quota daemon…"), "play", force_start),
         bricks(VolumeAction.REMOVAL_FINISH, _("Monitor and commit removal…"), "circle-check", plan_finish_removal),
         bricks(VolumeAction.REMOVAL_RETRY, _("Retry removal…"), "rotate-cw", plan_retry_removal),
         bricks(VolumeAction.REMOVAL_STOP, _("Stop removal…"), "circle-stop", plan_stop_removal),
@@ -145,6 +163,7 @@ def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") 
     rebalancing = task is not None and task.kind is not TaskKind.REMOVE_BRICK
     heal_reason = stopped_reason or (_("A distributed volume has no replicas to heal from.") if unreplicated else "")
     replace_reason = _("The volume has no redundancy. Add a brick, then remove the old one.") if unreplicated else ""
+    unblock_reason = "" if can_quota_block_heals(volume, state) else _("Quotas do not block the heals of this volume.")
     none_offline = all(brick.online is not False for brick in volume.bricks)
     finish_reason, retry_reason, stop_reason = removal_action_blockers(volume)
     # Pending heals count, because a disk replacement may be in its heal stage.
@@ -159,6 +178,9 @@ def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") 
         or ("" if rebalancing else _("No rebalance is running on the volume.")),
         VolumeAction.HEAL: heal_reason or _heal_blocker(volume, state),
         VolumeAction.HEAL_FULL: heal_reason,
+        VolumeAction.UNBLOCK_HEALS: unblock_reason,
+        VolumeAction.REPAIR_ATTRIBUTES: stopped_reason or why_no_attribute_repair(volume),
+        VolumeAction.START_QUOTA_DAEMON: "" if volume.quota.nodes_without_daemon else _("No quota daemon is missing."),
         VolumeAction.ADD_BRICKS: task_reason,
         VolumeAction.RESTART_BRICKS: stopped_reason or (_("All bricks are online.") if none_offline else ""),
         VolumeAction.REPLACE_FAILED_DISK: stopped_reason

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.gluster.pool import TaskWaiter
 
 _PACKAGE = "nasclustergui.subsystems.gluster"
 _FEATURES_WITH_CHECKS = (
+    "attributes",
     "bitrot",
     "boot",
     "brick_paths",

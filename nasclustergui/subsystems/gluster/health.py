@@ -8,6 +8,7 @@ from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD
 from nasclustergui.core.events import Action, Problem, Severity, Urgency, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import format_count
+from nasclustergui.subsystems.gluster.attributes.health import differing_attributes_problem
 from nasclustergui.subsystems.gluster.bitrot.health import corruption_problem
 from nasclustergui.subsystems.gluster.brick_health import (
     brick_problems,
@@ -36,7 +37,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
 )
 from nasclustergui.subsystems.gluster.options.health import write_restriction_notices
-from nasclustergui.subsystems.gluster.quota.health import quota_problems
+from nasclustergui.subsystems.gluster.quota.health import blocked_heals_problem, quota_problems
 from nasclustergui.subsystems.gluster.rebalance.health import hidden_files_notice
 from nasclustergui.subsystems.gluster.replicas.health import verification_problems
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
@@ -58,6 +59,8 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
                 _with_heal_causes(_heal_problem(volume, state), offline_brick_problems),
                 *(task_problem(volume, task) for task in volume.tasks),
                 hidden_files_notice(volume),
+                differing_attributes_problem(volume),
+                blocked_heals_problem(volume, state),
                 space_problem(volume),
                 corruption_problem(volume),
                 *verification_problems(volume),

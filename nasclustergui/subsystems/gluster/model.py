@@ -248,11 +248,13 @@ class QuotaEnforcement:
     Attributes:
         nodes_without_daemon: The nodes whose quota daemon is not running, if the volume has any limit.
         read_error: Why no brick could be read, or "".
+        is_inspected: False before the first reading, and in recordings of earlier releases.
     """
 
     reached_limits: tuple[ReachedQuota, ...] = ()
     nodes_without_daemon: tuple[str, ...] = ()
     read_error: str = ""
+    is_inspected: bool = False
 
 
 @dataclass(frozen=True)
@@ -382,6 +384,7 @@ class Volume:
     thin_arbiter_online: bool | None = None
     partly_connected_clients: tuple[PartlyConnectedClient, ...] = ()
     quota: QuotaEnforcement = QuotaEnforcement()
+    differing_directories: tuple[str, ...] = ()  # Those of a sample whose attributes differ between sets
     scrub: ScrubFindings = ScrubFindings()
     thin_storage: ThinStorage = field(default_factory=ThinStorage)
     failed_schedules: tuple[FailedSchedule, ...] = ()

@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
 from nasclustergui.subsystems.gluster.actions import (
     MOUNT_ACTION,
-    REMOVAL_ACTIONS,
+    OCCASIONAL_ACTIONS,
     VolumeAction,
     disabled_reasons,
     share_actions,
@@ -110,7 +110,7 @@ def _volume_items(
         )
     reasons = disabled_reasons(volume, state)
     for action_id, action in actions.items():
-        if action_id in REMOVAL_ACTIONS and reasons[action_id]:
+        if action_id in OCCASIONAL_ACTIONS and reasons[action_id]:
             continue
         yield SearchItem(
             title=action.text,

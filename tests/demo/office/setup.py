@@ -112,6 +112,7 @@ def _create_volumes(lab: Lab) -> None:
             gluster(lab, "volume", "set", name, "cluster.heal-timeout", "10")
         gluster(lab, "volume", "start", name)
     gluster(lab, "volume", "set", PROJECTS, "performance.cache-size", "128MB")
+    gluster(lab, "volume", "set", PROJECTS, "cluster.use-anonymous-inode", "no")
     gluster(lab, "volume", "quota", PROJECTS, "enable")
 
 

@@ -15,6 +15,10 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
 from nasclustergui.core.units import format_count, format_percent, format_size
 from nasclustergui.subsystems.gluster import commands
+from nasclustergui.subsystems.gluster.attributes.plans import (
+    copy_attributes_step,
+    unverified_attributes_consequence,
+)
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks import removal
 from nasclustergui.subsystems.gluster.bricks.checks import BricksEmptied, NoUncommittedRemoval, SameRemoval, same_bricks
@@ -77,7 +81,7 @@ def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterStat
     return replace(
         full_plan,
         title=_("Migrate files from bricks of {volume}").format(volume=volume.name),
-        steps=full_plan.steps[:-1],
+        steps=full_plan.steps[:-2],
     )
 
 
@@ -91,7 +95,7 @@ def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Pl
         hint = _("Fix the cause and retry the removal, or stop it and keep the bricks.")
         raise InvalidInput(text, hint=hint)
     bricks = _in_volume_order(volume, task.bricks)
-    steps = [removal_step(volume, bricks, node, action) for action in (RemovalAction.STATUS, RemovalAction.COMMIT)]
+    steps = [removal_step(volume, bricks, node, RemovalAction.STATUS), *_commit_steps(volume, bricks, node)]
     consequences = (_status_consequence(task), *_final_consequences(volume))
     return _removal_plan(
         volume, cluster, title=_("Finish removing bricks from {volume}"), steps=steps, consequences=consequences
@@ -246,8 +250,13 @@ def _migrate_and_commit_steps(volume: Volume, bricks: Sequence[str], node: str) 
     return [
         *(safeguard_steps(volume, node) if _leaves_several_sets(volume, bricks) else ()),
         removal_step(volume, bricks, node, RemovalAction.START),
-        removal_step(volume, bricks, node, RemovalAction.COMMIT),
+        *_commit_steps(volume, bricks, node),
     ]
+
+
+def _commit_steps(volume: Volume, bricks: Sequence[str], node: str) -> tuple[Step, Step]:
+    """The migration moves only files, but the leaving sets may have the only copy of a directory's attributes."""
+    return copy_attributes_step(volume, node), removal_step(volume, bricks, node, RemovalAction.COMMIT)
 
 
 def _leaves_several_sets(volume: Volume, bricks: Sequence[str]) -> bool:
@@ -439,4 +448,8 @@ def _force_consequences(volume: Volume, bricks: Sequence[str]) -> tuple[Conseque
         )
     kept_text = _("The files remain in the brick directories on the nodes")
     restore_text = _("They can only be restored by copying them in through a mount of the volume.")
-    return Consequence(Severity.CRITICAL, loss_text, text), Consequence(Severity.INFO, kept_text, restore_text)
+    return (
+        Consequence(Severity.CRITICAL, loss_text, text),
+        unverified_attributes_consequence(),
+        Consequence(Severity.INFO, kept_text, restore_text),
+    )

@@ -29,9 +29,14 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     brick_resources,
     fault_tolerance_consequence,
     heal_step,
+    judged_by_verification,
     pick_command_node,
     require_no_task,
+    verify_brick_step,
     volume_resources,
+)
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    unblock_heals_steps,
 )
 
 
@@ -155,10 +160,12 @@ def plan_increase_replicas(
             arbiter=target.arbiter,
             force=force,
         ),
+        *unblock_heals_steps(after, state),
     ]
     if started:
         heal_title = _("Copy all files of {volume} to the new bricks").format(volume=name)
-        steps.append(heal_step(name, node, heal_title, full=True))
+        steps.append(judged_by_verification(heal_step(name, node, heal_title, full=True)))
+        steps += [verify_brick_step(name, node, brick.name) for brick in bricks]
     title = _("Add an arbiter to {volume}") if target.arbiter else _("Increase the replica count of {volume}")
     title = title.format(volume=name)
     consequences = sort_by_severity(_increase_consequences(volume, after, target, bricks, started=started, force=force))

@@ -102,6 +102,8 @@ def _add_volume_commands(group: CommandGroup) -> None:
 
 
 def _add_brick_commands(group: CommandGroup) -> None:
+    text = _("give all sets the same directory attributes, such as Windows ACLs")
+    _add_volume_command(group, "repair-attributes", text, "attributes.cli:run")
     text = _("shrink a volume: migrate the files, then remove the bricks")
     remove = _add_volume_command(group, "remove-brick", text, "bricks.cli:remove")
     form = "[replica N] NODE:/PATH … [start|status|stop|commit|force]"

@@ -455,6 +455,11 @@ def explain(reason: str, errno: int = 0, *, command: str = "") -> GlusterRefusal
                 "logged. Check with “nasclustergui gluster thin-pool list” whether the pool is nearly full."
             )
             hint = f"{hint} {lvm_hint}"
+        if failed_phase.group(1) == "Commit" and re.search(r" heal \S+ full\b", command):
+            hint = _(
+                "The self-heal daemon there found no local brick to crawl. Either the brick is offline, or the node's "
+                "host name has changed since the brick was started. In that case, reboot the node."
+            )
         text = _("the operation failed on the node that ran it")
         if failed_phase.group(2) != "localhost":
             text = _("the operation failed on {node}").format(node=failed_phase.group(2))

@@ -18,6 +18,10 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster import commands
+from nasclustergui.subsystems.gluster.attributes.plans import (
+    new_set_consequence,
+    new_set_steps,
+)
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.checks import (
@@ -37,14 +41,21 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     brick_resources,
     gluster_step,
     heal_step,
+    judged_by_verification,
     pick_command_node,
     require_no_task,
     require_started,
+    verify_brick_step,
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.pool import gluster_change_command, shell_command
 from nasclustergui.subsystems.gluster.postconditions import brick_stopped, directory_exists, has_bricks, lacks_bricks
 from nasclustergui.subsystems.gluster.quorum_rules import brick_set_access
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    quota_daemon_consequences,
+    restart_quota_daemon_steps,
+    unblock_heals_steps,
+)
 
 PREPARE_SCRIPT = load_script("gluster", "disk_prepare.sh")
 # $1: the path. $2: where the old directory was moved to, or "". Only an empty directory is removed.
@@ -110,21 +121,7 @@ def healing_steps(volume: Volume, node: str, brick: str, *, full: bool = True) -
     heal = heal_step(
         volume=name, node=node, title=title, full=full, background_task=WaitFor.NEW_BRICK_HEALED, brick=brick
     )
-    title = _("Verify {brick}").format(brick=brick)
-    command = commands.volume_heal_info(name, "summary")
-    undo_text = _("Read-only")
-    background_task = WaitFor.NEW_BRICK_VERIFIED
-    verify = gluster_step(
-        title,
-        node,
-        command,
-        preconditions=[VolumeStarted(name)],
-        driver_args=args,
-        undo_text=undo_text,
-        background_task=background_task,
-        export_success_marker="",
-    )
-    return start, heal, verify
+    return start, judged_by_verification(heal), verify_brick_step(name, node, brick)
 
 
 class ResetPhase(StrEnum):
@@ -172,7 +169,8 @@ def plan_reset(
     steps = [
         create_directory_step(brick.node or node, storage, backup_path),
         _brick_change_step(volume, name, node, title, command, only_good_copy, [_disk_ready(storage)]),
-        *_recovery_steps(volume, node, name),
+        *restart_quota_daemon_steps(volume, state),
+        *_recovery_steps(volume, state, name),
     ]
     if phase is not ResetPhase.COMMIT:
         steps.insert(0, _stop_step(volume, name, node, only_good_copy))
@@ -183,8 +181,12 @@ def plan_reset(
     consequences = [
         *_data_loss_consequences(only_good_copy),
         *_heal_consequences(volume, brick, name, diagnosis.set_number),
+        *quota_daemon_consequences(volume, state),
         *_rename_consequences(backup_path),
     ]
+    if volume.type is VolumeType.DISTRIBUTE and len(volume.bricks) > 1:
+        steps += new_set_steps(volume, node, emptied_set=diagnosis.set_number - 1)
+        consequences.append(new_set_consequence(volume, emptied_set=diagnosis.set_number - 1))
     return _build_brick_plan(
         title=_("Reset brick {brick}").format(brick=name),
         volume=volume,
@@ -273,7 +275,8 @@ def plan_replace(
         create_directory_step(target.node or node, storage, backup_path),
         *admit_peers_steps(volume, state),
         replace_step.with_postconditions(has_bricks(volume.name, [new]), lacks_bricks(volume.name, [brick.name])),
-        *_recovery_steps(volume, node, new),
+        *restart_quota_daemon_steps(volume, state),
+        *_recovery_steps(volume, state, new),
     ]
     text = _("Nothing in the directory is deleted. It uses disk space until you remove it.")
     old_directory = Consequence(
@@ -282,6 +285,7 @@ def plan_replace(
     consequences = [
         *_data_loss_consequences(only_good_copy),
         *_heal_consequences(volume, brick, new, diagnosis.set_number),
+        *quota_daemon_consequences(volume, state),
         old_directory,
         *_rename_consequences(backup_path),
     ]
@@ -303,7 +307,7 @@ def plan_restart_brick(diagnosis: BrickDiagnosis, state: GlusterState, cluster: 
     _check_volume(volume)
     if diagnosis.fault not in (BrickFault.PROCESS_DOWN, BrickFault.NONE):
         raise InvalidInput(diagnosis.description, hint=diagnosis.advice)
-    steps = _recovery_steps(volume, pick_command_node(state), brick.name, full=False)
+    steps = _recovery_steps(volume, state, brick.name, full=False)
     consequences = Consequence(
         Severity.INFO, _("The brick starts with its existing data, and the changes it missed are healed"), _load_note()
     )
@@ -320,7 +324,7 @@ def plan_heal_and_verify(volume: Volume, brick: str, state: GlusterState, cluste
     if volume.type is VolumeType.DISTRIBUTE:
         text = _("Volume {volume} has no redundancy, so there is nothing to heal from.")
         raise InvalidInput(text.format(volume=volume.name))
-    steps = healing_steps(volume, pick_command_node(state), brick)
+    steps = _recovery_steps(volume, state, brick)
     text = _("This reads the whole volume and increases the load on the bricks.")
     consequences = Consequence(Severity.BUSY, _("All files are compared, and missing ones are copied"), text)
     undo = _("Nothing needs to be undone: healing only synchronises the replicas.")
@@ -379,10 +383,10 @@ def _no_unexpected_loss(volume: Volume, brick: str, accepted_loss: OnlyGoodCopy 
     return [] if accepted_loss else [OldBrickNotOnlyGoodCopy(volume.name, (brick,))]
 
 
-def _recovery_steps(volume: Volume, node: str, brick: str, *, full: bool = True) -> tuple[Step, ...]:
+def _recovery_steps(volume: Volume, state: GlusterState, brick: str, *, full: bool = True) -> tuple[Step, ...]:
     """Return the healing steps, or only the start step for a distributed volume, which has nothing to heal from."""
-    steps = healing_steps(volume, node, brick, full=full)
-    return steps[:1] if volume.type is VolumeType.DISTRIBUTE else steps
+    start, *heal = healing_steps(volume, pick_command_node(state), brick, full=full)
+    return (start,) if volume.type is VolumeType.DISTRIBUTE else (start, *unblock_heals_steps(volume, state), *heal)
 
 
 # ---- Consequences

@@ -31,6 +31,7 @@ def repeated_volume_actions() -> list[RowAction]:
         actions[VolumeAction.HEAL]._replace(id=HealAction.HEAL),
         actions[VolumeAction.HEAL_FULL],
         actions[VolumeAction.REPLACE_FAILED_DISK]._replace(id=HealAction.FAILED_DISK, is_listed=False),
+        actions[VolumeAction.UNBLOCK_HEALS]._replace(id=HealAction.UNBLOCK_HEALS, is_listed=False),
         # this also starts daemons, so it stays available when all bricks are online
         start_bricks._replace(id=HealAction.START_BRICKS, unavailable_reason=None, is_listed=False),
     ]

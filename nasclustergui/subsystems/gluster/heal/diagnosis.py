@@ -19,6 +19,11 @@ from nasclustergui.subsystems.gluster.heal.model import (
     has_redundancy,
 )
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.quota.blocked_heals import (
+    blocked_heals_advice,
+    blocked_heals_text,
+    can_quota_block_heals,
+)
 
 STALL_TIMEOUT = 20.0  # seconds without progress after which an unobstructed heal counts as stalled
 GROWTH_WINDOW = 30.0  # seconds over which backlog growth is measured
@@ -207,6 +212,15 @@ def _stall_finding(context: HealContext) -> HealFinding | None:
     interval = crawl_interval(context.volume)
     if stalled_for < STALL_TIMEOUT:
         return None
+    if can_quota_block_heals(context.volume, context.state):
+        return HealFinding(
+            cause=HealCause.QUOTA,
+            severity=Severity.WARN,
+            title=_("Quotas may be blocking the heal"),
+            text=blocked_heals_text(),
+            advice=(blocked_heals_advice(context.volume), _("Start a heal now instead of waiting.")),
+            offered_actions=(HealAction.UNBLOCK_HEALS,),
+        )
     values = {"duration": format_duration(round(stalled_for)), "interval": format_duration(round(interval))}
     if stalled_for < interval:
         title = _("Waiting for the next self-heal crawl")

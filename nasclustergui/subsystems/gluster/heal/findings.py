@@ -30,6 +30,7 @@ class HealCause(StrEnum):
     SPLIT_BRAIN = "split-brain"
     LOCKED = "locked"
     GROWING = "grows"
+    QUOTA = "quota"
     WAITING_FOR_CRAWL = "waits-for-crawl"
     STALLED = "no-progress"
     UNKNOWN = "unread"
@@ -44,6 +45,7 @@ class HealAction(StrEnum):
     HEAL = "heal"
     ENABLE_SELF_HEAL = "enable"
     SPLIT_BRAIN = "split-brain"
+    UNBLOCK_HEALS = "unblock-heals"
     LIST_ENTRIES = "list"
     FAILED_DISK = "failed-disk"
 

@@ -46,6 +46,7 @@ def quota_enforcement(volume: Volume, outputs: BrickOutputs) -> QuotaEnforcement
         reached_limits=tuple(_reached_limits(volume, usage)),
         nodes_without_daemon=tuple(sorted(without_daemon)) if any(usage.values()) else (),
         read_error=outputs.error_for(volume),
+        is_inspected=True,
     )
 
 

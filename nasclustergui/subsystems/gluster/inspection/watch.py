@@ -12,6 +12,7 @@ from typing import Generic, TypeVar
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.bitrot.read import is_enabled as is_bitrot_enabled
+from nasclustergui.subsystems.gluster.inspection.attributes import read_differing_directories
 from nasclustergui.subsystems.gluster.inspection.corruption import read_scrub_findings
 from nasclustergui.subsystems.gluster.inspection.disks import bricks_to_examine, read_disk_faults, with_disk_faults
 from nasclustergui.subsystems.gluster.inspection.quotas import read_quota_enforcement
@@ -40,6 +41,7 @@ V = TypeVar("V")
 # seconds between two readings
 DISK_INTERVAL = 12.0
 QUOTA_INTERVAL = 20.0
+ATTRIBUTE_INTERVAL = 600.0
 SCRUB_INTERVAL = 60.0
 VERIFICATION_INTERVAL = 60.0
 RUNNING_VERIFICATION_INTERVAL = 5.0
@@ -110,6 +112,7 @@ class BrickInspectionWatch:
         self._pool = pool
         self._disks = RepeatedReading[tuple[str, int | None], DiskFault]("disks", DISK_INTERVAL)
         self._quotas = RepeatedReading[str, QuotaEnforcement]("quotas", QUOTA_INTERVAL)
+        self._attributes = RepeatedReading[str, tuple[str, ...]]("attributes", ATTRIBUTE_INTERVAL)
         self._scrubs = RepeatedReading[str, ScrubFindings]("scrubs", SCRUB_INTERVAL)
         self._verifications = RepeatedReading[str, ReplicaVerification]("verifications", VERIFICATION_INTERVAL)
         self._thin_pools = RepeatedReading[str, ThinStorage]("thin-pools", THIN_POOL_INTERVAL)
@@ -117,6 +120,7 @@ class BrickInspectionWatch:
         self._readings = (
             self._disks,
             self._quotas,
+            self._attributes,
             self._scrubs,
             self._verifications,
             self._thin_pools,
@@ -132,6 +136,10 @@ class BrickInspectionWatch:
         )
         with_quota = [volume for volume in started if is_quota_enabled(volume.options)]
         self._quotas.start_if_due(_online_bricks(with_quota), partial(read_quota_enforcement, self._pool, with_quota))
+        distributed = [volume for volume in started if len(volume.brick_sets) > 1]
+        self._attributes.start_if_due(
+            _online_bricks(distributed), partial(read_differing_directories, self._pool, distributed)
+        )
         scrubbed = [volume for volume in started if is_bitrot_enabled(volume)]
         self._scrubs.start_if_due(_online_bricks(scrubbed), partial(read_scrub_findings, self._pool, scrubbed))
         redundant = [volume for volume in started if volume.set_size > 1]
@@ -149,6 +157,8 @@ class BrickInspectionWatch:
             return volume
         if is_quota_enabled(volume.options) and (quota := self._quotas.result.get(volume.uuid)):
             volume = replace(volume, quota=quota)
+        if directories := self._attributes.result.get(volume.uuid):
+            volume = replace(volume, differing_directories=directories)
         if is_bitrot_enabled(volume) and (scrub := self._scrubs.result.get(volume.uuid)):
             volume = replace(volume, scrub=scrub)
         verification = self._verifications.result.get(volume.uuid)

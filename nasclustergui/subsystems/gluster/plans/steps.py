@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
@@ -15,7 +16,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.impact import tolerated_failures_text
-from nasclustergui.core.plan import Consequence, Risk, Step
+from nasclustergui.core.plan import TOLERATED_FAILURE, Consequence, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import plan_time
 from nasclustergui.core.resource_paths import resource_path
@@ -260,6 +261,27 @@ def heal_step(
         undo_text=undo_text,
         background_task=background_task,
         export_success_marker="successful",
+    )
+
+
+def judged_by_verification(heal: Step) -> Step:
+    """Let a heal step go on if a node does not start its crawl. A `verify_brick_step` must follow.
+
+    The other nodes' self-heal daemons still fill the brick.
+    """
+    return replace(heal, driver_args={**heal.driver_args, TOLERATED_FAILURE: "Commit failed on"})
+
+
+def verify_brick_step(volume: str, node: str, brick: str) -> Step:
+    return gluster_step(
+        _("Verify {brick}").format(brick=brick),
+        node,
+        commands.volume_heal_info(volume, "summary"),
+        preconditions=[VolumeStarted(volume)],
+        driver_args={"volume": volume, "brick": brick},
+        undo_text=_("Read-only"),
+        background_task=WaitFor.NEW_BRICK_VERIFIED,
+        export_success_marker="",
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from math import isclose
 
 from nasclustergui.core.i18n import _
@@ -14,7 +14,7 @@ from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.quota.model import QuotaLimit, is_quota_enabled
-from nasclustergui.subsystems.gluster.quota.read import NoSuchDirectory, read_limits
+from nasclustergui.subsystems.gluster.quota.read import NoSuchDirectory, read_daemons, read_limits
 
 _UNKNOWN_LIMIT = "?"
 
@@ -29,6 +29,18 @@ class QuotaDisabled(VolumeCheck, precondition="quota_off"):
     def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
         text = _("Quotas have been enabled on {volume} in the meantime.").format(volume=self.volume)
         return text if is_quota_enabled(pool.read_volume(self.volume, job).options) else ""
+
+
+class QuotaDaemonsRun(VolumeCheck, postcondition="quota_daemons_run"):
+    """The daemon runs on each connected peer that has a brick of the volume."""
+
+    def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
+        disconnected = pool.read_volumes_and_peers(job).disconnected_uuids
+        volume = pool.read_volume(self.volume, job)
+        bricks = tuple(brick for brick in volume.bricks if brick.host_uuid not in disconnected)
+        daemons = read_daemons(pool, replace(volume, bricks=bricks), job)
+        nodes = [node for node, found in daemons.items() if not found.quotad_running]
+        return _("No quota daemon was found on {nodes}.").format(nodes=", ".join(nodes)) if nodes else ""
 
 
 @stored_as(is_object_limit="objects")

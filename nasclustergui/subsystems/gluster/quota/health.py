@@ -9,7 +9,12 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
-from nasclustergui.subsystems.gluster.model import ReachedQuota, Volume
+from nasclustergui.subsystems.gluster.model import GlusterState, ReachedQuota, Volume
+from nasclustergui.subsystems.gluster.quota.blocked_heals import (
+    blocked_heals_advice,
+    blocked_heals_text,
+    can_quota_block_heals,
+)
 
 
 def quota_problems(volume: Volume) -> Iterator[Problem]:
@@ -23,8 +28,8 @@ def quota_problems(volume: Volume) -> Iterator[Problem]:
             severity=Severity.CRITICAL,
             title=_("Volume {volume}: the quota daemon is not running on {nodes}"),
             text=_("The bricks there cannot check the limits, so writes to directories with a limit hang."),
-            advice=(_("Click “Start daemon…” on the volume's “Quotas” tab, or start the volume with “force”."),),
-            action=show_quotas,
+            advice=(_("Start the volume with “force”, which starts the daemon."),),
+            action=Action("gluster.start-quota-daemon", volume.name, _("Start quota daemon…")),
             urgency=Urgency.SERVICE_OUTAGE,
             nodes=summarize_names(nodes),
         )
@@ -38,6 +43,20 @@ def quota_problems(volume: Volume) -> Iterator[Problem]:
             advice=(),
             action=show_quotas,
         )
+
+
+def blocked_heals_problem(volume: Volume, state: GlusterState) -> Problem | None:
+    if not volume.quota.is_inspected or not can_quota_block_heals(volume, state):
+        return None
+    return volume_problem(
+        volume,
+        key="anonymous-inode",
+        severity=Severity.WARN,
+        title=_("Volume {volume}: quotas can block heals"),
+        text=blocked_heals_text(),
+        advice=(blocked_heals_advice(volume),),
+        action=Action("gluster.unblock-heals", volume.name, _("Unblock heals…")),
+    )
 
 
 def _reached_limit_problem(volume: Volume, reached: ReachedQuota, action: Action) -> Problem:

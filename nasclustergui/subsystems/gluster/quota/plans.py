@@ -33,6 +33,9 @@ from nasclustergui.subsystems.gluster.quota.model import (
     is_quota_enabled,
 )
 from nasclustergui.subsystems.gluster.quota.read import omits_shards
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    unblock_heals_steps,
+)
 
 DISABLE_PROMPT = "Disabling quota will delete all the quota configuration. Do you want to continue?"
 MAX_LIMIT = 2**63 - 1
@@ -65,7 +68,7 @@ class QuotaTarget:
         if is_quota_enabled(self.volume.options):
             soft = f"{previous.soft_percent}%" if previous and previous.soft_percent else ""
             return [plan_limit(self, path, str(size), soft_percent="" if soft == _default_soft_limit(self) else soft)]
-        enabled = replace(self.volume, options={**self.volume.options, "features.quota": "on"})
+        enabled = _with_quota_enabled(self.volume)
         return [plan_enable(self), plan_limit(replace(self, volume=enabled), path, str(size))]
 
 
@@ -84,7 +87,7 @@ def plan_enable(target: QuotaTarget) -> Plan:
         Consequence(Severity.BUSY, _("All files are counted first; until then, reported usage is too low"), busy),
         Consequence(Severity.INFO, _("Writes become slightly slower, because each one is accounted for")),
     )
-    return _quota_plan(
+    plan = _quota_plan(
         target,
         title=_("Enable quotas on {volume}").format(volume=name),
         subcommand=("enable",),
@@ -98,6 +101,11 @@ def plan_enable(target: QuotaTarget) -> Plan:
         postconditions=[option_is(name, "features.quota", "on")],
         undo_postconditions=[option_is_off(name, "features.quota")],
     )
+    return replace(plan, steps=(*unblock_heals_steps(_with_quota_enabled(target.volume), target.state), *plan.steps))
+
+
+def _with_quota_enabled(volume: Volume) -> Volume:
+    return replace(volume, options={**volume.options, "features.quota": "on"})
 
 
 @rebuildable_from_fresh_state

@@ -22,6 +22,11 @@ from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, PeerState, 
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, require_no_task, require_started
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import has_bricks
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    quota_daemon_consequences,
+    restart_quota_daemon_steps,
+    unblock_heals_steps,
+)
 from nasclustergui.subsystems.gluster.rebuild.checks import BrickIsCurrent
 from nasclustergui.subsystems.gluster.rebuild.disks import BrickPlacement, disk_steps, place_bricks
 from nasclustergui.subsystems.gluster.rebuild.heal_sources import can_heal, require_heal_sources
@@ -57,6 +62,10 @@ def peer_rebuild_steps(facts: PeerRebuildFacts) -> RebuildSteps:
         steps += restart_steps(facts)
     commits = [_commit_step(facts, item) for item in changed]
     steps += _with_allow_list_steps(facts, commits) if facts.target.is_replacement else commits
+    consequences = [*disks.consequences, *_consequences(facts, placements)]
+    if changed:  # The last commit decides whether the quota daemon runs.
+        steps += restart_quota_daemon_steps(changed[-1].slot.volume, facts.state, facts.command_node)
+        consequences += quota_daemon_consequences(changed[-1].slot.volume, facts.state)
     steps += detach_steps(facts)
     if not steps and not _has_offline_brick(facts):
         return RebuildSteps()
@@ -66,7 +75,7 @@ def peer_rebuild_steps(facts: PeerRebuildFacts) -> RebuildSteps:
         packages=(*GLUSTERFS.packages, "xfsprogs", *disks.packages),
         services=(ServiceNodes(GLUSTERFS, (facts.node, *facts.members)),),
         steps=(*steps, *_schedule_steps(facts), *_heal_steps(facts, placements)),
-        consequences=(*disks.consequences, *_consequences(facts, placements)),
+        consequences=tuple(consequences),
         left_out=tuple(_left_out(facts)),
     )
 
@@ -233,6 +242,8 @@ def _heal_steps(facts: PeerRebuildFacts, placements: Sequence[BrickPlacement]) -
         yield start
         if slot.partners and can_heal(facts, slot):
             heals += heal
+    for volume in {slot.volume.name: slot.volume for slot in facts.slots}.values():
+        yield from unblock_heals_steps(volume, facts.state, facts.command_node)
     yield from heals
 
 

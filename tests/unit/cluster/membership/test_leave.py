@@ -259,21 +259,28 @@ def test_commands_run_on_a_node_that_stays() -> None:
 
 def test_files_without_replicas_are_migrated_first() -> None:
     plan = removal(leaving(DISTRIBUTED))
-    assert titles(plan)[1:3] == ["spread: Migrate the files", "spread: Remove the bricks"]
+    assert titles(plan)[1:4] == [
+        "spread: Migrate the files",
+        "spread: Copy and verify the directory attributes of spread",
+        "spread: Remove the bricks",
+    ]
     full = with_bricks(DISTRIBUTED, {"free": 20 * GIB})
     assert "Add 1 brick to spread" in titles(removal(leaving(full)))
     plan = removal(leaving(SINGLE_BRICK))
-    assert titles(plan)[1:6] == [
+    assert titles(plan)[1:8] == [
         "Prepare /bricks/d1/lone on node4",
         "Protect the permissions of the directories in lone",
         "Add 1 brick to lone",
+        "Copy and verify the directory attributes of lone",
         "lone: Migrate the files",
+        "lone: Copy and verify the directory attributes of lone",
         "lone: Remove the bricks",
     ]
-    assert "node4:/bricks/d1/lone" in plan.steps[4].driver_args["shape"]
+    assert "node4:/bricks/d1/lone" in plan.steps[5].driver_args["shape"]
     busy = replace(DISTRIBUTED, tasks=(replace(task(TaskKind.REMOVE_BRICK), bricks=("node3:/bricks/d1/spread1",)),))
-    assert titles(removal(leaving(busy)))[1:3] == [
+    assert titles(removal(leaving(busy)))[1:4] == [
         "spread: Wait until all files are migrated",
+        "spread: Copy and verify the directory attributes of spread",
         "spread: Remove the bricks",
     ]
     failed = replace(busy, tasks=(replace(busy.tasks[0], state=TaskState.FAILED),))

@@ -11,6 +11,10 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster import commands, layout
+from nasclustergui.subsystems.gluster.attributes.plans import (
+    new_set_consequence,
+    new_set_steps,
+)
 from nasclustergui.subsystems.gluster.checks import (
     BricksUnused,
     NoTaskRunning,
@@ -44,7 +48,6 @@ from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard
 from nasclustergui.subsystems.gluster.volumes.plans.first_expansion import (
     mark_directories_consequences,
     mark_directories_steps,
-    needs_marked_directories,
 )
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_start
 
@@ -216,6 +219,7 @@ def plan_add_brick(
             undo_text=undo_text,
             force=force,
         ),
+        *new_set_steps(volume, node),
     ]
     if with_rebalance:
         steps += [*safeguard_steps(volume, node), rebalance_step(volume.name, node, fix_layout=False)]
@@ -223,10 +227,14 @@ def plan_add_brick(
     locked_parts = ("rebalance",) if with_rebalance else ("rebalance", "bricks")
     touches = (*volume_resources(volume.name, *locked_parts), *brick_resources(bricks))
     title = _("Add bricks to volume {volume}").format(volume=volume.name)
-    consequences = (*_add_consequences(volume, bricks, with_rebalance), *mark_directories_consequences(volume))
+    consequences = (
+        *_add_consequences(volume, bricks, with_rebalance),
+        *mark_directories_consequences(volume),
+        new_set_consequence(volume),
+    )
     undo = _("Remove the bricks. Their files are migrated to the remaining bricks first.")
     cancel_effect = _("If you cancel, the bricks remain in the volume, and a running rebalance is stopped.")
-    seconds = None if with_rebalance or needs_marked_directories(volume) else 2.0
+    seconds = None if volume.status is VolumeStatus.STARTED else 2.0
     return Plan(
         title=title,
         cluster=cluster,

@@ -7,11 +7,13 @@ client "heals" the directories that it has in its cache to root and mode 000.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_script
+from nasclustergui.subsystems.gluster.attributes.plans import new_set_steps
 from nasclustergui.subsystems.gluster.checks import VolumeStarted
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step
@@ -25,9 +27,12 @@ def needs_marked_directories(volume: Volume) -> bool:
 
 
 def mark_directories_steps(volume: Volume, node: str) -> Iterator[Step]:
-    if needs_marked_directories(volume):
+    title = _("Protect the permissions of the directories in {volume}").format(volume=volume.name)
+    if len(volume.brick_sets) > 1:  # A removed set takes its marks with it. Visiting the directories renews them.
+        yield from (replace(step, title=title) for step in new_set_steps(volume, node))
+    elif needs_marked_directories(volume):
         yield gluster_step(
-            _("Protect the permissions of the directories in {volume}").format(volume=volume.name),
+            title,
             node,
             shell_command(load_script("gluster", "mark_directories.sh"), volume.name, timeout=_TIMEOUT),
             preconditions=[VolumeStarted(volume.name)],

@@ -40,6 +40,9 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import volume_deleted
+from nasclustergui.subsystems.gluster.quota.safeguards import (
+    unblock_heals_steps,
+)
 from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 
 
@@ -274,7 +277,7 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
     node = pick_command_node(state)
     offline_bricks = [brick for brick in volume.bricks if brick.online is False]
     title = (_("Run a full heal of {volume}") if full else _("Heal {volume}")).format(volume=name)
-    steps = [heal_step(name, node, title, full)]
+    steps = [*unblock_heals_steps(volume, state), heal_step(name, node, title, full)]
     if any(brick.host_uuid not in state.disconnected_uuids for brick in offline_bricks):
         steps.insert(0, start_step(name, node, preconditions=[VolumeStarted(name)], force=True))
     consequences = tuple(_heal_consequences(volume, full, [brick.name for brick in offline_bricks]))

@@ -112,7 +112,12 @@ def test_brick_selected_by_keyboard_is_migrated_before_removal(page: StoragePage
     dialog.review_button.setFocus()
     QTest.keyClick(dialog.review_button, Qt.Key.Key_Space)
     (plan,) = plans
-    assert [str(step.command).rsplit(" ", 1)[1] for step in plan.steps] == ["off", "start", "commit"]
+    assert [str(step.command).rsplit(" ", 1)[1] for step in plan.steps] == [
+        "off",
+        "start",
+        plan.confirmation_name,
+        "commit",
+    ]
     assert plan.risk is Risk.CAUTION
     assert not dialog.isVisible()
 

@@ -209,7 +209,7 @@ def test_empty_states_for_disabled_stopped_and_no_limits(section: QuotaSection, 
     assert section.enable_button.isVisible()
     proposed = collect_plans(section)
     section.enable_button.click()
-    assert str(proposed[0].steps[0].command).endswith("volume quota dist enable")
+    assert str(proposed[0].steps[-1].command).endswith("volume quota dist enable")
     section.set_section_data(view(volume(status=VolumeStatus.STOPPED)))
     assert section.stack.current_view_name() == "empty"
     assert not section.enable_button.isVisible()

@@ -365,7 +365,9 @@ def test_add_bricks_adds_complete_sets_and_rebalances(page: StoragePage) -> None
         adding.disk_tree.select_key(key)
         QTest.keyClick(adding.disk_tree, Key.Key_Return)
     adding.accept()
-    assert [str(step.command).split("--xml ")[1] for step in plans[0].steps] == [
+    _protect, add, copy, *rebalance = plans[0].steps
+    assert copy.title == "Copy and verify the directory attributes of data"
+    assert [str(step.command).split("--xml ")[1] for step in (add, *rebalance)] == [
         "volume add-brick data node4:/bricks/sdc/data node5:/bricks/sdc/data node6:/bricks/sdc/data",
         "volume set data cluster.lookup-optimize off",
         "volume rebalance data start",

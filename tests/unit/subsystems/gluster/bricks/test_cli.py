@@ -31,23 +31,23 @@ def plan(found: Volume, *words: str) -> Plan:
 
 
 def step_actions(made: Plan) -> list[str]:
-    return [str(step.command).rsplit(" ", 1)[1] for step in made.steps]
+    return ["copy" if step.command.argv[0] == "python3" else str(step.command).rsplit(" ", 1)[1] for step in made.steps]
 
 
 @pytest.mark.parametrize(
     ("found", "words", "expected"),
     [
-        (DISTRIBUTED, [LAST], ["off", "start", "commit"]),
-        (DISTRIBUTED, [LAST, "--guided"], ["off", "start", "commit"]),
+        (DISTRIBUTED, [LAST], ["off", "start", "copy", "commit"]),
+        (DISTRIBUTED, [LAST, "--guided"], ["off", "start", "copy", "commit"]),
         (DISTRIBUTED, [LAST, "start"], ["off", "start"]),
         (DISTRIBUTED, [LAST, "force"], ["force"]),
-        (WITH_REMOVAL, [], ["status", "commit"]),
-        (WITH_REMOVAL, [LAST], ["status", "commit"]),
-        (WITH_REMOVAL, ["commit"], ["commit"]),
-        (WITH_REMOVAL, [LAST, "commit"], ["commit"]),
-        (WITH_REMOVAL, ["start", "--retry"], ["stop", "off", "start", "commit"]),
+        (WITH_REMOVAL, [], ["status", "copy", "commit"]),
+        (WITH_REMOVAL, [LAST], ["status", "copy", "commit"]),
+        (WITH_REMOVAL, ["commit"], ["copy", "commit"]),
+        (WITH_REMOVAL, [LAST, "commit"], ["copy", "commit"]),
+        (WITH_REMOVAL, ["start", "--retry"], ["stop", "off", "start", "copy", "commit"]),
         (WITH_REMOVAL, ["stop"], ["stop"]),
-        (WITH_REMOVAL, ["--retry"], ["stop", "off", "start", "commit"]),
+        (WITH_REMOVAL, ["--retry"], ["stop", "off", "start", "copy", "commit"]),
         (REPLICA_3, ["replica", "2", REPLICA_3.bricks[2].name, "force"], ["force"]),
         (REPLICA_3, ["replica", "2", REPLICA_3.bricks[2].name], ["force"]),
     ],

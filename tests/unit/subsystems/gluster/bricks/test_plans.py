@@ -42,6 +42,8 @@ REPLICA_3 = volume(VolumeType.REPLICATE, (1, 2, 3))
 DISPERSED = volume(VolumeType.DISPERSE, (1, 2, 3, 1, 2, 4), size=3)
 WITH_ARBITER = volume(VolumeType.ARBITER)
 
+COPY_ATTRIBUTES = "Copy and verify the directory attributes of data"
+
 
 def names(found: Volume, *numbers: int) -> list[str]:
     return [found.bricks[n - 1].name for n in numbers]
@@ -60,7 +62,7 @@ def with_removal(found: Volume, status: TaskState = TaskState.RUNNING, moved: in
 
 
 def command_lines(plan: Plan) -> list[str]:
-    return [str(step.command).partition("--xml ")[2] for step in plan.steps]
+    return [str(step.command).partition("--xml ")[2] or step.title for step in plan.steps]
 
 
 def consequence_titles(plan: Plan) -> list[str]:
@@ -72,9 +74,10 @@ def test_set_is_drained_before_it_is_removed() -> None:
     bricks = " ".join(names(REPLICA_2, 3, 4))
     assert command_lines(plan) == [
         f"volume remove-brick data {bricks} start",
+        COPY_ATTRIBUTES,
         f"volume remove-brick data {bricks} commit",
     ]
-    start, commit = plan.steps
+    start, _copy, commit = plan.steps
     assert (start.background_task, str(start.undo_command).rsplit(" ", 1)[1]) == ("removal", "stop")
     assert commit.precondition == "same_removal bricks_emptied"
     assert plan.risk is Risk.CAUTION
@@ -163,12 +166,13 @@ def test_removal_in_progress_is_followed_and_committed() -> None:
     bricks = " ".join(names(REPLICA_2, 3, 4))
     assert command_lines(plan) == [
         f"volume remove-brick data {bricks} status",
+        COPY_ATTRIBUTES,
         f"volume remove-brick data {bricks} commit",
     ]
     assert plan.steps[0].background_task == "removal"
     assert "40 files migrated" in consequence_titles(plan)[0]
     commit = plan_removal_commit(with_removal(REPLICA_2, TaskState.COMPLETED), state(found), "lab")
-    assert command_lines(commit) == [f"volume remove-brick data {bricks} commit"]
+    assert command_lines(commit) == [COPY_ATTRIBUTES, f"volume remove-brick data {bricks} commit"]
 
 
 @pytest.mark.parametrize(
@@ -200,7 +204,7 @@ def test_offered_removal_actions_can_be_planned(found: Volume, finish: bool, ret
 def test_retry_stops_starts_and_commits() -> None:
     found = with_removal(DISTRIBUTED, TaskState.FAILED)
     assert [line.rsplit(" ", 1)[1] for line in command_lines(plan_retry_removal(found, state(found), "lab"))] == [
-        *("stop", "off", "start", "commit")
+        *("stop", "off", "start", "data", "commit")
     ]
 
 
@@ -314,6 +318,7 @@ def test_new_replicas_are_added_and_healed() -> None:
     assert command_lines(plan) == [
         "volume add-brick data replica 3 node3:/bricks/d2/data",
         "volume heal data full",
+        "volume heal data info summary",
     ]
     assert plan.steps[1].background_task == "heal"
     assert plan.steps[0].driver_args["sites"] == "node3:/bricks/d2/data"

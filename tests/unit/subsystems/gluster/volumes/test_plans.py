@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.subsystems.gluster.attributes.plans import copy_attributes_step
 from nasclustergui.subsystems.gluster.client_access import MANAGED_OPTION, admit_node_steps
 from nasclustergui.subsystems.gluster.drivers import CHECK_TABLE
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
@@ -34,7 +35,7 @@ def checked_commands(plan: Plan) -> list[str]:
         assert set(step.precondition.split()) <= CHECK_TABLE.preconditions.keys()
         assert step.background_task in ("", "rebalance", "heal", "bricks_up")
         assert step.driver_args["volume"]
-        assert step.export_success_marker
+        assert bool(step.export_success_marker) == (step.command.argv[0] == "gluster")
         assert step.node == "node1"
     return [str(step.command).removeprefix(OPTIONS) for step in plan.steps]
 
@@ -165,7 +166,9 @@ def test_add_brick_requires_complete_sets_and_rebalances() -> None:
     bricks = [spec_brick(1, "/bricks/d9/x"), spec_brick(2, "/bricks/d9/x")]
     plan = plans.plan_add_brick(two, bricks, state(two), "lab")
     assert checked_commands(plan) == [
+        str(copy_attributes_step(two, "node1").command),
         "volume add-brick data node1:/bricks/d9/x node2:/bricks/d9/x",
+        str(copy_attributes_step(two, "node1").command),
         "volume set data cluster.lookup-optimize off",
         "volume rebalance data start",
     ]
@@ -173,7 +176,7 @@ def test_add_brick_requires_complete_sets_and_rebalances() -> None:
     assert str(plan.steps[-1].undo_command) == OPTIONS + "volume rebalance data stop"
     assert any("100.0" in m.title for m in plan.consequences)
     alone = plans.plan_add_brick(two, bricks, state(two), "lab", rebalance=False)
-    assert len(alone.steps) == 1
+    assert len(alone.steps) == 3
     with pytest.raises(InvalidInput, match="cannot be divided into sets of 2"):
         plans.plan_add_brick(two, bricks[:1], state(two), "lab")
     with pytest.raises(InvalidInput, match="rebalance"):
@@ -273,7 +276,7 @@ def test_peers_are_allowed_and_directories_marked_before_a_second_set_is_added()
     restricted = replace(volume(), options={"auth.allow": "10.0.0.1,node2", MANAGED_OPTION: "on"})
     pool = state(restricted, peers=[peer(n) for n in (1, 2, 3)])
     bricks = [BrickSpec(f"node{n}", "/bricks/new/data") for n in (1, 2, 3)]
-    allow, mark, add = plans.plan_add_brick(restricted, bricks, pool, "lab", rebalance=False).steps
+    allow, mark, add, _copy = plans.plan_add_brick(restricted, bricks, pool, "lab", rebalance=False).steps
     assert "10.0.0.1,node2,node1,node3" in allow.command.argv
     assert mark.title == "Protect the permissions of the directories in data"
     assert "add-brick" in add.command.argv

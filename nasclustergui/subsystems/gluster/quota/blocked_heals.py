@@ -1,0 +1,36 @@
+"""When quotas can block a heal.
+
+Since GlusterFS 9, self-heal moves an outdated directory into a hidden one. The quota translator refuses that rename.
+"""
+
+from __future__ import annotations
+
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.options.value_types import is_on
+from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
+from nasclustergui.subsystems.gluster.versions import major_versions
+
+ANONYMOUS_INODE = "cluster.use-anonymous-inode"
+_FIRST_RELEASE = 9
+
+
+def can_quota_block_heals(volume: Volume, state: GlusterState) -> bool:
+    return (
+        volume.replica > 1
+        and is_quota_enabled(volume.options)
+        and is_on(volume.options.get(ANONYMOUS_INODE, "yes"))
+        and all(major >= _FIRST_RELEASE for major in major_versions([state.version, *state.versions.values()]))
+    )
+
+
+def blocked_heals_text() -> str:
+    text = _(
+        "With quotas and {option}, directories that were deleted or replaced while a brick was offline may never heal."
+    )
+    return text.format(option=ANONYMOUS_INODE)
+
+
+def blocked_heals_advice(volume: Volume) -> str:
+    text = _("Turn the option off: nasclustergui gluster volume set {volume} {option} no")
+    return text.format(volume=volume.name, option=ANONYMOUS_INODE)
