@@ -54,6 +54,7 @@ nav:
           - user/storage/benchmark.md
           - user/storage/brick-checks.md
           - user/storage/replace-disk.md
+          - user/storage/boot-guard.md
           - user/storage/drbd.md
           - user/storage/drbd-operations.md
           - user/storage/ceph.md
@@ -160,6 +161,7 @@ nav:
           - de/storage/benchmark.md
           - de/storage/brick-checks.md
           - de/storage/replace-disk.md
+          - de/storage/boot-guard.md
           - de/storage/drbd.md
           - de/storage/drbd-operations.md
           - de/storage/ceph.md

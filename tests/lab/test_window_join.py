@@ -174,6 +174,8 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
             *(f"Add node5 to /etc/hosts on node{n}" for n in (1, 2, 3, 4)),
             "Move the old etcd data aside",
             "Move the old glusterd state aside",
+            "Install the boot guard of glusterd",
+            "Enable nascluster-late-disks.service",
             "Install the heartbeat script",
             "Install the heartbeat's systemd unit",
             "Write the heartbeat settings (readable by root only)",

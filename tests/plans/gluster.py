@@ -17,6 +17,8 @@ from nasclustergui.subsystems.gluster.bitrot.heal import plan_heal_corrupted
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
 from nasclustergui.subsystems.gluster.boot.model import BootObstacle, MountEntry, MountFacts, ObstacleCause
 from nasclustergui.subsystems.gluster.boot.plans import plan_mount_at_boot
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
+from nasclustergui.subsystems.gluster.boot_guard.plans import plan_boot_guard
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath, BrickPathState
 from nasclustergui.subsystems.gluster.brick_paths.plans import with_rename_steps
 from nasclustergui.subsystems.gluster.bricks import plans as removals
@@ -149,6 +151,8 @@ def _disks() -> Iterator[Plan]:
         ObstacleCause.ZFS_SERVICE,
     ):
         yield plan_mount_at_boot(BootObstacle(cause, mount), "node1", CLUSTER)
+    damaged = SnapshotStore("node3", damaged_records=("/var/lib/glusterd/snaps/invalid",))
+    yield plan_boot_guard((damaged,), degraded, CLUSTER)
 
 
 def _settings() -> Iterator[Plan]:

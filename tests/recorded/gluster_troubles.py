@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore, StoredSnapshotBrick
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.model import (
     DiskFault,
@@ -19,7 +20,14 @@ from tests.support.replica_states import verified
 from tests.support.thin_pools import thin_volume
 
 DATA = volume()
+SNAPSHOT_BRICK = StoredSnapshotBrick("node3:/run/gluster/snaps/1a/brick3/data", snapshot="before", volume=DATA.name)
+LOST_SNAPSHOT_BRICK = replace(SNAPSHOT_BRICK, is_readable=False, is_found_by_glusterd=False)
 TROUBLES = {
+    "a part of a snapshot is lost": state(
+        replace(DATA, snapshot_count=1), snapshot_stores=(SnapshotStore("node3", bricks=(LOST_SNAPSHOT_BRICK,)),)
+    ),
+    "the boot guard is missing": state(DATA, snapshot_stores=(SnapshotStore("node3", bricks=(SNAPSHOT_BRICK,)),)),
+    "snapshots cannot be checked": state(DATA, snapshot_stores=(SnapshotStore("node3", error="Timed out."),)),
     "a brick hangs": state(with_bricks(DATA, {"online": False, "hung": True})),
     "a client has lost a brick": state(
         replace(DATA, partly_connected_clients=(PartlyConnectedClient("office", "/mnt/data", (DATA.bricks[0].name,)),))

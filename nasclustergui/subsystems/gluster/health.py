@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.attributes.health import differing_attributes_problem
 from nasclustergui.subsystems.gluster.bitrot.health import corruption_problem
+from nasclustergui.subsystems.gluster.boot_guard.health import snapshot_store_problems
 from nasclustergui.subsystems.gluster.brick_health import (
     brick_problems,
     reconnection_advice,
@@ -76,6 +77,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             detected += write_restriction_notices(volume)
     detected += thin_pool_problems(state)
     detected += unread_schedule_problems(state)
+    detected += snapshot_store_problems(state)
     detected += peer_connection_problems(state)
     detected += cli_problems(state)
     detected += heal_daemon_problems(state)

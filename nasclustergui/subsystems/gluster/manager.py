@@ -154,6 +154,7 @@ class GlusterManager(Manager[GlusterState]):
         if not reading.error:
             self._liveness.start_if_due(merged)
         self._inspections.start_if_due(merged, reading.working_disks)
+        self._inspections.inspect_snapshots_if_due(merged, peers)
         merged = tuple(self._inspections.apply(self._liveness.findings.apply(volume)) for volume in merged)
         self._volumes = merged = assemble.reuse_unchanged(self._volumes, merged)
         self._split_brain_watch.check_stuck_volumes(merged)
@@ -176,6 +177,7 @@ class GlusterManager(Manager[GlusterState]):
             node_errors={name: fault.message for name, fault in faults.items()},
             cli_errors=read_cli_errors(self._client, self._reader.pool_nodes, job),
             traffic=self._traffic.rates,
+            snapshot_stores=self._inspections.snapshot_stores,
             standalone_nodes=self._standalone if len(peers) < 2 else (),
             lost_peer_connections=assemble.lost_peer_connections(reading, peer_names),
             stopped_heal_daemons=tuple(

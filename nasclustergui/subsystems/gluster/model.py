@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import pgettext
 from nasclustergui.core.stored import stored_as
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinStorage
@@ -565,6 +566,7 @@ class GlusterState:
         stopped_heal_daemons: The nodes whose self-heal daemon is offline for some volume and is not just starting.
         nodes_without_glusterd: The nodes of disconnected peers that can be reached, but whose glusterd does not answer.
         cli_errors: Why the gluster CLI does not work, for the nodes of connected peers. Timeouts do not count.
+        snapshot_stores: What the nodes with snapshots, and those without a running glusterd, have on their disks.
     """
 
     volumes: tuple[Volume, ...] = ()
@@ -587,9 +589,14 @@ class GlusterState:
     blocked_ports: tuple[BlockedPort, ...] = ()
     nodes_without_glusterd: tuple[str, ...] = ()
     cli_errors: Mapping[str, str] = field(default_factory=dict)
+    snapshot_stores: tuple[SnapshotStore, ...] = ()
 
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)
+
+    def nodes_that_lost(self, snapshot: str) -> list[str]:
+        """Return the nodes that are known to be unable to read their part of the snapshot."""
+        return [store.node for store in self.snapshot_stores if store.has_lost(snapshot)]
 
     def peer_of_host(self, host: str) -> Peer | None:
         """Return the peer with this host name. Its bricks may use a name that `pool list` does not show."""

@@ -20,6 +20,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.recipe import PlanInputReader, Replanner
 from nasclustergui.subsystems.gluster.benchmark.model import FioStatus
 from nasclustergui.subsystems.gluster.benchmark.read import read_fio_status
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
+from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
 from nasclustergui.subsystems.gluster.clients.read import read_connected_clients
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession
@@ -110,6 +112,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         QuotaTarget: quota,
         SnapshotInventory: lambda _old, replanner: inventory(replanner),
         Snapshot: snapshot,
+        SnapshotStore: lambda old, replanner: read_snapshot_stores(pool, [old.node], replanner.job)[old.node],
         ScheduleStatus: schedule,
         SharedUuidMounts: lambda old, replanner: read_shared_uuid_mounts(
             pool, [volume(name, replanner) for name in old.volumes], replanner.job

@@ -120,11 +120,13 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     ) -> list[FailureEffect]:
         from nasclustergui.subsystems.gluster.boot.glusterd import check_glusterd
         from nasclustergui.subsystems.gluster.boot.reboot import check_mounts
+        from nasclustergui.subsystems.gluster.boot_guard.reboot import check_snapshots
         from nasclustergui.subsystems.gluster.liveness.reboot import probe_liveness_effects
 
         mounts = check_mounts(manager.pool, state, nodes, manager.cluster_name, job=job)
         glusterd = check_glusterd(manager.pool, state, nodes, job)
-        return [*mounts, *glusterd, *probe_liveness_effects(manager.pool, state, nodes, job)]
+        snapshots = check_snapshots(manager.pool, state, nodes, manager.cluster_name, job)
+        return [*mounts, *glusterd, *snapshots, *probe_liveness_effects(manager.pool, state, nodes, job)]
 
     def pending_recovery(
         self,

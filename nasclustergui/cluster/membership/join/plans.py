@@ -41,6 +41,7 @@ from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.access.plans import ACCESS_RESOURCE
 from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
+from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.client_access import admit_node_steps, revoke_node_steps
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.peers.commands import START_GLUSTERD_SCRIPT
@@ -162,6 +163,8 @@ def _preparation_steps(facts: JoinFacts, timestamp: str) -> Iterator[Step]:
             after_undo=[postconditions.is_renamed_back(data_dir, backup_path)],
         )
     yield from _glusterd_steps(facts, timestamp)
+    if facts.is_storage_node and facts.gluster_peer is None:
+        yield from boot_guard_steps(facts.name, can_undo=True)
 
 
 def _add_hosts_step(node: str, title: str, addresses: Mapping[str, str], undo_text: str) -> Step:

@@ -19,6 +19,7 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.checks import VolumeNotStarted
 from nasclustergui.subsystems.gluster.layout import VolumeSpec
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, VolumeType
@@ -35,7 +36,10 @@ _TIMEOUT = 180.0
 
 
 def glusterd_steps(machine: SetupMachineFacts) -> Iterator[Step]:
-    if machine.is_storage and not machine.system.is_active_and_enabled("glusterd"):
+    if not machine.is_storage:
+        return
+    yield from boot_guard_steps(machine.name)
+    if not machine.system.is_active_and_enabled("glusterd"):
         yield start_glusterd_step(machine.name)
 
 

@@ -10,6 +10,7 @@ from nasclustergui.machines.service_catalog import GLUSTERFS
 from nasclustergui.subsystem.backup import BackupService, SavedService
 from nasclustergui.subsystem.rebuild import RebuildStage
 from nasclustergui.subsystems.gluster.backup.restore import client_mount_steps, read_pool_steps
+from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT, PROGRAM_FOLDER
 from nasclustergui.subsystems.gluster.model import GlusterState
 
 _LIST_MOUNTS = """awk '$1 !~ /^#/ && $3 == "glusterfs" { print "@fstab", $0 }' /etc/fstab
@@ -21,8 +22,14 @@ def backup_services() -> Iterator[BackupService]:
         key="gluster",
         title=GLUSTERFS.title,
         stage=RebuildStage.STORAGE,
-        units=("glusterd.service", "nasclustergui-snapshot-*"),
-        paths=("/var/lib/glusterd", "/etc/glusterfs", "/etc/ssl/glusterfs.*", "/usr/local/sbin/nasclustergui-snapshot"),
+        units=("glusterd.service", "nasclustergui-snapshot-*", LATE_DISKS_UNIT),
+        paths=(
+            "/var/lib/glusterd",
+            "/etc/glusterfs",
+            "/etc/ssl/glusterfs.*",
+            "/usr/local/sbin/nasclustergui-snapshot",
+            PROGRAM_FOLDER,
+        ),
         # A schedule soon deletes the logical volumes of the snapshots that exist now.
         excluded_paths=("/var/lib/glusterd/snaps/*", "/var/lib/glusterd/geo-replication/*/*"),
         packages=(*GLUSTERFS.packages, "xfsprogs"),

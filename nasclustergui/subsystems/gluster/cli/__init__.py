@@ -289,6 +289,9 @@ def _add_peer_commands(group: CommandGroup) -> None:
     repair.add_argument("host", metavar="NODE", help=_("the rejected node"))
     restart = group.add_command("restart", _("restart a hung glusterd"), "peers.cli:restart", runs_plan=True)
     restart.add_argument("host", metavar="NODE", help=_("the node on which glusterd is hung"))
+    text = _("let glusterd start without a disk or a snapshot, and mount late disks")
+    guard = group.add_command("boot-guard", text, "peers.cli:install_boot_guard", runs_plan=True)
+    guard.add_argument("nodes", nargs="*", metavar="NODE", help=_("the nodes; by default all peers"))
 
 
 def _add_snapshot_commands(group: CommandGroup) -> None:

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.gluster.attributes.plans import (
     new_set_steps,
 )
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
+from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy
 from nasclustergui.subsystems.gluster.checks import (
     BricksUnused,
@@ -34,7 +35,12 @@ from nasclustergui.subsystems.gluster.checks import (
 from nasclustergui.subsystems.gluster.client_access import admit_peers_steps
 from nasclustergui.subsystems.gluster.disk_replacement import validation
 from nasclustergui.subsystems.gluster.disk_replacement.checks import DiskReady, DiskUnchanged, OldBrickNotOnlyGoodCopy
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
+from nasclustergui.subsystems.gluster.disk_replacement.model import (
+    BrickDiagnosis,
+    BrickFault,
+    BrickStorageState,
+    DirectoryState,
+)
 from nasclustergui.subsystems.gluster.layout import BrickSpec, check_bricks
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
@@ -159,6 +165,10 @@ def plan_reset(
         raise InvalidInput(text, hint=hint)
     if diagnosis.reset_blocking_reason:
         raise InvalidInput(diagnosis.description, hint=diagnosis.reset_blocking_reason)
+    if brick.host_uuid in state.disconnected_uuids:
+        text = _("{node} responds, but its glusterd is not connected to the pool.")
+        hint = _("Start glusterd on {node}. If that fails, the status or glusterd's log names the cause.")
+        raise InvalidInput(text.format(node=brick.node_or_host), hint=hint.format(node=brick.node_or_host))
     validation.require_not_only_good_copy(only_good_copy, accepted_risks)
     validation.require_sufficient_size(volume, brick, storage, accepted_risks)
     backup_path = validation.backup_path_for(storage, accepted_risks)
@@ -174,6 +184,7 @@ def plan_reset(
     ]
     if phase is not ResetPhase.COMMIT:
         steps.insert(0, _stop_step(volume, name, node, only_good_copy))
+    steps = [*_guard_steps(volume, diagnosis), *steps]
     cancel = _(
         "If cancelled before the heal, the brick stays offline and the rest of its set keeps working; "
         "open “Replace failed disk…” again to continue. During the heal, only the monitoring stops."
@@ -182,6 +193,7 @@ def plan_reset(
         *_data_loss_consequences(only_good_copy),
         *_heal_consequences(volume, brick, name, diagnosis.set_number),
         *quota_daemon_consequences(volume, state),
+        *_snapshot_consequences(volume),
         *_rename_consequences(backup_path),
     ]
     if volume.type is VolumeType.DISTRIBUTE and len(volume.bricks) > 1:
@@ -272,6 +284,7 @@ def plan_replace(
     ]
     replace_step = _brick_change_step(volume, brick.name, node, title, command, only_good_copy, preconditions)
     steps = [
+        *_guard_steps(volume, diagnosis),
         create_directory_step(target.node or node, storage, backup_path),
         *admit_peers_steps(volume, state),
         replace_step.with_postconditions(has_bricks(volume.name, [new]), lacks_bricks(volume.name, [brick.name])),
@@ -286,6 +299,7 @@ def plan_replace(
         *_data_loss_consequences(only_good_copy),
         *_heal_consequences(volume, brick, new, diagnosis.set_number),
         *quota_daemon_consequences(volume, state),
+        *_snapshot_consequences(volume),
         old_directory,
         *_rename_consequences(backup_path),
     ]
@@ -348,6 +362,12 @@ def _check_volume(volume: Volume) -> None:
 # ---- Steps
 
 
+def _guard_steps(volume: Volume, diagnosis: BrickDiagnosis) -> tuple[Step, ...]:
+    """Keep the old disk's snapshots from blocking glusterd's next start, if the node can be reached."""
+    is_reachable = diagnosis.storage.directory_state is not DirectoryState.UNKNOWN
+    return boot_guard_steps(diagnosis.storage.node) if volume.snapshot_count and is_reachable else ()
+
+
 def _brick_change_step(
     volume: Volume,
     old: str,
@@ -395,6 +415,15 @@ def _recovery_steps(volume: Volume, state: GlusterState, brick: str, *, full: bo
 def _data_loss_consequences(only_copy: OnlyGoodCopy | None) -> list[Consequence]:
     loss_text = _("Data that exists only on this brick is permanently lost")
     return [Consequence(Severity.CRITICAL, loss_text, only_copy.reason)] if only_copy is not None else []
+
+
+def _snapshot_consequences(volume: Volume) -> list[Consequence]:
+    title = _("The snapshots of {volume} are not copied to the new brick").format(volume=volume.name)
+    text = _(
+        "Without the old disk, the volume cannot be restored from them. “Restore files” can still read the active ones "
+        "from the other replicas. Take a new snapshot afterwards."
+    )
+    return [Consequence(Severity.WARN, title, text)] if volume.snapshot_count else []
 
 
 def _quorum_loss(volume: Volume, brick: str, set_number: int) -> Consequence | None:

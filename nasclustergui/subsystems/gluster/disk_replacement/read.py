@@ -140,6 +140,8 @@ def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: B
 
 def _find_fault(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorageState) -> BrickFault:
     if brick.online is not True and brick.host_uuid in state.disconnected_uuids:
+        if storage.mount_missing and not storage.inspection_error:
+            return BrickFault.NOT_MOUNTED
         return BrickFault.NODE_OFFLINE
     if storage.inspection_error or storage.directory_state is DirectoryState.UNKNOWN:
         return BrickFault.UNKNOWN
@@ -169,6 +171,9 @@ def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickStorageState)
         "reason": storage.inspection_error,
     }
     description, advice = _fault_texts()[fault]
+    if fault is BrickFault.NODE_OFFLINE and storage.directory_state is not DirectoryState.UNKNOWN:
+        description = _("{node} responds, but its glusterd is not connected to the pool.")
+        advice = _("Start glusterd on {node}. If that fails, the status or glusterd's log names the cause.")
     if fault is BrickFault.FULL and brick.online is False:
         advice = _("Free up disk space on {node}, then start the brick.")
     if fault is BrickFault.NONE and brick.online is None:

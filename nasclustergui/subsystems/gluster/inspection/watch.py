@@ -9,9 +9,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Generic, TypeVar
 
+from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.bitrot.read import is_enabled as is_bitrot_enabled
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
+from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
 from nasclustergui.subsystems.gluster.inspection.attributes import read_differing_directories
 from nasclustergui.subsystems.gluster.inspection.corruption import read_scrub_findings
 from nasclustergui.subsystems.gluster.inspection.disks import bricks_to_examine, read_disk_faults, with_disk_faults
@@ -23,6 +26,7 @@ from nasclustergui.subsystems.gluster.inspection.schedules import (
 )
 from nasclustergui.subsystems.gluster.model import (
     DiskFault,
+    Peer,
     QuotaEnforcement,
     ScrubFindings,
     Volume,
@@ -47,6 +51,7 @@ VERIFICATION_INTERVAL = 60.0
 RUNNING_VERIFICATION_INTERVAL = 5.0
 THIN_POOL_INTERVAL = 20.0
 SCHEDULE_INTERVAL = 60.0
+SNAPSHOT_INTERVAL = 60.0
 MAX_BUSY_FRACTION = 0.25  # Slow readings, such as those of thousands of quota limits, are repeated less often.
 ONE_OFF_TIMEOUT = 8.0  # seconds that a one-off reading waits for the inspections
 
@@ -117,7 +122,9 @@ class BrickInspectionWatch:
         self._verifications = RepeatedReading[str, ReplicaVerification]("verifications", VERIFICATION_INTERVAL)
         self._thin_pools = RepeatedReading[str, ThinStorage]("thin-pools", THIN_POOL_INTERVAL)
         self._schedules = RepeatedReading[str, ScheduleFindings]("schedules", SCHEDULE_INTERVAL)
+        self._snapshots = RepeatedReading[str, SnapshotStore]("snapshots", SNAPSHOT_INTERVAL)
         self._readings = (
+            self._snapshots,
             self._disks,
             self._quotas,
             self._attributes,
@@ -150,6 +157,22 @@ class BrickInspectionWatch:
         )
         scheduled = possibly_scheduled_volumes(started)
         self._schedules.start_if_due(scheduled, partial(read_schedule_findings, self._pool, scheduled))
+
+    def inspect_snapshots_if_due(self, volumes: Sequence[Volume], peers: Sequence[Peer]) -> None:
+        """Read all reachable peers if the pool uses snapshots, and otherwise those whose glusterd may have failed."""
+        counts = tuple(volume.snapshot_count for volume in volumes)
+        bricks = (brick for volume in volumes for brick in volume.bricks)
+        uses_snapshots = any(counts) or any(brick.path.startswith(MOUNTED_BY_GLUSTERD) for brick in bricks)
+        reachable = set(self._pool.nodes.online_names())
+        chosen = [peer for peer in peers if peer.node in reachable and (uses_snapshots or not peer.connected)]
+        self._snapshots.start_if_due(
+            {(peer.node, peer.connected, counts) for peer in chosen},
+            partial(read_snapshot_stores, self._pool, [peer.node for peer in chosen]),
+        )
+
+    @property
+    def snapshot_stores(self) -> tuple[SnapshotStore, ...]:
+        return tuple(self._snapshots.result.values())
 
     def apply(self, volume: Volume) -> Volume:
         """Return the volume with the latest findings."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import TypeVar
@@ -16,6 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.actions import VolumeAction, volume_actions
+from nasclustergui.subsystems.gluster.boot_guard.plans import plan_boot_guard
 from nasclustergui.subsystems.gluster.brick_paths.plans import with_rename_steps
 from nasclustergui.subsystems.gluster.brick_paths.read import inspect_brick_paths
 from nasclustergui.subsystems.gluster.bricks import plans as removal_plans
@@ -132,6 +133,10 @@ class VolumeProposals(QObject):
     def propose_glusterd_restart(self, node: str) -> None:
         """Emit the plan that restarts glusterd on the node, or the reason why there is none."""
         self._emit_plan(lambda: plan_restart_glusterd(node, self._state, self._cluster))
+
+    def propose_boot_guard(self, nodes: Collection[str]) -> None:
+        stores = tuple(store for store in self._state.snapshot_stores if store.node in nodes)
+        self._emit_plan(lambda: plan_boot_guard(stores, self._state, self._cluster))
 
     def _emit_plan(self, factory: Callable[[], Plan]) -> None:
         try:

@@ -224,6 +224,8 @@ class StoragePage(ServicePage):
             return False
         elif verb == "restart-glusterd":
             self.proposals.propose_glusterd_restart(subject)
+        elif verb == "boot-guard":
+            self.proposals.propose_boot_guard(subject.split(","))
         elif verb == "add-peer":
             self._open_tab("peers")
             self.pool_section("peers").create_new()

@@ -13,9 +13,12 @@ from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.profile_nodes import require_node
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.gluster.boot_guard.plans import plan_boot_guard
+from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
 from nasclustergui.subsystems.gluster.cli.pool import read_pool, run_query
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 from nasclustergui.subsystems.gluster.peers import plans
@@ -109,7 +112,12 @@ def detach(session: Session, options: Namespace) -> Exit:
 
 def repair(session: Session, options: Namespace) -> Exit:
     state, _survey, diagnosis = _read_diagnosis(session)
-    plan = plans.plan_repair_peer(require_peer(state, options.host).node, diagnosis, state, session.profile.name)
+    peer = require_peer(state, options.host)
+    blocked = tuple(store for store in state.snapshot_stores if store.node == peer.node and store.blocks_glusterd)
+    if blocked and not peer.connected:
+        plan = plan_boot_guard(blocked, state, session.profile.name)
+    else:
+        plan = plans.plan_repair_peer(peer.node, diagnosis, state, session.profile.name)
     return run_plan_command(session, plan, options)
 
 
@@ -117,6 +125,13 @@ def restart(session: Session, options: Namespace) -> Exit:
     state = read_pool(session)
     plan = plans.plan_restart_glusterd(require_peer(state, options.host).node, state, session.profile.name)
     return run_plan_command(session, plan, options)
+
+
+def install_boot_guard(session: Session, options: Namespace) -> Exit:
+    state = read_pool(session)
+    peers = [require_peer(state, require_node(session.profile, name).name) for name in options.nodes] or state.peers
+    stores = run_query(session, read_snapshot_stores, [peer.node for peer in peers if peer.node])
+    return run_plan_command(session, plan_boot_guard(tuple(stores.values()), state, session.profile.name), options)
 
 
 def require_peer(state: GlusterState, name: str) -> Peer:

@@ -15,6 +15,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import GLUSTERFS, ServiceNodes
 from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, rebuild_obstacle
 from nasclustergui.subsystems.gluster import commands
+from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.checks import VolumeStarted
 from nasclustergui.subsystems.gluster.client_access import admit_node_steps, peer_hosts, revoke_node_steps
 from nasclustergui.subsystems.gluster.disk_replacement.plans import healing_steps
@@ -56,8 +57,9 @@ def peer_rebuild_steps(facts: PeerRebuildFacts) -> RebuildSteps:
         _require_replaceable(facts, placement)
     disks = disk_steps(facts, placements)
     joining = tuple(joining_steps(facts))
+    guard = boot_guard_steps(facts.node) if joining else ()
     # The disks come first, so that glusterd never starts a brick that is outdated.
-    steps = [*disks.steps, *_comparison_steps(facts, placements), *joining]
+    steps = [*disks.steps, *_comparison_steps(facts, placements), *guard, *joining]
     if not facts.target.is_replacement and (changed or (joining and _can_restart_bricks(facts))):
         steps += restart_steps(facts)
     commits = [_commit_step(facts, item) for item in changed]

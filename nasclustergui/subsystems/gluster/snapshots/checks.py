@@ -8,14 +8,17 @@ from typing import Annotated
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import LINES, flag
 from nasclustergui.core.command import Command, check_result
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.stored import stored_as
+from nasclustergui.subsystems.gluster.boot_guard.read import read_stores_of_peers
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from nasclustergui.subsystems.gluster.snapshots.read import read_bricks, read_inventory
+from nasclustergui.subsystems.gluster.snapshots.validation import describe_lost_parts, incomplete_snapshot_error
 from nasclustergui.subsystems.gluster.thin_pools.model import ORPHAN_ADVICE
 
 
@@ -78,6 +81,19 @@ class SnapshotBricksRunning(SnapshotCheck, precondition="snapshot_running"):
         down = ", ".join(brick.name for brick in bricks if not brick.running)
         text = _("Bricks of snapshot {snapshot} are not running: {bricks}.")
         return text.format(snapshot=self.snapshot, bricks=down) if down else ""
+
+
+class SnapshotReadable(SnapshotCheck, precondition="snapshot_readable"):
+    """The nodes can read their parts of the snapshot. A brick's process outlives its disk."""
+
+    def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
+        stores = read_stores_of_peers(pool, job)
+        if nodes := [store.node for store in stores if store.has_lost(self.snapshot)]:
+            return describe_lost_parts(self.snapshot, nodes)
+        return join_sentences(*(store.error for store in stores))
+
+    def refusal(self, difference: str) -> NasError:
+        return incomplete_snapshot_error(difference)
 
 
 @stored_as(sorted_uuids="snapshots")

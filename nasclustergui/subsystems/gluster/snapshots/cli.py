@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.snapshots import plans, schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.boot_mounts import read_shared_uuid_mounts, with_mount_corrections
 from nasclustergui.subsystems.gluster.snapshots.brick_storage import read_brick_storage
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory, supports_snapshots
-from nasclustergui.subsystems.gluster.snapshots.read import read_bricks, read_inventory
+from nasclustergui.subsystems.gluster.snapshots.read import read_inventory, read_verified_bricks
 from nasclustergui.subsystems.gluster.snapshots.schedule import (
     DAYS,
     DEFAULT_KEEP_COUNTS,
@@ -247,10 +247,13 @@ def show_info(session: Session, options: Namespace) -> Exit:
 def show_status(session: Session, options: Namespace) -> Exit:
     if run_query(session, read_inventory).by_name(options.snapshot) is None:
         raise InvalidInput(_("Snapshot “{name}” does not exist.").format(name=options.snapshot), field="snapshot")
-    bricks = run_query(session, read_bricks, options.snapshot)
-    labels = {True: _("running"), False: _("offline")}
-    rows = [(brick.name, labels[brick.running], brick.used_percent or DASH, brick.size or DASH) for brick in bricks]
-    data = [pick_by_json_names(brick, "name running used_percent size") for brick in bricks]
+    bricks = run_query(session, read_verified_bricks, options.snapshot)
+    labels = {True: _("running"), False: _("offline"), None: _("unknown")}
+    rows = [
+        (brick.name, _("lost") if brick.lost else labels[brick.running], brick.used_percent or DASH, brick.size or DASH)
+        for brick in bricks
+    ]
+    data = [pick_by_json_names(brick, "name running used_percent size lost") for brick in bricks]
     return print_result(options, data, [(_("Brick"), _("Status"), _("Used %"), _("Size")), *rows])
 
 

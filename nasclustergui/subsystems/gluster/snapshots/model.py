@@ -65,13 +65,15 @@ class SnapshotConfig:
 class SnapshotBrick:
     """A brick of a snapshot, from `snapshot status`.
 
-    `used_percent` and `size` are "" while the snapshot is inactive.
+    `used_percent` and `size` are "" while the snapshot is inactive. `lost` means that its node cannot read it.
+    `running` is None if GlusterFS gave no status.
     """
 
     name: str
-    running: bool
+    running: bool | None
     used_percent: str = ""
     size: str = ""
+    lost: bool = False
 
 
 @dataclass(frozen=True)

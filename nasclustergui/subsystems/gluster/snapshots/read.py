@@ -6,8 +6,10 @@ Based on GlusterFS 10.3. `info`, `list` and displaying the `config` take no lock
 from __future__ import annotations
 
 from nasclustergui.core.command import Command
+from nasclustergui.core.errors import CommandFailed, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.subsystems.gluster.boot_guard.read import read_stores_of_peers
 from nasclustergui.subsystems.gluster.commands import CHANGE_TIMEOUT, STATUS_TIMEOUT, gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
@@ -109,3 +111,22 @@ def read_bricks(pool: Pool, snapshot: str, job: Job) -> tuple[SnapshotBrick, ...
     """Read the bricks of a snapshot. Takes the lock. Raises the same errors as `Pool.query`."""
     command = gluster("snapshot", "status", snapshot, timeout=STATUS_TIMEOUT, locks_glusterd=True)
     return pool.query(command, parse_status, job)
+
+
+def read_verified_bricks(pool: Pool, snapshot: str, job: Job) -> tuple[SnapshotBrick, ...]:
+    """Like `read_bricks`, but ask the nodes too. GlusterFS reports a lost brick as running, or gives no status."""
+    stored = [
+        brick for store in read_stores_of_peers(pool, job) for brick in store.bricks if brick.snapshot == snapshot
+    ]
+    lost = {
+        brick.name: SnapshotBrick(brick.name, running=False, lost=True) for brick in stored if not brick.is_readable
+    }
+    try:
+        reported = {brick.name: brick for brick in read_bricks(pool, snapshot, job)}
+    except (CommandFailed, UnexpectedOutput):
+        if not lost:
+            raise
+        reported = {}
+    for brick in stored:
+        reported.setdefault(brick.name, SnapshotBrick(brick.name, running=None))
+    return tuple((reported | lost).values())

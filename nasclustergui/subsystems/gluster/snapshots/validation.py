@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.snapshots.model import (
     BrickSnapshotSupport,
@@ -101,3 +102,19 @@ def check_brick_storage(volume: str, storages: tuple[BrickSnapshotSupport, ...])
         "Use Replace brick to move them to suitable disks."
     )
     raise InvalidInput(text, hint=hint.format(bricks="; ".join(lines)))
+
+
+def check_complete(snapshot: str, state: GlusterState) -> None:
+    """Raise InvalidInput if a part of the snapshot is known to be lost."""
+    if nodes := state.nodes_that_lost(snapshot):
+        raise incomplete_snapshot_error(describe_lost_parts(snapshot, nodes))
+
+
+def describe_lost_parts(snapshot: str, nodes: Sequence[str]) -> str:
+    text = _("The part of snapshot {snapshot} on {nodes} cannot be read.")
+    return text.format(snapshot=snapshot, nodes=summarize_names(nodes))
+
+
+def incomplete_snapshot_error(text: str) -> InvalidInput:
+    hint = _("GlusterFS needs every part for this. If the snapshot is active, copy from it with “Restore files”.")
+    return InvalidInput(text, hint=hint, field="snapshot")

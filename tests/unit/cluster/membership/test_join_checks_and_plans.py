@@ -420,6 +420,8 @@ def test_join_plan_contains_only_missing_steps() -> None:
     assert titles(plan) == [
         "Add the other nodes to /etc/hosts on node5",
         "Add node5 to /etc/hosts on node1",
+        "Install the boot guard of glusterd",
+        "Enable nascluster-late-disks.service",
         "Install the heartbeat script",
         "Install the heartbeat's systemd unit",
         "Write the heartbeat settings (readable by root only)",
@@ -434,7 +436,7 @@ def test_join_plan_contains_only_missing_steps() -> None:
     assert plan.steps[-2].background_task == "node_registered"
     inside = replace(look.gluster, peers=(*look.gluster.peers, peer("node5")))  # type: ignore[type-var, union-attr]
     later = replace(look, gluster=inside, resolved_by_machine={}, resolved_by_nodes={})
-    assert titles(join(later)) == titles(plan)[2:-1]
+    assert titles(join(later)) == titles(plan)[4:-1]
 
 
 def test_fully_joined_node_needs_no_plan() -> None:
@@ -488,7 +490,7 @@ def test_etcd_user_is_created_for_heartbeat_if_permitted() -> None:
     with pytest.raises(InvalidInput, match="password"):
         to_script(replace(plan, steps=tuple(made)), Profile("lab", (NodeProfile("node5", "h"),)))
     again = join(inspection(etcd_users_and_roles=(frozenset({"heartbeat-node5"}), frozenset({"heartbeat"}))), login)
-    assert titles(again)[1] == "Set a new password for etcd user heartbeat-node5"
+    assert titles(again)[3] == "Set a new password for etcd user heartbeat-node5"
     beat = HeartbeatStatus(1, True, "active", True, settings={"ETCDCTL_USER": "heartbeat-node5"})
     out = plan_remove_heartbeat(
         inspection(heartbeat=beat, etcd_users_and_roles=(frozenset({"heartbeat-node5"}), frozenset())), "lab"

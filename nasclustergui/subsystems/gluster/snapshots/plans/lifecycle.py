@@ -22,6 +22,7 @@ from nasclustergui.subsystems.gluster.snapshots.checks import (
     SnapshotBricksRunning,
     SnapshotInactive,
     SnapshotListUnchanged,
+    SnapshotReadable,
     same_snapshot,
 )
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory
@@ -32,6 +33,7 @@ from nasclustergui.subsystems.gluster.snapshots.postconditions import (
     snapshots_are_gone,
 )
 from nasclustergui.subsystems.gluster.snapshots.read import SNAPSHOT_TIMEOUT, snapshot_command
+from nasclustergui.subsystems.gluster.snapshots.validation import check_complete, describe_lost_parts
 
 # The CLI's confirmation prompts, which --mode=script answers with yes.
 DELETE_PROMPT = "Deleting snap will erase all the information about the snap. Do you still want to continue?"
@@ -43,6 +45,7 @@ DEACTIVATE_PROMPT = "Deactivating snap will make its data inaccessible. Do you w
 def plan_activate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     if snapshot.active:
         raise AlreadyInEffect(_("Snapshot {snapshot} is already active.").format(snapshot=snapshot.name))
+    check_complete(snapshot.name, state)
     mount = f"mount -t glusterfs NODE:/snaps/{snapshot.name}/{snapshot.volume} /mnt"
     consequences = (
         Consequence(
@@ -98,12 +101,20 @@ def plan_deactivate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Pl
     step = step.with_postconditions(
         snapshot_is_active(name, active=False), after_undo=[snapshot_is_active(name, active=True)]
     )
-    consequences = (
+    consequences = [
         Consequence(Severity.WARN, _("Clients that have mounted the snapshot lose access to it")),
         Consequence(Severity.OK, _("The snapshot and the volume are not modified")),
-    )
+    ]
+    if nodes := state.nodes_that_lost(name):
+        title = _("The snapshot cannot be activated again")
+        consequences.insert(0, Consequence(Severity.CRITICAL, title, describe_lost_parts(name, nodes)))
     return _single_step_plan(
-        snapshot, step, cluster, consequences, undo_description=_("Activate the snapshot again."), icon="circle-stop"
+        snapshot,
+        step,
+        cluster,
+        tuple(consequences),
+        undo_description=_("Activate the snapshot again."),
+        icon="circle-stop",
     )
 
 
@@ -115,6 +126,7 @@ def plan_clone(
     check_volume_name(volume)
     if state.volume(volume) is not None:
         raise NameTaken(_("A volume named {volume} already exists.").format(volume=volume), field="volume")
+    check_complete(snapshot.name, state)
     name = snapshot.name
     origin = snapshot.volume
     node = pick_command_node(state)
@@ -123,6 +135,7 @@ def plan_clone(
         VolumeAbsent(volume),
         PeersConnected(),
         same_snapshot(snapshot),
+        SnapshotReadable(snapshot.name),
         SnapshotBricksRunning(snapshot.name),
     ]
     undo_text = _("Undo: delete the volume")

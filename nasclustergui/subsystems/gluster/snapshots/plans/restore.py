@@ -20,7 +20,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import lacks_bricks
-from nasclustergui.subsystems.gluster.snapshots.checks import SnapshotBricksRunning, same_snapshot
+from nasclustergui.subsystems.gluster.snapshots.checks import SnapshotBricksRunning, SnapshotReadable, same_snapshot
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory
 from nasclustergui.subsystems.gluster.snapshots.plans.create import create_step, next_auto_deleted
 from nasclustergui.subsystems.gluster.snapshots.plans.lifecycle import activate_step
@@ -28,7 +28,12 @@ from nasclustergui.subsystems.gluster.snapshots.postconditions import (
     snapshot_is_gone,
 )
 from nasclustergui.subsystems.gluster.snapshots.read import SNAPSHOT_TIMEOUT, snapshot_command
-from nasclustergui.subsystems.gluster.snapshots.validation import check_can_snapshot, check_name, check_name_unused
+from nasclustergui.subsystems.gluster.snapshots.validation import (
+    check_can_snapshot,
+    check_complete,
+    check_name,
+    check_name_unused,
+)
 
 # The CLI's confirmation prompt, which --mode=script answers with yes.
 RESTORE_PROMPT = (
@@ -55,6 +60,7 @@ def plan_restore(
     if disconnected := state.disconnected_peer_names:
         hint = _("The bricks of an offline node would not be restored. Bring the node back online first.")
         raise InvalidInput(_("Some peers are disconnected: {nodes}.").format(nodes=", ".join(disconnected)), hint=hint)
+    check_complete(snapshot.name, state)
     node = pick_command_node(state)
     started = volume.status is VolumeStatus.STARTED
     steps: list[Step] = []
@@ -73,7 +79,12 @@ def plan_restore(
     if not snapshot.active:
         steps.append(activate_step(snapshot, node))
     if started:
-        restorable = [PeersConnected(), same_snapshot(snapshot), SnapshotBricksRunning(snapshot.name)]
+        restorable = [
+            PeersConnected(),
+            same_snapshot(snapshot),
+            SnapshotReadable(snapshot.name),
+            SnapshotBricksRunning(snapshot.name),
+        ]
         steps.append(stop_step(volume, node, restorable))
     steps.append(_restore_step(snapshot, volume, node))
     if started:
@@ -112,6 +123,7 @@ def _restore_step(snapshot: Snapshot, volume: Volume, node: str) -> Step:
         same_volume(volume),
         PeersConnected(),
         same_snapshot(snapshot),
+        SnapshotReadable(snapshot.name),
         SnapshotBricksRunning(snapshot.name),
     ]
     risk = Risk.DESTRUCTIVE

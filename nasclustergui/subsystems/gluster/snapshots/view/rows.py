@@ -19,6 +19,7 @@ from nasclustergui.subsystems.gluster.snapshots.model import (
 from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, RunOutcome, SchedulePeriod, ScheduleStatus
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import day_names
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import translate_message
+from nasclustergui.subsystems.gluster.snapshots.validation import describe_lost_parts
 from nasclustergui.subsystems.gluster.thin_pools.health import pool_problem, status_label, usage_text
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinPoolMode
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
@@ -72,10 +73,8 @@ def snapshot_rows(
     """Return one row per volume, including deleted volumes that still have snapshots."""
     names = {volume.name for volume in state.volumes}
     deleted = sorted({snapshot.volume for snapshot in inventory.snapshots} - names)
-    rows = [_volume_row(volume.name, volume, inventory, node_info, stale=stale) for volume in state.volumes]
-    return rows + [
-        _volume_row(name, volume=None, inventory=inventory, node_info=node_info, stale=stale) for name in deleted
-    ]
+    rows = [_volume_row(volume.name, state, inventory, node_info, stale=stale) for volume in state.volumes]
+    return rows + [_volume_row(name, state, inventory, node_info, stale=stale) for name in deleted]
 
 
 def volume_badge(
@@ -153,8 +152,9 @@ def schedule_details(status: ScheduleStatus) -> str:
 
 
 def _volume_row(
-    name: str, volume: Volume | None, inventory: SnapshotInventory, node_info: SnapshotStorageAndSchedules, stale: bool
+    name: str, state: GlusterState, inventory: SnapshotInventory, node_info: SnapshotStorageAndSchedules, stale: bool
 ) -> Row:
+    volume = state.volume(name)
     badge = volume_badge(volume, name, inventory, node_info)
     snapshots = inventory.of_volume(name)
     storages = node_info.storage.get(name, ())
@@ -167,7 +167,7 @@ def _volume_row(
     details = blocker if badge.state == "stopped" and volume is not None else ""
     children = (
         *(_schedule_row(status, inventory) for status in node_info.schedules_of(name)),
-        *(_snapshot_row(snapshot, stale) for snapshot in snapshots),
+        *(_snapshot_row(snapshot, state, stale) for snapshot in snapshots),
         *(_thin_pool_row(name, pool, stale) for pool in (volume.thin_storage.pools if volume else ())),
     )
     rank = min(
@@ -211,18 +211,19 @@ def _schedule_row(status: ScheduleStatus, inventory: SnapshotInventory) -> Row:
     return Row(key, cells, data=status, severity_rank=rank, sort_values=(None, None, last_run_at))
 
 
-def snapshot_badge(snapshot: Snapshot) -> StatusBadge:
-    """Return the badge for an active or inactive snapshot. Neither is a fault."""
+def snapshot_badge(snapshot: Snapshot, state: GlusterState) -> StatusBadge:
+    if state.nodes_that_lost(snapshot.name):
+        return StatusBadge("warn", _("Incomplete"))
     return StatusBadge("ok", _("Active")) if snapshot.active else StatusBadge("stopped", _("Inactive"))
 
 
-def _snapshot_row(snapshot: Snapshot, stale: bool) -> Row:
+def _snapshot_row(snapshot: Snapshot, state: GlusterState, stale: bool) -> Row:
     name = snapshot.name or _("(unnamed)")
     at = snapshot.created_at
     cells = _cells(
         icon="camera",
         name=name,
-        badge=snapshot_badge(snapshot),
+        badge=snapshot_badge(snapshot, state),
         created_at=at,
         count_text="",
         details=snapshot.description,
@@ -347,8 +348,10 @@ class SnapshotCard(SelectionCard):
             )
             mount = f"mount -t glusterfs {host}:/snaps/{snapshot.name}/{snapshot.volume} /mnt"
         name = snapshot.name or _("(unnamed)")
-        badge = snapshot_badge(snapshot)
-        self.show_item(name, badge, facts, note=snapshot.description, copyable_command=mount)
+        badge = snapshot_badge(snapshot, state)
+        nodes = state.nodes_that_lost(snapshot.name)
+        note = describe_lost_parts(snapshot.name, nodes) if nodes else snapshot.description
+        self.show_item(name, badge, facts, note=note, copyable_command=mount)
 
 
 def _node_line(node: NodeSchedule) -> str:

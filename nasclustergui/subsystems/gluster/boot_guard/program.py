@@ -1,0 +1,50 @@
+"""The files of the boot guard, and the steps that install them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import SHOW_STDIN, Step
+from nasclustergui.core.resources import resource_text
+from nasclustergui.machines.files import files_deleted_postcondition, with_backups, write_files_step
+from nasclustergui.machines.units import UnitVerb, unit_step
+
+PROGRAM_FOLDER = "/usr/local/lib/nascluster-boot-guard"
+LATE_DISKS_UNIT = "nascluster-late-disks.service"
+DROP_IN = "/etc/systemd/system/glusterd.service.d/nascluster-boot-guard.conf"
+
+
+def program_text() -> str:
+    return resource_text("gluster", "boot_guard.py")
+
+
+def guard_files() -> dict[str, str]:
+    return {
+        f"{PROGRAM_FOLDER}/boot_guard.py": program_text(),
+        f"{PROGRAM_FOLDER}/restart_glusterd_only.sh": resource_text("gluster", "restart_glusterd_only.sh"),
+        f"/etc/systemd/system/{LATE_DISKS_UNIT}": resource_text("gluster", LATE_DISKS_UNIT),
+        DROP_IN: resource_text("gluster", "boot_guard.conf"),
+    }
+
+
+def boot_guard_steps(node: str, *, can_undo: bool = False) -> tuple[Step, ...]:
+    """Return the steps that install or update the guard. They start and restart nothing.
+
+    `can_undo` is for a node without bricks, since the undo also removes a guard that was there before.
+    """
+    files = guard_files()
+    install = replace(write_files_step(node, _("Install the boot guard of glusterd"), files), driver_args=SHOW_STDIN)
+    # Enabling a unit also reloads systemd, which then knows the drop-in.
+    title = _("Enable {unit}").format(unit=LATE_DISKS_UNIT)
+    if not can_undo:
+        return install, unit_step(node, title, UnitVerb.ENABLE, LATE_DISKS_UNIT)
+    remove = Command(("rm", "-f", "--", *with_backups(*files)))
+    install = replace(install, undo_command=remove, undo_text=_("Undo: remove it"))
+    return (
+        install.with_postconditions(after_undo=[files_deleted_postcondition(*files)]),
+        unit_step(
+            node, title, UnitVerb.ENABLE, LATE_DISKS_UNIT, undo=UnitVerb.DISABLE, undo_text=_("Undo: disable it")
+        ),
+    )

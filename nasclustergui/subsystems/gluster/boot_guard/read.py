@@ -1,0 +1,54 @@
+"""Read the snapshots on the nodes themselves. GlusterFS reports a brick as running after its disk is gone."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import replace
+
+from nasclustergui.core.errors import NotRecorded
+from nasclustergui.core.job import Job
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.files import files_checksum
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore, StoredSnapshotBrick
+from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT, guard_files, program_text
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
+
+FIRST_RELEASE_THAT_REQUIRES_MOUNTS = 11
+
+
+def read_snapshot_stores(pool: Pool, nodes: Iterable[str], job: Job) -> dict[str, SnapshotStore]:
+    """Read these nodes, on which glusterd need not run. A failure is in the node's `error`. Raises Cancelled."""
+    stores, errors = query_in_parallel(nodes, lambda node: _read_store(pool, node, job))
+    stores |= {node: SnapshotStore(node, error=error) for node, error in errors.items()}
+    return dict(sorted(stores.items()))
+
+
+def read_stores_of_peers(pool: Pool, job: Job) -> list[SnapshotStore]:
+    """Read the connected peers that are in the profile. Raises NasError."""
+    nodes = [peer.node for peer in pool.read_volumes_and_peers(job).peers if peer.node and peer.connected]
+    return list(read_snapshot_stores(pool, nodes, job).values())
+
+
+def _read_store(pool: Pool, node: str, job: Job) -> SnapshotStore:
+    files = guard_files()
+    script = load_compact_script("gluster", "snapshot_store.sh")
+    command = shell(script, LATE_DISKS_UNIT, *files, stdin=program_text().encode(), timeout=60.0)
+    try:
+        result = pool.run_on_node(node, replace(command, include_in_recording=False), job)
+    except NotRecorded:  # A recording has the findings in its states, if at all.
+        return SnapshotStore(node)
+    tags = require_tagged_lines(node, result)
+    try:
+        report = json.loads(tags["report"][0])
+        release = tags["release"][0]
+        return SnapshotStore(
+            node,
+            has_guard="enabled" in tags and tags["checksum"] == [files_checksum(files)],
+            requires_mounts=not release or int(release) >= FIRST_RELEASE_THAT_REQUIRES_MOUNTS,
+            damaged_records=tuple(report["damaged_records"]),
+            bricks=tuple(StoredSnapshotBrick(**brick) for brick in report["bricks"]),
+        )
+    except (KeyError, TypeError, ValueError) as error:
+        raise unexpected_output_error(node, result) from error

@@ -1,0 +1,100 @@
+"""The boot guard on a store in a temporary folder, and the rules about lost snapshots."""
+
+import runpy
+import sys
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.resources import bundled_path
+from nasclustergui.subsystems.gluster.boot_guard.health import snapshot_store_problems
+from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
+from nasclustergui.subsystems.gluster.boot_guard.plans import plan_boot_guard
+from tests.recorded.gluster_troubles import DATA, LOST_SNAPSHOT_BRICK, SNAPSHOT_BRICK
+from tests.recorded.pools import state
+
+STORE_FILES = {
+    "glusterd.info": "UUID=own\n",
+    "snaps/missed_snaps_list": "",
+    "snaps/before/info": "snap-id=1\nstatus=2\n",
+    "snaps/before/1a/info": "count=2\nstatus=1\nparent_volname=data\nvolume-id=1a\nbrick-0=first\nbrick-1=second\n",
+    "snaps/before/1a/bricks/first": "uuid=other\npath=/run/gluster/snaps/1a/brick1/data\n",
+    "snaps/before/1a/bricks/second": "uuid=own\npath=/run/gluster/snaps/1a/brick2/data\n",
+}
+Program = dict[str, Any]
+
+
+@pytest.fixture
+def guard(tmp_path: Path) -> Program:
+    """The globals of the program, which can run no commands."""
+    if sys.platform != "linux":
+        pytest.skip("runs on the nodes")
+    for name, text in STORE_FILES.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    program = runpy.run_path(str(bundled_path("gluster", "boot_guard.py")))["inspect"].__globals__
+    program.update(STORE=tmp_path, DEVICES=tmp_path / "dev", POLL_SECONDS=0, subprocess=None)
+    return program
+
+
+def test_intact_record_names_the_local_logical_volume(guard: Program) -> None:
+    assert not any(map(guard["is_damaged"], guard["snapshot_directories"]()))
+    assert [(brick.volume, brick.logical_volume) for brick in guard["snapshot_bricks"]()] == [("data", "1a_1")]
+
+
+@pytest.mark.parametrize("content", ["", "\0" * 64])
+@pytest.mark.parametrize("file", ["info", "1a/info", "1a/bricks/first"])
+def test_damaged_record_is_kept_elsewhere(guard: Program, tmp_path: Path, file: str, content: str) -> None:
+    (tmp_path / "snaps/before" / file).write_text(content)
+    guard["before_start"]()
+    assert [path.name for path in tmp_path.glob("snaps/*")] == ["missed_snaps_list"]
+    assert list(tmp_path.glob("damaged-snapshot-*/before/1a/bricks/second"))
+
+
+def test_disk_that_replaces_a_missing_one_is_left_alone(guard: Program) -> None:
+    fstabs = iter([{("UUID=old", "/bricks/sdb")}, {("UUID=new", "/bricks/sdb")}])
+    commands = []
+    guard.update(
+        missing_mounts=lambda: next(fstabs),
+        unmounted_snapshot_bricks=list,
+        source_exists=lambda _source: True,
+        succeeds=lambda *argv: commands.append(argv),
+    )
+    guard["wait_for_late_disks"]()
+    assert commands == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({}, {"boot-guard": Severity.WARN}),
+        ({"requires_mounts": False}, {"boot-guard": Severity.INFO}),
+        ({"has_guard": True}, {}),
+        ({"damaged_records": ("invalid",), "requires_mounts": False}, {"start/node3": Severity.WARN}),
+        ({"bricks": (replace(SNAPSHOT_BRICK, is_found_by_glusterd=False),)}, {"start/node3": Severity.WARN}),
+        ({"bricks": (LOST_SNAPSHOT_BRICK,), "has_guard": True}, {"data/lost-snapshots": Severity.WARN}),
+        (
+            {"bricks": (replace(LOST_SNAPSHOT_BRICK, is_mounted_at_start=False),)},
+            {"data/lost-snapshots": Severity.WARN},
+        ),
+        ({"error": "Timed out."}, {"snapshot-store/node3": Severity.WARN}),
+    ],
+)
+def test_problems_of_a_store(changes: dict[str, Any], expected: dict[str, Severity]) -> None:
+    store = replace(SnapshotStore("node3", bricks=(SNAPSHOT_BRICK,)), **changes)
+    problems = snapshot_store_problems(state(replace(DATA, snapshot_count=1), snapshot_stores=(store,)))
+    assert {problem.key.removeprefix("gluster/"): problem.severity for problem in problems} == expected
+
+
+def test_plan_changes_only_nodes_that_are_known_to_lack_the_guard() -> None:
+    guarded = SnapshotStore("node1", has_guard=True)
+    plan = plan_boot_guard((guarded, SnapshotStore("node2")), state(DATA), "lab")
+    assert {step.node for step in plan.steps} == {"node2"}
+    with pytest.raises(AlreadyInEffect):
+        plan_boot_guard((guarded,), state(DATA), "lab")
+    with pytest.raises(InvalidInput, match="Timed out"):
+        plan_boot_guard((guarded, SnapshotStore("node2", error="Timed out.")), state(DATA), "lab")
