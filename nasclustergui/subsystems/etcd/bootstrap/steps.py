@@ -9,7 +9,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import TASK_WAITER_VERIFIER, command_succeeds, unit_is_active, unit_is_enabled
-from nasclustergui.core.resources import load_script
+from nasclustergui.core.resources import load_script, resource_text
 from nasclustergui.machines.files import (
     replace_file_step,
 )
@@ -29,15 +29,9 @@ from nasclustergui.subsystems.etcd.node_roles.steps import BACKUP_SUFFIX, ETCD_U
 
 READ_FIRST_LOCAL_KEY = "ETCDCTL_API=3 etcdctl --endpoints=http://localhost:2379 get '' --from-key --keys-only --limit=1"
 
-# The packaged unit gives up if the address is not configured yet when it starts.
-_DROP_IN = """# Written by NAS Cluster GUI
-[Unit]
-After=network-online.target
-
-[Service]
-Restart=on-failure
-RestartSec=5
-"""
+# The packaged unit gives up if the address is not configured yet when it starts. network-online.target does not
+# wait for an interface with “allow-hotplug”, which Debian's installer writes. The restarts cover further interfaces.
+_DROP_IN = resource_text("etcd", "wait_for_network.conf")
 # A member is ready only once the cluster has quorum, so starting it must not wait.
 _START_SCRIPT = f"systemctl daemon-reload && systemctl enable --now --no-block {ETCD_UNIT}"
 _HEALTH_SCRIPT = "etcdctl endpoint health"
