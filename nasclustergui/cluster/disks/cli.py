@@ -42,11 +42,12 @@ def prepare(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("--replace needs the failed disk's --mount-point."), field="mount_point")
     survey = _read_survey(session, options.name)
     mount_point = options.mount_point.rstrip("/") or options.mount_point
+    keeps_thin = options.replace and not options.no_thin and survey.was_thin(mount_point)
     specs = [
         BrickDiskSpec(
             device=name,
             mount_point=mount_point or survey.default_mount_point(survey.require_device(name)),
-            thin=options.thin,
+            thin=options.thin or keeps_thin,
             replaces_disk=options.replace,
         )
         for name in options.disks

@@ -197,6 +197,10 @@ class DiskSurvey:
             raise InvalidInput(text.format(name=name, node=self.node), hint=hint, field="device")
         raise NotFound(_("{node} has no disk “{name}”.").format(node=self.node, name=name), hint=hint, field="device")
 
+    def was_thin(self, mount_point: str) -> bool:
+        """Return whether fstab lists a thin volume of this application for the mount point."""
+        return bool(re.fullmatch(r"/dev/mapper/brick_\w+-brick", self.fstab.get(mount_point, "")))
+
     def default_mount_point(self, device: SurveyedDevice) -> str:
         """Return the mount point that the disk was prepared for, or else an unused one such as /bricks/sdb."""
         if device.preparation is not None:

@@ -75,6 +75,11 @@ def brick_disk_consequences(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) 
         if not preparation.in_fstab and (old_source := survey.fstab.get(preparation.mount_point)):
             title = _("{source} is no longer mounted at {path}").format(source=old_source, path=preparation.mount_point)
             consequences.append(Consequence(Severity.WARN, title, _("Its line in /etc/fstab becomes a comment.")))
+        if survey.was_thin(preparation.mount_point) and not preparation.thin:
+            title = _("{path} no longer uses thin LVM").format(path=preparation.mount_point)
+            consequences.append(
+                Consequence(Severity.WARN, title, _("Volumes with a brick there cannot take snapshots."))
+            )
     if any(preparation.thin for _device, preparation in pending):
         title = _("About a fifth of each disk is reserved for snapshots")
         consequences.append(Consequence(Severity.INFO, title, thin_lvm_notice()))

@@ -91,7 +91,11 @@ def _add_disk_commands(commands: CommandGroup) -> None:
     _with_node_argument(prepare).add_argument("disks", nargs="+", metavar="DISK", help=disk_help)
     mount_help = _("where to mount a single disk (default: /bricks/sdb for /dev/sdb)")
     prepare.add_argument("--mount-point", default="", metavar="PATH", help=mount_help)
-    prepare.add_argument("--thin", action="store_true", help=_("use thin LVM, which snapshots need"))
+    layout = prepare.add_mutually_exclusive_group()
+    layout.add_argument("--thin", action="store_true", help=_("use thin LVM, which snapshots need"))
+    layout.add_argument(
+        "--no-thin", action="store_true", help=_("use plain XFS even if the replaced disk had thin LVM")
+    )
     prepare.add_argument("--replace", action="store_true", help=_("take over a failed disk's entry in /etc/fstab"))
     wipe_help = _("make an unused disk blank; everything on it is lost")
     wipe = disks.add_command("wipe", wipe_help, "cluster.disks.cli:wipe", runs_plan=True)
