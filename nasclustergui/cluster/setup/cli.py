@@ -21,6 +21,12 @@ from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.cluster.setup.profile import save_merged_profile
 from nasclustergui.cluster.setup.read import read_setup_facts
 from nasclustergui.cluster.setup.session import SetupSession
+from nasclustergui.cluster.setup.used_disks import (
+    WipeSession,
+    plan_wipe_for_setup,
+    reject_used_disks,
+    require_described_disk,
+)
 from nasclustergui.console.ensure import print_unchanged
 from nasclustergui.console.exit_codes import Exit, exit_code
 from nasclustergui.console.host_keys import confirm_host_key
@@ -64,7 +70,8 @@ def setup(options: Namespace) -> Exit:
     )
     only_reads = options.check or options.dry_run or options.script
     lock = nullcontext() if only_reads else acquire_setup_lock(description.name, options.wait_lock)
-    with lock, closing(SetupSession(description, credentials)) as session:
+    session_type = SetupSession if options.wipe is None else WipeSession
+    with lock, closing(session_type(description, credentials)) as session:
         print_stderr(_("Checking the machines…"))
         confirm = partial(confirm_host_key, fingerprints=options.trust)
         login_errors = _read(partial(log_in, session.description, session.nodes, credentials, confirm_host_key=confirm))
@@ -73,10 +80,13 @@ def setup(options: Namespace) -> Exit:
         members = [node.name for node in session.existing_profile.nodes] if session.existing_profile else []
         report = _read(lambda job: check_machines(session.description, session.nodes, job, login_errors, members))
         _print_findings(report, options)
+        if options.wipe is not None:
+            report.raise_if_blocked()
+            return _wipe(session, options)
         try:
             for error in login_errors.values():
                 raise error
-            plan = _read(partial(_plan, session, credentials, report))
+            plan = _read(partial(_plan, session, credentials, report, options.file))
         except AlreadyInEffect as unchanged:
             status = print_unchanged(options, str(unchanged), findings=_findings_data(report))
             _print_status_hint(description.name)
@@ -117,10 +127,18 @@ def _read(task: Callable[[Job], T]) -> T:
     return run_without_progress("setup", task)
 
 
-def _plan(session: SetupSession, credentials: SetupCredentials, report: CheckReport, job: Job) -> Plan:
-    plan = plan_setup(read_setup_facts(session, report, job, prepare_ssh_key_steps(session, credentials)))
+def _plan(session: SetupSession, credentials: SetupCredentials, report: CheckReport, file: str, job: Job) -> Plan:
+    facts = read_setup_facts(session, report, job, prepare_ssh_key_steps(session, credentials))
+    reject_used_disks(facts, file)
+    plan = plan_setup(facts)
     require_available_packages(session.nodes, plan, job)
     return plan
+
+
+def _wipe(session: SetupSession, options: Namespace) -> Exit:
+    node, disk = require_described_disk(session.description, options.wipe)
+    survey = _read(partial(session.nodes_manager.survey_disks, node))
+    return run_plan_command(session, plan_wipe_for_setup(survey, disk, session.description.name), options)
 
 
 def _run(session: SetupSession, plan: Plan, options: Namespace) -> Exit:

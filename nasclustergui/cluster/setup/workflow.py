@@ -18,6 +18,7 @@ from nasclustergui.cluster.setup.login_keys import prepare_ssh_key_steps
 from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.cluster.setup.read import read_setup_facts
 from nasclustergui.cluster.setup.session import SetupSession
+from nasclustergui.cluster.setup.used_disks import WipeSession
 from nasclustergui.core.errors import AlreadyInEffect, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -57,12 +58,21 @@ class SetupWorkflow:
 
     def inspect(self, description: ClusterDescription, job: Job) -> SetupInspection:
         """Check the machines without the storage network and the services, which are chosen later."""
-        machines_only = replace(description, storage=StorageDescription(), services=ServicesDescription())
-        with closing(SetupSession(machines_only, self._credentials)) as session:
+        with closing(SetupSession(_machines_only(description), self._credentials)) as session:
             report = self._check(session, job)
             job.report_progress(_("Looking for blank disks…"))
             tasks = {name: partial(session.nodes_manager.survey_disks, name) for name in report.machines}
             return SetupInspection(report, gather_outcomes(tasks, job))
+
+    def wipe_disk(
+        self, description: ClusterDescription, plan: Plan, job: Job, *, typed_confirmation: str
+    ) -> DiskSurvey:
+        """Run a plan of `plan_wipe_for_setup`, and return the disks of its machine afterwards."""
+        self.close()  # An earlier proposal still holds the locks.
+        with closing(WipeSession(_machines_only(description), self._credentials)) as session:
+            self._check(session, job, lock_machines=True).raise_if_blocked()
+            session.executor.run(plan.with_author(session.user), job, typed_confirmation=typed_confirmation)
+            return session.nodes_manager.survey_disks(plan.steps[0].node, job)
 
     def propose(self, description: ClusterDescription, job: Job) -> SetupProposal:
         """Check the machines against the whole description, and plan what is missing.
@@ -118,3 +128,7 @@ class SetupWorkflow:
         if self._session is not None:
             self._session.close()
         self._setup_lock.close()
+
+
+def _machines_only(description: ClusterDescription) -> ClusterDescription:
+    return replace(description, storage=StorageDescription(), services=ServicesDescription())

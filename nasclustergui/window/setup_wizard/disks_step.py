@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from PySide6.QtWidgets import QCheckBox, QLayout
+from PySide6.QtCore import Signal
+from PySide6.QtWidgets import QAbstractButton, QCheckBox, QLayout
 
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.cluster.setup.thin_lvm import why_not_thin
@@ -41,6 +42,8 @@ class DiskChoice:
 
 
 class DisksStep(WizardStep):
+    wipe_requested = Signal(object, str)  # carries the DiskSurvey and the path of the disk
+
     def __init__(self) -> None:
         super().__init__(_("Disks"))
         self.choices: list[DiskChoice] = []
@@ -52,7 +55,7 @@ class DisksStep(WizardStep):
         self.thin_check.clicked.connect(self._choose_thin)
         self._chosen_thin: bool | None = None  # None leaves the decision to the setup.
         self._thin_unavailable = ""
-        introduction = _("The selected disks are formatted with XFS. A disk that holds anything cannot be selected.")
+        introduction = _("The selected disks are formatted with XFS. A disk that holds data must be wiped first.")
         heading = row(stretched(self.total), self.select_all_button)
         self.build_layout(
             introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), FLEXIBLE_SPACE
@@ -127,7 +130,19 @@ class DisksStep(WizardStep):
         choice.check.toggled.connect(self.edited)
         choice.check.toggled.connect(self._show_thin)
         role = "critical" if is_selected and choice.problem else "text_secondary"
-        return row(stretched(choice.check), stretched(Label(details, "caption", role, wrap=True), factor=2), gap=14)
+        description = row(stretched(Label(details, "caption", role, wrap=True)))
+        if choice.disk:
+            survey, device = choice.disk
+            if device.state is DeviceState.HAS_DATA:
+                description.addWidget(self._wipe_button(survey, device))
+        return row(stretched(choice.check), stretched(description, factor=2), gap=14)
+
+    def _wipe_button(self, survey: DiskSurvey, device: SurveyedDevice) -> QAbstractButton:
+        wipe = button(
+            _("Wipe…"), "danger-quiet", small=True, on_click=lambda: self.wipe_requested.emit(survey, device.path)
+        )
+        wipe.setAccessibleName(_("Wipe {disk} on {node}").format(disk=device.path, node=survey.node))
+        return wipe
 
     def _select_all(self) -> None:
         for choice in self.choices:

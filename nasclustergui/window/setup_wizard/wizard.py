@@ -14,12 +14,15 @@ from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import ClusterDescription, StorageDescription
 from nasclustergui.cluster.setup.description_validation import description_errors
 from nasclustergui.cluster.setup.login import SetupCredentials
+from nasclustergui.cluster.setup.used_disks import plan_wipe_for_setup
 from nasclustergui.cluster.setup.workflow import SetupInspection, SetupProposal, SetupWorkflow
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.local.files import save_text
 from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
+from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog, DialogFrame
 from nasclustergui.ui.jobs.runner import JobRunner
 from nasclustergui.ui.plans.dialog import PlanDialog
@@ -103,6 +106,7 @@ class SetupWizard(DialogFrame):
         self.machines_step.nodes_form.hosts_button.clicked.connect(self._choose_ssh_hosts)
         self.checks_step.findings.check_again_button.clicked.connect(self._check)
         self.plan_step.findings.check_again_button.clicked.connect(self._check)
+        self.disks_step.wipe_requested.connect(self._review_wipe)
         self.done_step.first_steps.action_requested.connect(self._open_with_action)
 
     def _create_frame(self) -> None:
@@ -178,12 +182,16 @@ class SetupWizard(DialogFrame):
             self.done_step: _("Open cluster"),
         }
         notes: dict[WizardStep, str] = {self.progress_step: _("Completed steps are kept."), self.done_step: ""}
+        is_wiping = self.step is self.disks_step and self.job is not None
+        self.disks_step.setEnabled(not is_wiping)
         self.status.set_text(
             "" if self.job else problem or notes.get(self.step, _("Nothing is changed until you confirm the plan."))
         )
         self.next_button.set_text(titles.get(self.step, _("Next")))
         self.next_button.set_enabled(not problem and self.job is None, disabled_reason=problem)
-        self.back_button.setEnabled(self.step not in (self.machines_step, self.done_step) and not self._is_installing)
+        self.back_button.setEnabled(
+            self.step not in (self.machines_step, self.done_step) and not (self._is_installing or is_wiping)
+        )
         self.close_button.set_text(_("Stop…") if self._is_installing else _("Close"))
         self.load_button.setVisible(self.step is self.machines_step)
         self.save_button.setVisible(self.step is not self.machines_step)
@@ -235,6 +243,8 @@ class SetupWizard(DialogFrame):
         assert self.job is not None
         if isinstance(self.step, ChecksStep | PlanStep):
             self.step.findings.show_busy(self.job.activity_text or _("Logging in…"))
+        elif self.step is self.disks_step:
+            self.status.set_text(self.job.activity_text or self.job.title)
         else:
             self.progress_step.show_progress(self.job)
 
@@ -273,6 +283,29 @@ class SetupWizard(DialogFrame):
             )
         elif changed := [error for error in errors if isinstance(error, HostKeyChanged)]:
             show_changed_key_dialog(changed[0], profile, self, on_retry=check_again)
+
+    def _review_wipe(self, survey: DiskSurvey, path: str) -> None:
+        self._save_step_to_draft()
+        plan = plan_wipe_for_setup(survey, path, self.description.name)
+        dialog = PlanDialog(plan, self.description.ssh_only_profile, save_text, self)
+        dialog.accepted.connect(partial(self._wipe, dialog))
+        dialog.finished.connect(dialog.deleteLater)
+        dialog.open()
+
+    def _wipe(self, dialog: PlanDialog) -> None:
+        plan = dialog.plan
+        wipe = partial(self.workflow.wipe_disk, self.description, plan, typed_confirmation=dialog.typed_confirmation)
+        self._start_job(Job(plan.title, icon=plan.icon), wipe, self._on_wiped, self._on_wipe_failed)
+
+    def _on_wiped(self, survey: DiskSurvey) -> None:
+        self.inspection = replace(self.inspection, disks={**self.inspection.disks, survey.node: survey})
+        self.show_step(self.disks_step)
+
+    def _on_wipe_failed(self, error: Exception | None) -> None:
+        """Check the machines again, since the disk may no longer be as it is shown."""
+        self.show_step(self.checks_step)
+        if error is not None:
+            show_error(self, error)
 
     def _on_proposed(self, proposal: SetupProposal) -> None:
         if proposal.plan is None and not proposal.report.blocking_findings:

@@ -32,6 +32,7 @@ from nasclustergui.window.setup_wizard.first_steps import FirstStepRequest
 from nasclustergui.window.setup_wizard.step import WizardStep
 from nasclustergui.window.setup_wizard.wizard import SetupWizard
 from nasclustergui.window.welcome import WelcomePage
+from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.setup_facts import fresh_facts, with_thin_support
 from tests.support.setup_surveys import DESCRIPTION, inspection_of, report_with, survey
 
@@ -269,3 +270,25 @@ def test_thin_lvm_is_the_default_where_it_is_supported(wizard: SetupWizard, is_s
     assert step.apply_to(facts.description).storage.thin_lvm is None
     step.thin_check.click()
     assert step.apply_to(facts.description).storage.thin_lvm is (False if is_supported else None)
+
+
+def test_used_disk_can_be_selected_after_a_confirmed_wipe(
+    qtbot: QtBot, wizard: SetupWizard, workflow: Mock, output: Path
+) -> None:
+    inspection = workflow.inspect.return_value
+    used = replace(survey_of(disk_output("sdb", "data")), node="node1")
+    workflow.inspect.return_value = replace(inspection, disks={**inspection.disks, "node1": used})
+    workflow.wipe_disk.return_value = replace(survey_of(disk_output("sdb")), node="node1")
+    go_to(qtbot, wizard, wizard.disks_step)
+    wizard.grab().save(str(output / "setup-used-disk.png"))
+    assert not wizard.disks_step.choices[0].check.isEnabled()
+
+    buttons = wizard.disks_step.findChildren(Button)
+    next(button for button in buttons if button.accessibleName() == "Wipe /dev/sdb on node1").click()
+    dialog = wizard.findChild(PlanDialog)
+    assert not dialog.run_button.isEnabled()
+    dialog.confirm_field.setText("node1:sdb")
+    dialog.run_button.click()
+
+    qtbot.waitUntil(lambda: wizard.disks_step.choices[0].check.isEnabled())
+    assert workflow.wipe_disk.call_args.kwargs == {"typed_confirmation": "node1:sdb"}
