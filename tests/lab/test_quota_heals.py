@@ -41,8 +41,9 @@ def test_replacement_restarts_the_quota_daemon_and_survives_a_refused_crawl(clus
     cluster.sh(3, "hostname renamed && kill -KILL $(cat /run/gluster/shd/data/*.pid)")
     cluster.sh(3, "sleep 2 && gluster volume start data force")
     assert "host name has changed" in change(cluster, "heal", "data", "full", status=1)
-    output = change(cluster, "replace-brick", "data", "node2:/bricks/d1/data", "node2:/bricks/d2/data")
-    assert "The verification decides" in output
+    change(cluster, "replace-brick", "data", "node2:/bricks/d1/data", "node2:/bricks/d2/data")
+    last_heal = cluster.sh(1, "grep 'heal data full' /var/log/glusterfs/cmd_history.log | tail -n 1").stdout
+    assert "Commit failed" in last_heal
     assert cluster.sh(2, "cat /bricks/d2/data/team/old/sub/file").stdout == "kept\n"
     for n in (1, 2, 3):
         assert "gluster/quotad" in cluster.sh(n, "ps -ww -C glusterfs -o args=").stdout
