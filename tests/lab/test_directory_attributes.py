@@ -3,7 +3,7 @@
 import pytest
 
 from tests.lab.cluster import Lab
-from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, SMB_PASSWORD, SMB_USER
+from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, SMB_PASSWORD, SMB_USER, wait_for_ctdb
 from tests.lab.smb_cluster import PROGRAM, run_app, smbclient
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -58,7 +58,10 @@ def test_windows_acl_is_repaired_and_survives_growing_and_shrinking(cluster: Lab
     change(cluster, "add-brick", "files", third, "--rebalance")
     assert {smbcacls(cluster) for _read in range(10)} == {acl}
     cluster.sh(1, "setfattr -x security.NTACL /bricks/d[12]/files/team/hr")
-    change(cluster, "remove-brick", "files", third)  # The first has CTDB's lock, which cannot be migrated.
+    cluster.sh(1, "systemctl stop ctdb")  # GlusterFS does not migrate a locked file.
+    change(cluster, "remove-brick", "files", third)
+    cluster.sh(1, "systemctl start ctdb")
+    wait_for_ctdb(cluster.spec)
     assert {smbcacls(cluster) for _read in range(10)} == {acl}
 
 
