@@ -19,9 +19,9 @@ MAX_REPEATED_TEXT = 16 * 2**20  # Characters that aliases may add.
 class YamlLimitExceeded(LimitExceeded):
     """A YAML document exceeds a limit. `line` is the line number, starting at 1."""
 
-    def __init__(self, message: str, event: Any) -> None:
+    def __init__(self, message: str, mark: Any) -> None:
         super().__init__(message)
-        self.line: int = event.start_mark.line + 1
+        self.line: int = mark.line + 1
 
 
 @dataclass
@@ -51,8 +51,17 @@ def check_yaml_limits(text: str, max_values: int = DEFAULT_MAX_YAML_VALUES, load
     PyYAML has no limits of its own: a file with enough opening brackets would crash the application.
     """
     checker = _LimitChecker(max_values)
-    for event in yaml.parse(text, loader):
-        checker.add_event(event)
+    try:
+        for event in yaml.parse(text, loader):
+            checker.add_event(event)
+    except yaml.MarkedYAMLError as error:
+        if error.problem == "exceeded maximum nesting depth":  # A recent LibYAML can notice it first.
+            raise _nesting_error(error.problem_mark) from error
+        raise
+
+
+def _nesting_error(mark: Any) -> YamlLimitExceeded:
+    return YamlLimitExceeded(_("The file is nested too deeply: more than {n} levels.").format(n=MAX_DEPTH), mark)
 
 
 class _LimitChecker:
@@ -84,22 +93,23 @@ class _LimitChecker:
     def _repeat(self, event: Any) -> None:
         extent = self._anchors.get(event.anchor, _Extent())  # The loader rejects unknown aliases.
         if extent is None:
-            raise YamlLimitExceeded(_("The alias *{name} refers to itself.").format(name=event.anchor), event)
+            raise YamlLimitExceeded(
+                _("The alias *{name} refers to itself.").format(name=event.anchor), event.start_mark
+            )
         self._count(event, extent.values, extent.levels)
         self._repeated_characters += extent.characters
         if self._repeated_characters > MAX_REPEATED_TEXT:
             message = _("The file's aliases repeat more than {size} of text.")
-            raise YamlLimitExceeded(message.format(size=format_size(MAX_REPEATED_TEXT)), event)
+            raise YamlLimitExceeded(message.format(size=format_size(MAX_REPEATED_TEXT)), event.start_mark)
         self._close(extent, anchor=None)
 
     def _count(self, event: Any, values: int, levels: int = 0) -> None:
         self._values += values
         if len(self._open) + levels > MAX_DEPTH:
-            message = _("The file is nested too deeply: more than {n} levels.")
-            raise YamlLimitExceeded(message.format(n=MAX_DEPTH), event)
+            raise _nesting_error(event.start_mark)
         if self._values > self._max_values:
             message = _("With its aliases expanded, the file has more than {n} values.")
-            raise YamlLimitExceeded(message.format(n=format_count(self._max_values)), event)
+            raise YamlLimitExceeded(message.format(n=format_count(self._max_values)), event.start_mark)
 
     def _close(self, extent: _Extent, anchor: str | None, *, is_scalar_key: bool = False) -> None:
         """Add a complete node to its parent collection."""
