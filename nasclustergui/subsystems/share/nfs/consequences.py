@@ -67,6 +67,10 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         )
         yield Consequence(Severity.WARN, title, text)
     yield stale_content_warning()
+    if export.read_write:
+        title = _("Clients that share files must mount from the same address")
+        text = _("At another address, a file that was just replaced can have its old content, or fail to open.")
+        yield Consequence(Severity.WARN, title, text)
     if export.read_write and 4 in export.versions:
         title = _("Clients that lock the same files must mount from the same address")
         text = _("Otherwise two of them can get the same lock. Locks between NFS and SMB are never reliable.")
