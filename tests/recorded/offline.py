@@ -83,6 +83,7 @@ class Offline:
         importlib.import_module("nasclustergui.local.toml_edit")
         importlib.import_module("nasclustergui.subsystems.logs.external")
         importlib.import_module("nasclustergui.subsystems.balancer.impact")
+        importlib.import_module("nasclustergui.subsystems.balancer.lifecycle")
         importlib.import_module("nasclustergui.subsystems.balancer.node_status")
         Session(PROFILE).managers()  # Import the lazily loaded modules.
         discovery_modules()

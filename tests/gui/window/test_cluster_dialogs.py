@@ -267,7 +267,7 @@ def test_settings_apply_immediately_and_are_saved(qtbot: QtBot, jobs: JobRunner,
 def test_resource_usage_is_shown_and_copied_for_bug_reports(qtbot: QtBot) -> None:
     line = AboutLine()
     qtbot.addWidget(line)
-    costs = r"NAS Cluster GUI \S+ · uses [\d.,]+\sMiB of memory and an average of [\d.,]+\s?% of one CPU"
+    costs = r"NAS Cluster GUI \S+ · uses [\d.,]+\s[MG]iB of memory and an average of [\d.,]+\s?% of one CPU"
     assert re.match(costs, line.text.text())
     bugs_file().parent.mkdir(parents=True, exist_ok=True)
     bugs_file().touch()

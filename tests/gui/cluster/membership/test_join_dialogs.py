@@ -160,8 +160,8 @@ def test_stopped_inspection_marks_remaining_checks_as_not_checked(qtbot: Any, jo
     fill(dialog)
     dialog.start()
     qtbot.waitUntil(lambda: dialog.check_list.rows[JoinCheck.SSH].badge.label == "Passed")
-    dialog.reject()  # Esc
-    qtbot.waitUntil(lambda: not dialog.runner.running)
+    with qtbot.waitSignal(dialog.runner.ended, timeout=30_000):
+        dialog.reject()  # Esc
     assert dialog.isVisible()
     assert dialog.check_list.rows[JoinCheck.PORTS].badge.label == "Not checked"
     assert not dialog.add_button.isVisible()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import getpass
 import logging
 import os
 import shutil
@@ -419,7 +420,7 @@ class TestConnecting:
         nodes, _person = cluster(sshd.node(jump=f"127.0.0.1:{jump.port}"), known=jump.known_hosts(), password="right")
         error = error_of(nodes)
         assert isinstance(error, Unreachable)
-        assert f"the jump host root@127.0.0.1:{jump.port} cannot reach" in str(error)
+        assert f"the jump host {getpass.getuser()}@127.0.0.1:{jump.port} cannot reach" in str(error)
 
     def test_reconnects_automatically(self, servers: Callable[..., FakeSshd], cluster: ClusterFactory) -> None:
         sshd = servers()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import getpass
 from pathlib import Path
 
 import pytest
@@ -85,8 +86,8 @@ def test_defaults_without_ssh_config(tmp_path: Path) -> None:
 def test_jump_chains(tmp_path: Path) -> None:
     hops = route(tmp_path, CONFIG, NodeProfile("n", "nas-2")).hops
     assert [str(h) for h in hops] == [
-        "root@outer:22",
-        "root@203.0.113.9:443",
+        f"{getpass.getuser()}@outer:22",
+        f"{getpass.getuser()}@203.0.113.9:443",
         "admin@fe80::1:22",
         "fromfile@10.0.0.2:22",
     ]
@@ -97,7 +98,7 @@ def test_jump_chains(tmp_path: Path) -> None:
 
 def test_proxy_command_with_ssh_w_becomes_jump_host(tmp_path: Path) -> None:
     hops = route(tmp_path, CONFIG, NodeProfile("n", "old")).hops
-    assert [str(h) for h in hops] == ["root@outer:22", "gate@203.0.113.9:443", "root@old:22"]
+    assert [str(h) for h in hops] == [f"{getpass.getuser()}@outer:22", "gate@203.0.113.9:443", "root@old:22"]
     assert len(route(tmp_path, CONFIG, NodeProfile("n", "none")).hops) == 1
 
 

@@ -196,10 +196,11 @@ def run(command: Command) -> None:
 def test_data_directory_is_moved_aside_and_restored(tmp_path: Path) -> None:
     data = tmp_path / "default"
     aside = tmp_path / "default.lost-1"
-    run(on_node.move_data_aside(str(data), str(aside), ""))  # the directory does not exist
+    owner = str(os.getuid()) if os.getuid() else ""  # The default is root.
+    run(on_node.move_data_aside(str(data), str(aside), owner))  # the directory does not exist
     assert (data.is_dir(), aside.exists()) == (True, False)
     (data / "member").mkdir()
-    run(on_node.move_data_aside(str(data), str(aside), ""))
+    run(on_node.move_data_aside(str(data), str(aside), owner))
     assert (list(data.iterdir()), (aside / "member").is_dir()) == ([], True)
     run(on_node.restore_data(str(data), str(aside)))
     assert (data / "member").is_dir()

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.snapshots import plans as snapshots
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotConfig, SnapshotInventory
+from tests.plans import gluster_verify
 from tests.plans.gluster import examples
 from tests.recorded.fake_gluster import FakeNodes, make_response, ok
 from tests.recorded.pools import state, volume
@@ -72,7 +73,8 @@ def test_verifier_describes_difference(condition, difference):
 
 
 def test_every_verifier_named_in_a_plan_exists():
-    steps = [step for plan in examples() for step in plan.steps if step.driver != "profile"]
+    plans = (*examples(), *gluster_verify.examples())
+    steps = [step for plan in plans for step in plan.steps if step.driver != "profile"]
     named = {condition.verifier for step in steps for condition in (*step.postconditions, *step.undo_postconditions)}
     assert named - {COMMAND_VERIFIER, TASK_WAITER_VERIFIER} == set(CHECK_TABLE.postconditions)
 
