@@ -88,7 +88,7 @@ class Home:
         )
         nodes = SshNodes(profile, self.person)
         try:
-            assert nodes["nas-1"].run(Command(("echo", "in"))).stdout == "in\n"
+            assert nodes["nas-1"].run(Command(("echo", "in"), needs_root=False)).stdout == "in\n"
         finally:
             nodes.close()
 
