@@ -43,6 +43,7 @@ nav:
           - user/storage/options.md
           - user/storage/quotas.md
           - user/storage/snapshots.md
+          - user/storage/lost-writes.md
           - user/storage/restore.md
           - user/storage/geo-replication.md
           - user/storage/backups.md
@@ -150,6 +151,7 @@ nav:
           - de/storage/options.md
           - de/storage/quotas.md
           - de/storage/snapshots.md
+          - de/storage/lost-writes.md
           - de/storage/restore.md
           - de/storage/geo-replication.md
           - de/storage/backups.md
@@ -271,6 +273,7 @@ nav:
           - design/share-permissions.md
           - design/etcd.md
           - design/key-value.md
+          - design/brick-guard.md
           - design/gluster-facts.md
           - design/gluster.md
           - design/impact.md

@@ -31,7 +31,7 @@ _METADATA_SUFFIX = re.compile(
     r"s?[_./ -]*+(?:min|max|len|ttl|age|days?|expir|timeout|interval|lifetime|valid|files?\b|paths?\b|dir|polic"
     r"|names?\b|types?\b|format|count|limit|size|enable|disable|require|change|rotat|history|attempts|retr|complex"
     r"|algorithm|strength|mode|sync|server|method|ur[il]|issuer|auth|prompt|per[_-]|used|left|total|warn|chat|program"
-    r"|level|plugin|stdin)",
+    r"|level|plugin|stdin|fds?\b)",
     re.IGNORECASE,
 )
 _SECRET_WORD = re.compile(_SECRET_WORDS, re.IGNORECASE)

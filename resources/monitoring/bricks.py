@@ -14,10 +14,12 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
+from urllib.parse import quote
 
 KNOWN, RUN = Path("/var/lib/glusterd"), Path("/run/gluster/vols")
 FIGURES = Path("/var/lib/prometheus/node-exporter/nascluster-bricks.prom")
 BLOCK_DEVICES = Path("/sys/block")
+SUSPECT_BRICKS = Path("/var/lib/nascluster/suspect-bricks")
 SCHEDULE_RESULTS = Path("/var/lib/nasclustergui")
 VERIFICATION_REPORTS = Path("/var/lib/nascluster/verify")
 
@@ -28,8 +30,8 @@ def fields(file: Path) -> dict[str, str]:
     return {name: value for name, _equals, value in (line.partition("=") for line in lines)}
 
 
-def bricks() -> Iterator[tuple[str, bool, int | None]]:
-    """Labels, whether it runs, and files that wait; of each brick here whose volume wasn't stopped on purpose."""
+def bricks() -> Iterator[tuple[str, bool, str]]:
+    """Labels, whether it runs, and its path; of each brick here whose volume wasn't stopped on purpose."""
     if not (KNOWN / "glusterd.info").exists():
         return  # GlusterFS was never started here
     node = fields(KNOWN / "glusterd.info")["UUID"]
@@ -41,7 +43,7 @@ def bricks() -> Iterator[tuple[str, bool, int | None]]:
             if brick["uuid"] == node:
                 labels = {"volume": name, "set": str(n // size + 1), "brick": f"{brick['hostname']}:{brick['path']}"}
                 said = ",".join(f'{label}="{escaped(value)}"' for label, value in labels.items())
-                yield f"{{{said}}}", runs(name, brick["hostname"], brick["path"]), waiting(brick["path"])
+                yield f"{{{said}}}", runs(name, brick["hostname"], brick["path"]), brick["path"]
 
 
 def runs(volume: str, host: str, path: str) -> bool:
@@ -58,6 +60,10 @@ def waiting(path: str) -> int | None:
     with suppress(OSError):
         return sum(not name.startswith("xattrop-") for name in os.listdir(f"{path}/.glusterfs/indices/xattrop"))
     return None
+
+
+def is_suspect(path: str) -> bool:
+    return os.path.exists(SUSPECT_BRICKS / f"{quote(os.fsencode(path), safe='')}.json")
 
 
 def thin_pool_metrics() -> Iterator[str]:
@@ -128,8 +134,10 @@ def escaped(text: str) -> str:
 def main() -> None:
     """The exporter never sees half a file; where this fails, or a disk hangs, the old one stays: its age is told."""
     found, new = list(bricks()), FIGURES.with_suffix(".new")
-    lines = [f"gluster_brick_up{labels} {up:d}\n" for labels, up, _files in found]
-    lines += [f"gluster_volume_heal_count{labels} {files}\n" for labels, _up, files in found if files is not None]
+    lines = [f"gluster_brick_up{labels} {up:d}\n" for labels, up, _path in found]
+    pending = {labels: waiting(path) for labels, _up, path in found}
+    lines += [f"gluster_volume_heal_count{labels} {files}\n" for labels, files in pending.items() if files is not None]
+    lines += [f"nascluster_brick_suspect{labels} 1\n" for labels, _up, path in found if is_suspect(path)]
     if found:
         lines += sorted(thin_pool_metrics())
     lines += schedule_metrics()

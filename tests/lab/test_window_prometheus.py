@@ -381,6 +381,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "backup-overdue",
         "backup-missing",
         "backup-unusual",
+        "brick-suspect",
         "disk-fills",
         "etcd-no-quorum",
         "probe-failed",

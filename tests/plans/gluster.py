@@ -34,6 +34,8 @@ from nasclustergui.subsystems.gluster.geo_replication.model import (
     SecondaryVolume,
     WorkerStatus,
 )
+from nasclustergui.subsystems.gluster.guard import plans as guard
+from nasclustergui.subsystems.gluster.guard.model import NodeGuard
 from nasclustergui.subsystems.gluster.heal import plans as heal
 from nasclustergui.subsystems.gluster.layout import VolumeSpec
 from nasclustergui.subsystems.gluster.model import TaskKind, TaskState, VolumeStatus, VolumeType
@@ -258,5 +260,8 @@ def _peers() -> Iterator[Plan]:
 
 def _thin_pools() -> Iterator[Plan]:
     yield thin_pools.conversion()
+    yield guard.plan_install_guard(state(thin_pools.thin_volume(), guards={"node1": NodeGuard()}), CLUSTER)
+    yield guard.plan_snapshot_deletion(thin_pools.PLAIN, POOL, CLUSTER, allow=True)
+    yield guard.plan_dismiss_suspicion(thin_pools.suspect_volume(0, of=thin_pools.DISTRIBUTED), CLUSTER)
     yield plan_grow_pool(thin_pools.SPACE, thin_pools.SURVEY, CLUSTER, disk="sdc")
     yield with_mount_corrections(next(_snapshots()), SharedUuidMounts(("data",), {"node1": [thin_pools.SHARED_UUID]}))

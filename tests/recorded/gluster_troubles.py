@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore, StoredSnapshotBrick
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.guard.model import GUARD_VERSION, NodeGuard, PoolRestriction, SuspicionReason
 from nasclustergui.subsystems.gluster.model import (
     DiskFault,
     FailedSchedule,
@@ -17,7 +18,7 @@ from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolMode, ThinStorage
 from tests.recorded.pools import peer, state, volume, with_bricks
 from tests.support.replica_states import verified
-from tests.support.thin_pools import thin_volume
+from tests.support.thin_pools import DISTRIBUTED, suspect_volume, thin_volume
 
 DATA = volume()
 SNAPSHOT_BRICK = StoredSnapshotBrick("node3:/run/gluster/snaps/1a/brick3/data", snapshot="before", volume=DATA.name)
@@ -56,6 +57,14 @@ TROUBLES = {
     "a schedule failed": state(replace(DATA, failed_schedules=(FailedSchedule("daily", "node1", "No quorum"),))),
     "a thin pool is nearly full": state(thin_volume(data_percent=92)),
     "a thin pool is full": state(thin_volume(mode=ThinPoolMode.OUT_OF_SPACE)),
+    "a thin pool is exhausted": state(
+        thin_volume(data_percent=99),
+        guards={"node1": NodeGuard(GUARD_VERSION, True, restrictions={"bricks/pool": PoolRestriction.NO_NEW_DATA})},
+    ),
+    "a brick is suspect": state(suspect_volume(0)),
+    "the only copy is suspect": state(suspect_volume(0, of=DISTRIBUTED, reason=SuspicionReason.WRITE_ERROR)),
+    "a brick guard is missing": state(thin_volume(), guards={"node1": NodeGuard()}),
+    "a brick guard cannot be read": state(thin_volume(), guards={"node1": NodeGuard(read_error="Timed out.")}),
     "a thin pool needs repair": state(thin_volume(mode=ThinPoolMode.NEEDS_REPAIR)),
     "a snapshot is orphaned": state(thin_volume(orphaned_snapshots=(f"/dev/mapper/vg-{'a' * 32}_0",))),
     "thin pools cannot be read": state(replace(DATA, thin_storage=ThinStorage(node_errors={"node1": "Timed out."}))),

@@ -5,7 +5,8 @@ from typing import Any
 
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.boot.model import BootObstacle, MountEntry, MountFacts, ObstacleCause
-from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.guard.model import BrickSuspicion, SuspicionReason
+from nasclustergui.subsystems.gluster.model import Volume, VolumeType
 from nasclustergui.subsystems.gluster.thin_pools.conversion import plan_convert_brick
 from nasclustergui.subsystems.gluster.thin_pools.model import (
     BrickDiskContents,
@@ -14,10 +15,11 @@ from nasclustergui.subsystems.gluster.thin_pools.model import (
     ThinPoolSpace,
     ThinStorage,
 )
-from tests.recorded.pools import GIB, state, volume
+from tests.recorded.pools import GIB, state, volume, with_bricks
 from tests.support.disk_surveys import disk_output, survey_of
 
 PLAIN = volume()
+DISTRIBUTED = replace(PLAIN, type=VolumeType.DISTRIBUTE, replica=1)
 BRICK = PLAIN.bricks[0]
 THIN_POOL = ThinPool(
     "node1", "bricks/pool", ThinPoolMode.WRITABLE, 100 * GIB, data_percent=50, metadata_percent=12, bricks=(BRICK.name,)
@@ -40,6 +42,13 @@ SHARED_UUID = BootObstacle(ObstacleCause.SHARED_UUID, MOUNT_BY_UUID)
 
 def thin_volume(**pool_changes: Any) -> Volume:
     return replace(PLAIN, thin_storage=ThinStorage((replace(THIN_POOL, **pool_changes),)))
+
+
+def suspect_volume(
+    *positions: int, of: Volume = PLAIN, reason: SuspicionReason = SuspicionReason.UNCLEAN_BOOT
+) -> Volume:
+    mark = {"suspicion": BrickSuspicion(reason, since=1_700_000_000)}
+    return with_bricks(of, *(mark if position in positions else {} for position in range(len(of.bricks))))
 
 
 def conversion(converted: Volume = PLAIN, *others: Volume, **changes: str) -> Plan:

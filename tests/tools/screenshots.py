@@ -23,6 +23,7 @@ SOURCES = {
     "add-node": "lab-join-obstacles",
     "balancer-statistics": "balancer-statistics-light",
     "bitrot": "lab-bitrot-no-good-copy",
+    "brick-guard": "brick-guard",
     "ceph-create-pool": "lab-ceph-create-pool",
     "changes-live": "lab-changes-live-1280",
     "clients-stop": "lab-clients-stop",

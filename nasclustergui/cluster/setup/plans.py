@@ -141,7 +141,7 @@ def _machine_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[St
     yield from brick_disk_steps(machine.disk_survey, disk_specs(facts, machine))
     if SetupPart.BASE in machine.pending_parts:
         yield from time_steps(machine.name, machine.system, facts.description.time_servers)
-        yield from glusterd_steps(machine)
+        yield from map(_with_shown_input, glusterd_steps(machine))
     yield from docker_steps(machine)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.model import Brick, DiskFault
@@ -24,7 +26,14 @@ def brick_badge(brick: Brick, started: bool) -> StatusBadge:
         return StatusBadge("critical", _("Offline"))
     if brick.split_brain_count:
         return StatusBadge("critical", _("Split-brain"))
-    return StatusBadge("ok", _("Online"))
+    return suspicion_badge([brick]) or StatusBadge("ok", _("Online"))
+
+
+def suspicion_badge(bricks: Iterable[Brick]) -> StatusBadge | None:
+    suspicions = [brick.suspicion for brick in bricks if brick.suspicion]
+    if not suspicions:
+        return None
+    return StatusBadge("warn" if all(item.is_precaution for item in suspicions) else "critical", _("Suspect"))
 
 
 def _disk_fault_label(fault: DiskFault) -> str:

@@ -26,6 +26,7 @@ from nasclustergui.subsystems.gluster.daemon_health import (
     heal_daemon_problems,
     peer_connection_problems,
 )
+from nasclustergui.subsystems.gluster.guard.health import guard_problems, suspicion_problem
 from nasclustergui.subsystems.gluster.layout import MAX_DATA_BRICKS
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -65,6 +66,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
                 space_problem(volume),
                 corruption_problem(volume),
                 *verification_problems(volume),
+                suspicion_problem(volume),
                 _thin_arbiter_problem(volume),
                 _mounted_snapshot_problem(volume),
             )
@@ -76,6 +78,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             detected += schedule_problems(volume)
             detected += write_restriction_notices(volume)
     detected += thin_pool_problems(state)
+    detected += guard_problems(state)
     detected += unread_schedule_problems(state)
     detected += snapshot_store_problems(state)
     detected += peer_connection_problems(state)

@@ -10,6 +10,7 @@ from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.client_health import client_effects
 from nasclustergui.subsystems.gluster.full_bricks import full_brick_effects, sets_without_space
+from nasclustergui.subsystems.gluster.guard.health import unknown_marks_title
 from nasclustergui.subsystems.gluster.health import task_problem
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.options.health import is_read_only
@@ -184,6 +185,9 @@ def _unknown_state_effects(volume: Volume, state: GlusterState, scenario: Failur
         yield FailureEffect(
             Harm.UNKNOWN, title.format(bricks=summarize_names([b.name for b in unknown])), temporary=status_pending
         )
+    for node, guard in state.guards.items():
+        if guard.read_error and any(brick.node == node and brick.online for brick in touched):
+            yield FailureEffect(Harm.UNKNOWN, unknown_marks_title(node), guard.read_error, temporary=True)
     uncounted = [brick for brick in touched if brick.online and brick.heal_pending is None]
     if volume.type is not VolumeType.DISTRIBUTE and uncounted:
         title = _("The heal backlog of {volume} is unknown")
@@ -251,11 +255,26 @@ def _access_effects(
     if unhealed:
         related_nodes = _other_nodes((brick_set for _set_impact, brick_set in unhealed), scenario)
         yield replace(
-            _pending_heal_effect(volume, unhealed),
+            _suspicion_effect(volume, unhealed, scenario) or _pending_heal_effect(volume, unhealed),
             harm=harm,
             last_good_bricks=last_good_bricks,
             surviving_nodes=related_nodes,
         )
+
+
+def _suspicion_effect(
+    volume: Volume, sets: Collection[tuple[BrickSetImpact, tuple[Brick, ...]]], scenario: FailureScenario
+) -> FailureEffect | None:
+    bricks = (brick for _set_impact, brick_set in sets for brick in brick_set)
+    suspects = [brick.name for brick in bricks if brick.suspicion and not _is_lost(brick, scenario)]
+    if not suspects:
+        return None
+    return FailureEffect(
+        Harm.OUTAGE,
+        _("{volume} would depend on suspect bricks").format(volume=volume.name),
+        _("Writes may have been lost on {bricks}.").format(bricks=summarize_names(suspects)),
+        _("Verify and repair the volume first."),
+    )
 
 
 def _pending_heal_effect(volume: Volume, sets: Collection[tuple[BrickSetImpact, tuple[Brick, ...]]]) -> FailureEffect:
@@ -284,7 +303,9 @@ def _pending_heal_effect(volume: Volume, sets: Collection[tuple[BrickSetImpact, 
 def _last_good_bricks(volume: Volume, brick_set: tuple[Brick, ...], scenario: FailureScenario) -> list[Brick]:
     """Return the good bricks that fail in the scenario, if too few good ones would remain in their set."""
     up_to_date = up_to_date_bricks(volume, brick_set)
-    has_good_data = [good and not brick.arbiter for good, brick in zip(up_to_date, brick_set, strict=True)]
+    has_good_data = [
+        good and not (brick.arbiter or brick.suspicion) for good, brick in zip(up_to_date, brick_set, strict=True)
+    ]
     remaining = sum(
         good and not _is_lost(brick, scenario) for good, brick in zip(has_good_data, brick_set, strict=True)
     )

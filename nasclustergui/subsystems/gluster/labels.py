@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
+from nasclustergui.subsystems.gluster.brick_badge import suspicion_badge
 from nasclustergui.subsystems.gluster.brick_health import online_and_total_replicas
 from nasclustergui.subsystems.gluster.full_bricks import full_bricks, sets_without_space
 from nasclustergui.subsystems.gluster.heal.model import has_redundancy
@@ -122,6 +123,8 @@ def brick_set_badge(volume: Volume, health: BrickSetHealth) -> StatusBadge:
         label = _("{up} of {n} fragments") if volume.disperse else _("{up} of {n} replicas")
         label = label.format(up=up, n=total) if up < total else _("Arbiter offline")
         return StatusBadge(health.severity, label)
+    if suspect := suspicion_badge(volume.brick_sets[health.number]):
+        return suspect
     if health.heal_pending:
         return StatusBadge("busy", _("Healing"))
     return _unknown_backlog_badge(volume, [volume.brick_sets[health.number]]) or StatusBadge("ok", _("Healthy"))
@@ -144,6 +147,7 @@ def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
     return (
         _failure_badge(volume, peers)
         or _data_badge(volume)
+        or suspicion_badge(volume.suspect_bricks)
         or _unknown_badge(volume)
         or _activity_badge(volume)
         or _unknown_backlog_badge(volume, volume.brick_sets)

@@ -155,6 +155,7 @@ class GlusterManager(Manager[GlusterState]):
             self._liveness.start_if_due(merged)
         self._inspections.start_if_due(merged, reading.working_disks)
         self._inspections.inspect_snapshots_if_due(merged, peers)
+        guards = self._inspections.poll_guards(merged, peers, job)
         merged = tuple(self._inspections.apply(self._liveness.findings.apply(volume)) for volume in merged)
         self._volumes = merged = assemble.reuse_unchanged(self._volumes, merged)
         self._split_brain_watch.check_stuck_volumes(merged)
@@ -178,6 +179,7 @@ class GlusterManager(Manager[GlusterState]):
             cli_errors=read_cli_errors(self._client, self._reader.pool_nodes, job),
             traffic=self._traffic.rates,
             snapshot_stores=self._inspections.snapshot_stores,
+            guards=guards,
             standalone_nodes=self._standalone if len(peers) < 2 else (),
             lost_peer_connections=assemble.lost_peer_connections(reading, peer_names),
             stopped_heal_daemons=tuple(
@@ -252,6 +254,7 @@ class GlusterManager(Manager[GlusterState]):
         """Read the state with a brick status that is newer than this call, unless GlusterFS is too slow."""
         started_at = wall_time()
         self._definitions.invalidate_cache()
+        self._inspections.mark_guards_due()
         for _attempt in range(2):  # the first reading may have started before this call
             self._status_cache.mark_due()
             state = self._read_awaiting_status(job)

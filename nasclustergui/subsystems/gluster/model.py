@@ -17,6 +17,7 @@ from nasclustergui.core.i18n import pgettext
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.guard.model import BrickSuspicion, NodeGuard
 from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinStorage
 
@@ -148,6 +149,7 @@ class Brick:
         heal_pending: The number of entries pending heal that this brick lists.
         split_brain_count: The number of entries in split-brain.
         missing_changes: The kind of changes it is missing; None if only entry counts are available.
+        suspicion: Why it may have lost writes that GlusterFS does not know of.
     """
 
     host: str
@@ -171,6 +173,7 @@ class Brick:
     missing_changes: MissingChanges | None = None
     hung: bool = False
     disk_fault: DiskFault | None = None
+    suspicion: BrickSuspicion | None = None
 
     @cached_property
     def name(self) -> str:
@@ -415,6 +418,10 @@ class Volume:
             (brick_set for brick_set in self.brick_sets if any(member.name == brick for member in brick_set)), ()
         )
 
+    @cached_property
+    def suspect_bricks(self) -> tuple[Brick, ...]:
+        return tuple(brick for brick in self.bricks if brick.suspicion)
+
     @property
     def active_task(self) -> Task | None:
         """The task that blocks brick changes: a running or stale one, or else an unfinished brick removal."""
@@ -567,6 +574,7 @@ class GlusterState:
         nodes_without_glusterd: The nodes of disconnected peers that can be reached, but whose glusterd does not answer.
         cli_errors: Why the gluster CLI does not work, for the nodes of connected peers. Timeouts do not count.
         snapshot_stores: What the nodes with snapshots, and those without a running glusterd, have on their disks.
+        guards: The brick guards of the peers that have been read, by node.
     """
 
     volumes: tuple[Volume, ...] = ()
@@ -590,6 +598,7 @@ class GlusterState:
     nodes_without_glusterd: tuple[str, ...] = ()
     cli_errors: Mapping[str, str] = field(default_factory=dict)
     snapshot_stores: tuple[SnapshotStore, ...] = ()
+    guards: Mapping[str, NodeGuard] = field(default_factory=dict)
 
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)

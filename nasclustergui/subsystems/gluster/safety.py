@@ -45,8 +45,9 @@ class BrickSetImpact:
         up_count: How many of its bricks would be online.
         brick_count: How many bricks it has.
         access: Client access to fully healed files.
-        unhealed_file_access: Client access to files pending heal, counting only bricks with up-to-date data.
+        unhealed_file_access: Client access to files pending heal, counting only trusted, up-to-date bricks.
         heal_pending: The number of entries pending heal, or None if unknown.
+        needs_suspect_bricks: Whether suspect bricks are what limits `unhealed_file_access`.
     """
 
     number: int
@@ -55,6 +56,7 @@ class BrickSetImpact:
     access: Access
     unhealed_file_access: Access
     heal_pending: int | None
+    needs_suspect_bricks: bool = False
 
 
 @stored_as(availability="reach", lost_fraction="lost_share")
@@ -141,7 +143,7 @@ def tolerated_failures(volume: Volume, set_index: int, peers: Sequence[Peer] = (
     """
     brick_set = volume.brick_sets[set_index]
     brick_nodes = node_ids(brick_set)
-    up = [brick.online is not False for brick in brick_set]
+    up = [brick.online is not False and not brick.suspicion for brick in brick_set]
     losses = -1
     while any(up) and brick_set_access(volume, up) is Access.FULL:
         losses += 1
@@ -185,7 +187,9 @@ def minimal_outage_node_sets(volume: Volume) -> tuple[frozenset[str], ...]:
 
     The volume is assumed to be fully online and healed.
     """
-    bricks = tuple(replace(brick, online=None, heal_pending=None, missing_changes=None) for brick in volume.bricks)
+    bricks = tuple(
+        replace(brick, online=None, heal_pending=None, missing_changes=None, suspicion=None) for brick in volume.bricks
+    )
     return minimal_sets(
         outage_node_combinations(GlusterState((replace(volume, status=VolumeStatus.STARTED, bricks=bricks),)), losses=2)
     )
@@ -239,14 +243,25 @@ def _set_impact(
         for brick in brick_set
     ]
     counts = [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]
+    unhealed_access = _unhealed_access(volume, brick_set, up)
+    trusted_access = _trusted_access(volume, brick_set, up)
     return BrickSetImpact(
         number=number,
         up_count=sum(up),
         brick_count=len(brick_set),
         access=brick_set_access(volume, up),
-        unhealed_file_access=_unhealed_access(volume, brick_set, up),
+        unhealed_file_access=min(unhealed_access, trusted_access),
+        needs_suspect_bricks=trusted_access < unhealed_access,
         heal_pending=max(counts) if counts else None,
     )
+
+
+def _trusted_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bool]) -> Access:
+    """Return the client access if the suspect bricks were missing."""
+    if not any(brick.suspicion for brick in brick_set):
+        return Access.FULL
+    trusted = [is_up and not brick.suspicion for is_up, brick in zip(up, brick_set, strict=True)]
+    return _unhealed_access(volume, brick_set, trusted)
 
 
 def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bool]) -> Access:

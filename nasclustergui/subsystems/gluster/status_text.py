@@ -77,6 +77,7 @@ def volume_json(volume: Volume) -> dict[str, Any]:
         "status": volume.status.value,
         "bricks": [{"node": brick.node_or_host, "path": brick.path, "online": brick.online} for brick in volume.bricks],
         "heal_pending": volume.heal_pending,
+        "suspect_bricks": [brick.name for brick in volume.suspect_bricks],
         "replica": volume.replica,
         "arbiter": volume.arbiter,
         "thin_arbiter": volume.thin_arbiter or None,
@@ -101,6 +102,8 @@ def bricks_cell(volume: Volume) -> str:
     online = sum(brick.online is True for brick in volume.bricks)
     unknown = sum(brick.online is None for brick in volume.bricks)
     known = f"{online}/{len(volume.bricks)}"
+    if volume.suspect_bricks:
+        known = _("{known}, {n} suspect").format(known=known, n=len(volume.suspect_bricks))
     return _("{known}, {n} unknown").format(known=known, n=unknown) if unknown else known
 
 

@@ -324,6 +324,10 @@ def _volumes_tile(tile: OverviewTile, state: GlusterState, started: list[Volume]
         return tile._replace(
             tooltip_detail=_("bricks offline: {volumes}").format(volumes=degraded), display_state="warn"
         )
+    if suspect := ", ".join(volume.name for volume in started if volume.suspect_bricks):
+        return tile._replace(
+            tooltip_detail=_("suspect bricks: {volumes}").format(volumes=suspect), display_state="warn"
+        )
     if any(brick.online is None for volume in started for brick in volume.bricks):
         return tile._replace(tooltip_detail=_("brick status unknown"), display_state="unknown")
     return tile._replace(tooltip_detail=_("all bricks online") if started else "", display_state="ok")

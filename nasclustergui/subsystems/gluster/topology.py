@@ -14,6 +14,7 @@ from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import format_percent
 from nasclustergui.subsystem import Capacity
+from nasclustergui.subsystems.gluster.brick_badge import suspicion_badge
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.subsystems.gluster.safety import Availability, BrickSetImpact, VolumeImpact, node_loss_impact
@@ -95,6 +96,8 @@ def _brick_set_status(volume: Volume, bricks: Sequence[Brick], impact: BrickSetI
         return "critical", _("Read-only") if impact.access is Access.READ else _("Inaccessible")
     if any(brick.split_brain_count for brick in bricks):
         return "critical", _("Split-brain")
+    if suspect := suspicion_badge(bricks):
+        return ("critical" if impact and impact.needs_suspect_bricks else suspect.state), suspect.label
     if impact is not None and impact.up_count < impact.brick_count:
         if impact.unhealed_file_access < impact.access:
             return "critical", _("Partly inaccessible")

@@ -57,6 +57,7 @@ TOKENS = (
 )
 HARMLESS = (
     "password_min_length = 12\nsmb/password_policy: strict\ntoken_ttl=300\nsecretfile=/etc/ceph/admin.secret\n",
+    "Popen(argv, pass_fds=[3])\ngpg --passphrase-fd=3\n",
     '{"password_min_length": 12, "token_type": "jwt", "password_required": true, "password": null, "pass": false}',
     "encrypt passwords = yes\nunix password sync = no\nPasswordAuthentication no\nbypass: 3\ncompass=north\n",
     "auth.allow: 10.0.0.*\nauth.ssl-allow: *\nserver.allow-insecure: on\nclient.ssl off\nnetwork.ping-timeout: 42\n",

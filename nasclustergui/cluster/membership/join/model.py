@@ -13,6 +13,7 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Step
 from nasclustergui.core.profile import NodeProfile, NodeRole
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
@@ -146,6 +147,7 @@ class JoinFacts:
     etcd: EtcdState | None = None
     etcd_error: str = ""
     lifecycle_error: str = ""
+    guard_steps: tuple[Step, ...] = ()
     etcd_endpoints: tuple[str, ...] = ()
     has_etcd: bool = False
     node_addresses: Mapping[str, str] = field(default_factory=dict)

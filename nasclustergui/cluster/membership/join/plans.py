@@ -102,6 +102,7 @@ def plan_join(
         *discovery.steps,
         *(admit_node_steps(facts.gluster, facts.source_addresses) if facts.gluster and is_joining else ()),
         *_peer_steps(facts, cluster),
+        *facts.guard_steps,
         *facts.lifecycle_steps.steps,
     )
     if not steps and not facts.connections_to_open:

@@ -33,6 +33,7 @@ from nasclustergui.subsystems.consul.membership.read import read_machine_facts, 
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.subsystem import ETCD
+from nasclustergui.subsystems.gluster.guard.lifecycle import read_missing_guard_steps
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.peers.commands import node_config_command, parse_node_config
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
@@ -50,6 +51,8 @@ def add_cluster_facts(session: Session, facts: JoinFacts, job: Job) -> JoinFacts
     }
     if session.has_subsystem(GLUSTER):
         tasks["gluster"] = session.require_manager(GLUSTER).pool.read_volumes_and_peers
+    if facts.is_storage_node:
+        tasks["guard"] = partial(read_missing_guard_steps, session.nodes, facts.name)
     if session.has_subsystem(CONSUL):
         tasks["consul"] = partial(read_node_facts, session.require_manager(CONSUL), facts.name)
     if session.has_subsystem(ETCD):
@@ -81,6 +84,7 @@ def add_cluster_facts(session: Session, facts: JoinFacts, job: Job) -> JoinFacts
         etcd_error=str(etcd) if isinstance(etcd, NasError) else "",
         etcd_endpoints=_endpoints(session.profile, etcd),
         lifecycle_steps=lifecycle if isinstance(lifecycle, LifecycleSteps) else LifecycleSteps(),
+        guard_steps=steps if isinstance(steps := results.get("guard"), tuple) else (),
         lifecycle_error=str(lifecycle) if isinstance(lifecycle, NasError) else "",
         consul=consul if isinstance(consul := results.get("consul"), ConsulNodeFacts) else None,
     )

@@ -21,6 +21,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.checks import VolumeNotStarted
+from nasclustergui.subsystems.gluster.guard.plans import install_guard_steps
 from nasclustergui.subsystems.gluster.layout import VolumeSpec
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, PeerState, VolumeType
 from nasclustergui.subsystems.gluster.placement import arrange_disks, brick_on_disk
@@ -41,6 +42,8 @@ def glusterd_steps(machine: SetupMachineFacts) -> Iterator[Step]:
     yield from boot_guard_steps(machine.name)
     if not machine.system.is_active_and_enabled("glusterd"):
         yield start_glusterd_step(machine.name)
+    if machine.is_storage:
+        yield from install_guard_steps(machine.name)
 
 
 def pool_steps(facts: SetupFacts) -> Iterator[Step]:

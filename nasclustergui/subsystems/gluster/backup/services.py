@@ -10,8 +10,12 @@ from nasclustergui.machines.service_catalog import GLUSTERFS
 from nasclustergui.subsystem.backup import BackupService, SavedService
 from nasclustergui.subsystem.rebuild import RebuildStage
 from nasclustergui.subsystems.gluster.backup.restore import client_mount_steps, read_pool_steps
-from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT, PROGRAM_FOLDER
+from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT
+from nasclustergui.subsystems.gluster.boot_guard.program import PROGRAM_FOLDER as BOOT_GUARD_DIRECTORY
+from nasclustergui.subsystems.gluster.guard.model import GUARD_UNIT
+from nasclustergui.subsystems.gluster.guard.model import PROGRAM_DIRECTORY as BRICK_GUARD_DIRECTORY
 from nasclustergui.subsystems.gluster.model import GlusterState
+from nasclustergui.subsystems.gluster.replicas.program import DIRECTORY as VERIFICATION_DIRECTORY
 
 _LIST_MOUNTS = """awk '$1 !~ /^#/ && $3 == "glusterfs" { print "@fstab", $0 }' /etc/fstab
 awk '$3 == "fuse.glusterfs" { print "@mounted", $2 }' /proc/mounts"""
@@ -22,13 +26,23 @@ def backup_services() -> Iterator[BackupService]:
         key="gluster",
         title=GLUSTERFS.title,
         stage=RebuildStage.STORAGE,
-        units=("glusterd.service", "nasclustergui-snapshot-*", LATE_DISKS_UNIT),
+        units=(
+            "glusterd.service",
+            "nasclustergui-snapshot-*",
+            LATE_DISKS_UNIT,
+            GUARD_UNIT,
+            "nascluster-verify-agent.socket",
+            "nascluster-verify.timer",
+        ),
         paths=(
             "/var/lib/glusterd",
             "/etc/glusterfs",
             "/etc/ssl/glusterfs.*",
             "/usr/local/sbin/nasclustergui-snapshot",
-            PROGRAM_FOLDER,
+            BOOT_GUARD_DIRECTORY,
+            BRICK_GUARD_DIRECTORY,
+            VERIFICATION_DIRECTORY,
+            "/etc/systemd/system/nascluster-verify*.service",
         ),
         # A schedule soon deletes the logical volumes of the snapshots that exist now.
         excluded_paths=("/var/lib/glusterd/snaps/*", "/var/lib/glusterd/geo-replication/*/*"),

@@ -9,7 +9,7 @@ heal target. If all bricks list an entry, they either blame each other or the so
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from nasclustergui.core.errors import CommandFailed
@@ -167,9 +167,19 @@ class _SetCheck:
         if self.volume.type is VolumeType.DISTRIBUTE:
             text = _("{brick} holds the only copy of its files: the volume is not replicated.")
             return self._finding(brick, entries=None, text=text)
+        return self._check_copies(brick) or self._check_without_suspects(brick)
+
+    def _check_copies(self, brick: Brick) -> OnlyGoodCopy | None:
         return (
             self._check_dispersed(brick) if self.volume.type is VolumeType.DISPERSE else self._check_replicated(brick)
         )
+
+    def _check_without_suspects(self, brick: Brick) -> OnlyGoodCopy | None:
+        suspects = {other.name for other in self._remaining if other.suspicion}
+        if suspects and replace(self, leaving={*self.leaving, *suspects})._check_copies(brick):
+            text = _("{brick} may hold the only good copy of some files: other bricks of its set are suspect.")
+            return self._finding(brick, entries=None, text=text)
+        return None
 
     def _check_replicated(self, brick: Brick) -> OnlyGoodCopy | None:
         listed = self.pending.get(brick.name)

@@ -33,6 +33,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     subparsers.choices["pool"] = subparsers.choices["peer"]  # for GlusterFS's own `pool list`
     _add_snapshot_commands(_add_group(subparsers, "snapshot", _("manage snapshots: list, create, restore, schedule …")))
     _add_thin_pool_commands(_add_group(subparsers, "thin-pool", _("manage the LVM thin pools below the bricks")))
+    _add_guard_commands(_add_group(subparsers, "guard", _("keep bricks from losing writes unnoticed")))
 
 
 def _add_group(subparsers: Any, name: str, text: str) -> CommandGroup:
@@ -337,6 +338,15 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
     schedule.add_argument("--keep", type=int, metavar="N", help=_("number of snapshots to keep"))
     schedule.add_argument("--at", default="", metavar="HH:MM", help=_("time of day on the nodes; hourly uses only MM"))
     schedule.add_argument("--day", default="", metavar="MON", help=_("with weekly: day of the week"))
+
+
+def _add_guard_commands(group: CommandGroup) -> None:
+    group.add_command("install", _("install the brick guard on all peers"), "guard.cli:install", runs_plan=True)
+    text = _("let the guard delete old scheduled snapshots when a thin pool runs out of space")
+    deletion = _add_volume_command(group, "auto-delete", text, "guard.cli:set_snapshot_deletion")
+    deletion.add_argument("setting", choices=("on", "off"), help=_("whether snapshots may be deleted"))
+    text = _("dismiss the warning about lost writes on a volume that is not replicated")
+    _add_volume_command(group, "dismiss", text, "guard.cli:dismiss")
 
 
 def _add_thin_pool_commands(group: CommandGroup) -> None:

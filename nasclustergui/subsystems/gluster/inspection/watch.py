@@ -15,6 +15,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.bitrot.read import is_enabled as is_bitrot_enabled
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
 from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
+from nasclustergui.subsystems.gluster.guard.model import NodeGuard
+from nasclustergui.subsystems.gluster.guard.read import read_guards, with_suspicions
 from nasclustergui.subsystems.gluster.inspection.attributes import read_differing_directories
 from nasclustergui.subsystems.gluster.inspection.corruption import read_scrub_findings
 from nasclustergui.subsystems.gluster.inspection.disks import bricks_to_examine, read_disk_faults, with_disk_faults
@@ -52,6 +54,8 @@ RUNNING_VERIFICATION_INTERVAL = 5.0
 THIN_POOL_INTERVAL = 20.0
 SCHEDULE_INTERVAL = 60.0
 SNAPSHOT_INTERVAL = 60.0
+GUARD_INTERVAL = 12.0
+NEW_BRICK_TIMEOUT = 1.0  # seconds that a poll waits for the marks of a brick that has just started
 MAX_BUSY_FRACTION = 0.25  # Slow readings, such as those of thousands of quota limits, are repeated less often.
 ONE_OFF_TIMEOUT = 8.0  # seconds that a one-off reading waits for the inspections
 
@@ -79,11 +83,14 @@ class RepeatedReading(Generic[K, V]):
                 self.result = {}
                 self._subjects = frozenset()
                 return
-            if self._subjects.issuperset(subjects) and time.monotonic() < self._due_at:
+            if self.covers(subjects) and time.monotonic() < self._due_at:
                 return
             self._subjects = frozenset(subjects)
             self._idle.clear()
         threading.Thread(target=self._run, args=(read,), daemon=True, name=f"gluster-{self._name}").start()
+
+    def covers(self, subjects: Collection[Hashable]) -> bool:
+        return self._subjects.issuperset(subjects)
 
     def wait(self, deadline: float, job: Job) -> None:
         """Wait for the running reading, until at most this monotonic time. Raises Cancelled."""
@@ -123,6 +130,7 @@ class BrickInspectionWatch:
         self._thin_pools = RepeatedReading[str, ThinStorage]("thin-pools", THIN_POOL_INTERVAL)
         self._schedules = RepeatedReading[str, ScheduleFindings]("schedules", SCHEDULE_INTERVAL)
         self._snapshots = RepeatedReading[str, SnapshotStore]("snapshots", SNAPSHOT_INTERVAL)
+        self._guards = RepeatedReading[str, NodeGuard]("guards", GUARD_INTERVAL)
         self._readings = (
             self._snapshots,
             self._disks,
@@ -132,7 +140,25 @@ class BrickInspectionWatch:
             self._verifications,
             self._thin_pools,
             self._schedules,
+            self._guards,
         )
+
+    def poll_guards(self, volumes: Sequence[Volume], peers: Sequence[Peer], job: Job) -> dict[str, NodeGuard]:
+        """Return the peers' guards. A brick that returns after a power cut must not appear trusted for one poll."""
+        nodes = {peer.node for peer in peers}
+        reachable = nodes.intersection(self._pool.nodes.online_names())
+        subjects = {
+            *reachable,
+            *((brick.name, brick.pid) for volume in volumes for brick in volume.bricks if brick.pid),
+        }
+        has_new_subjects = not self._guards.covers(subjects)
+        self._guards.start_if_due(subjects, partial(read_guards, self._pool.nodes, reachable, self._guards.result))
+        if has_new_subjects:
+            self._guards.wait(time.monotonic() + NEW_BRICK_TIMEOUT, job)
+        return {node: guard for node, guard in self._guards.result.items() if node in nodes}
+
+    def mark_guards_due(self) -> None:
+        self._guards.mark_due()
 
     def start_if_due(self, volumes: Sequence[Volume], working_disks: Collection[tuple[str, str]]) -> None:
         """Start the readings that are due. The bricks at the (node, path) in `working_disks` need no examination."""
@@ -176,6 +202,7 @@ class BrickInspectionWatch:
 
     def apply(self, volume: Volume) -> Volume:
         """Return the volume with the latest findings."""
+        volume = with_suspicions(volume, self._guards.result)
         if volume.status is not VolumeStatus.STARTED:
             return volume
         if is_quota_enabled(volume.options) and (quota := self._quotas.result.get(volume.uuid)):

@@ -29,6 +29,7 @@ from nasclustergui.subsystems.gluster.dialogs.brick_layout import BrickLayoutDia
 from nasclustergui.subsystems.gluster.dialogs.directory_inspector import BrickPathsByNode
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard, DiskWizardMode
 from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_volume, inspect_destination
+from nasclustergui.subsystems.gluster.guard.plans import plan_dismiss_suspicion, plan_install_guard
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, Volume
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
@@ -137,6 +138,12 @@ class VolumeProposals(QObject):
     def propose_boot_guard(self, nodes: Collection[str]) -> None:
         stores = tuple(store for store in self._state.snapshot_stores if store.node in nodes)
         self._emit_plan(lambda: plan_boot_guard(stores, self._state, self._cluster))
+
+    def propose_guard_installation(self) -> None:
+        self._emit_plan(lambda: plan_install_guard(self._state, self._cluster))
+
+    def propose_dismissal(self, volume: Volume) -> None:
+        self._emit_plan(lambda: plan_dismiss_suspicion(volume, self._cluster))
 
     def _emit_plan(self, factory: Callable[[], Plan]) -> None:
         try:

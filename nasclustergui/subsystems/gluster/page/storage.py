@@ -226,6 +226,8 @@ class StoragePage(ServicePage):
             self.proposals.propose_glusterd_restart(subject)
         elif verb == "boot-guard":
             self.proposals.propose_boot_guard(subject.split(","))
+        elif verb == "install-guard":
+            self.proposals.propose_guard_installation()
         elif verb == "add-peer":
             self._open_tab("peers")
             self.pool_section("peers").create_new()
@@ -250,6 +252,8 @@ class StoragePage(ServicePage):
             self.command_requested.emit(f"share.export-on:{volume.name}")
         elif verb == "share":
             self.command_requested.emit(f"share.create-on:{volume.name}")
+        elif verb == "dismiss-suspicion":
+            self.proposals.propose_dismissal(volume)
         elif verb == "show":
             self._select_volume(volume.name)
         elif verb in set(VolumeAction):

@@ -45,6 +45,8 @@ def availability_text(impact: VolumeImpact) -> str:
         return text.format(sets=", ".join(map(str, unavailable)))
     if impact.availability is Availability.READ:
         return _("Files can be read but not written.")
+    if any(brick_set.needs_suspect_bricks for brick_set in impact.sets):
+        return _("The volume stays available, but depends on suspect bricks.")
     if impact.loses_unhealed_files:
         n = sum(
             brick_set.heal_pending or 0
@@ -73,7 +75,9 @@ def brick_set_label(status: BrickSetQuorum) -> str:
         return _("No quorum")
     if status.access is Access.READ:
         return _("Read-only")
-    return _("Pending heal") if status.unhealed_file_access < status.access else _("Writable")
+    if status.unhealed_file_access < status.access:
+        return _("Pending heal") if status.heal_pending else _("Suspect")
+    return _("Writable")
 
 
 def brick_set_severity(status: BrickSetQuorum) -> Severity:

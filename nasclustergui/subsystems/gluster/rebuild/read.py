@@ -22,8 +22,9 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.machines.service_catalog import GLUSTERFS, ServiceNodes
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget, rebuild_obstacle
+from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystems.gluster.client_access import admit_node_steps, revoke_node_steps
+from nasclustergui.subsystems.gluster.guard.lifecycle import read_missing_guard_steps
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.rebuild.checks import BrickIsCurrent
@@ -84,6 +85,8 @@ def read_peer_steps(manager: GlusterManager, cluster: Cluster, target: RebuildTa
         facts = _with_bricks(facts, cluster, job)
         steps = peer_rebuild_steps(replace(facts, outdated_paths=frozenset(_find_outdated_paths(facts, manager, job))))
         steps = replace(steps, member_id=uuid)
+        if not steps.is_preliminary and (guard_steps := read_missing_guard_steps(cluster.nodes, facts.node, job)):
+            steps = replace(steps, stage=RebuildStage.STORAGE, steps=(*steps.steps, *guard_steps))
     return replace(steps, left_out=(*steps.left_out, *_thin_arbiter_problems(state, target)))
 
 

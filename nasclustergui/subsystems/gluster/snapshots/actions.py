@@ -47,6 +47,13 @@ def snapshot_actions(has_snapshots: Callable[[Volume], object] = lambda _volume:
         RowAction("restore-files", _("Restore files…"), "folder-open", applies_to=_is_snapshot, has_button=True),
         RowAction("limits", _("Limits…"), "sliders-horizontal", applies_to=lambda item: isinstance(item, Volume)),
         RowAction(
+            "auto-delete",
+            _("When space runs out…"),
+            "shield",
+            applies_to=lambda item: isinstance(item, Volume),
+            keywords="thin pool guard",
+        ),
+        RowAction(
             "convert",
             _("Convert next brick to thin LVM…"),
             "hard-drive",

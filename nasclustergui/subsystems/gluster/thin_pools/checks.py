@@ -23,4 +23,6 @@ class RestOfSetOnline(VolumeCheck, precondition="rest_of_set_online"):
             return _("{brick} is no longer a brick of {volume}.").format(brick=self.brick, volume=self.volume)
         if offline := [brick.name for brick in brick_set if brick.name != self.brick and not brick.online]:
             return _("Bricks of {volume} are offline: {bricks}.").format(volume=self.volume, bricks=", ".join(offline))
+        if suspects := [brick.name for brick in brick_set if brick.name != self.brick and brick.suspicion]:
+            return _("Writes may have been lost on {bricks}.").format(bricks=", ".join(suspects))
         return state.status_error

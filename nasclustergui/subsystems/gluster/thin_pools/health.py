@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.units import format_percent, format_size
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
+from nasclustergui.subsystems.gluster.guard.model import NodeGuard, PoolRestriction
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.thin_pools.model import MAPPED_DEVICES, ORPHAN_ADVICE, ThinPool, ThinPoolMode
 
@@ -34,7 +35,9 @@ def repair_advice(pool: ThinPool) -> str:
 
 
 def thin_pool_problems(state: GlusterState) -> Iterator[Problem]:
-    yield from filter(None, map(pool_problem, state.thin_pools))
+    for pool in state.thin_pools:
+        if problem := _restriction_problem(pool, state) or pool_problem(pool):
+            yield problem
     yield from (_orphan_problem(pool) for pool in state.thin_pools if pool.orphaned_snapshots)
     yield from filter(None, map(_plain_brick_problem, state.volumes))
     errors = {node: error for volume in state.volumes for node, error in volume.thin_storage.node_errors.items()}
@@ -53,7 +56,7 @@ def thin_pool_problems(state: GlusterState) -> Iterator[Problem]:
 
 def pool_problem(pool: ThinPool) -> Problem | None:
     severity = Severity.CRITICAL
-    text = _("Writes to {bricks} hang or fail.")
+    text = _("Writes to {bricks} hang, fail or are lost.")
     advice = [
         _("Grow the pool, or delete snapshots."),
         _("Run “fstrim -a” on the node to release the space of deleted files."),
@@ -66,7 +69,7 @@ def pool_problem(pool: ThinPool) -> Problem | None:
     elif pool.is_nearly_full:
         severity = Severity.WARN
         title = _("Thin pool {pool} is nearly full")
-        text = _("When either is full, writes to {bricks} fail, even if the volume shows free space.")
+        text = _("When either is full, {bricks} cannot store writes, even if the volume shows free space.")
     else:
         return None
     return Problem(
@@ -77,6 +80,27 @@ def pool_problem(pool: ThinPool) -> Problem | None:
         advice=tuple(advice),
         action=Action("gluster.snapshots", pool.label, _("Show thin pool")),
         subject=pool.node,
+        hidden_by_outage_of=pool.node,
+    )
+
+
+def _restriction_problem(pool: ThinPool, state: GlusterState) -> Problem | None:
+    texts = {
+        PoolRestriction.NO_NEW_DATA: _("So that no write is lost, the brick guard refuses new data on {bricks}."),
+        PoolRestriction.STOPPED: _("So that no write is lost, the brick guard has stopped {bricks}."),
+    }
+    restriction = state.guards.get(pool.node, NodeGuard()).restrictions.get(pool.name, PoolRestriction.NONE)
+    if restriction not in texts or pool.mode is not ThinPoolMode.WRITABLE:
+        return None
+    return Problem(
+        key=f"gluster/thin-pool/{pool.label}",
+        severity=Severity.CRITICAL,
+        title=_("Thin pool {pool} is exhausted").format(pool=pool.label),
+        text=join_sentences(usage_text(pool), texts[restriction].format(bricks=summarize_names(pool.bricks))),
+        advice=(_("Grow the pool, or delete snapshots."), _("The bricks then resume by themselves.")),
+        action=Action("gluster.snapshots", pool.label, _("Show thin pool")),
+        subject=pool.node,
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS,
         hidden_by_outage_of=pool.node,
     )
 

@@ -191,6 +191,14 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
             query='nascluster_thin_pool_writable{job="node"}',
             note=_("The thin pool is full or needs repair, and writes to its bricks fail."),
         ),
+        AlertRule(
+            "brick-suspect",
+            query='nascluster_brick_suspect{job="node"}',
+            threshold=0,
+            for_seconds=300,
+            severity=critical,
+            note=_("The brick may have lost writes. Verify and repair its volume."),
+        ),
         outage(
             "etcd-no-quorum",
             query=_ETCD_QUORUM_QUERY,

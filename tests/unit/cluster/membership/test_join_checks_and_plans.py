@@ -548,6 +548,7 @@ def test_unreadable_subsystem_blocks_join_without_hiding_pool(monkeypatch: pytes
     node = NodeProfile("node5", "node5")
     session = Mock(profile=Profile("lab", (node,)), has_subsystem=lambda subsystem: subsystem.id == "gluster")
     session.require_manager().pool.read_volumes_and_peers.return_value = pool
+    session.nodes.online_names.return_value = ()
     monkeypatch.setattr(
         "nasclustergui.cluster.membership.join.read.read_lifecycle_steps",
         Mock(side_effect=NasError("HAProxy is not responding.")),

@@ -58,6 +58,7 @@ class FakeGlusterNode:
         script: dict[str, Any] = runpy.run_path(str(bundled_path("monitoring", "bricks.py")))
         script["main"].__globals__.update(VERIFICATION_REPORTS=self.state_dir)
         script["main"].__globals__.update(KNOWN=self.state_dir, RUN=self.run, FIGURES=self.metrics_file)
+        script["main"].__globals__.update(SUSPECT_BRICKS=self.state_dir)
         script["main"]()
         return self.metrics_file.read_text().splitlines()
 
@@ -74,6 +75,12 @@ def served(tmp_path: Path) -> Iterator[str]:
     opened = os.open(tmp_path / "d1", os.O_RDONLY)
     yield str(tmp_path / "d1")
     os.close(opened)
+
+
+def test_marked_brick_is_suspect(node: FakeGlusterNode) -> None:
+    node.volume("data", Path("/bricks/d"))
+    (node.state_dir / "%2Fbricks%2Fd1.json").touch()
+    assert node.run_script()[2:] == ['nascluster_brick_suspect{volume="data",set="1",brick="node1:/bricks/d1"} 1']
 
 
 def test_brick_is_up_while_its_process_has_it_open(node: FakeGlusterNode, served: str) -> None:

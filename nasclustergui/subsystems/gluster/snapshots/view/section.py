@@ -14,6 +14,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.read import read_disk_survey
 from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING, LVM_PACKAGES
+from nasclustergui.subsystems.gluster.guard.plans import allows_snapshot_deletion, plan_snapshot_deletion
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
@@ -80,6 +81,7 @@ class SnapshotsSection(GlusterSection):
                 "schedule": lambda item: self.propose(partial(self._open_schedule, item)),
                 "limits": lambda volume: self._open_limits(volume.name),
                 "convert": self._propose_conversion,
+                "auto-delete": lambda volume: self.propose(partial(self._plan_snapshot_deletion, volume)),
                 "grow": self._open_grow_dialog,
                 "restore-files": self._restore_files,
                 "clone": self._open_clone_dialog,
@@ -252,6 +254,10 @@ class SnapshotsSection(GlusterSection):
             return plan_convert_brick(volume, contents, read_disk_survey(pool.nodes[brick.node], job), state, cluster)
 
         self.reader.read(self, read_and_plan, self.plan_proposed.emit, self.report_error)
+
+    def _plan_snapshot_deletion(self, volume: Volume) -> Plan:
+        allow = not allows_snapshot_deletion(volume)
+        return plan_snapshot_deletion(volume, self.state, self.reader.cluster_name, allow=allow)
 
     def _open_grow_dialog(self, thin_pool: ThinPool) -> None:
         def read(pool: Pool, job: Job) -> tuple[ThinPoolSpace, DiskSurvey]:

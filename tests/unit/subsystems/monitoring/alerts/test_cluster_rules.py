@@ -84,6 +84,7 @@ def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
         pytest.param("thin-pool-data", {'nascluster_thin_pool_data_percent{job="node"}': "91x30"}, True, id="91 %"),
         pytest.param("thin-pool-data", {'nascluster_thin_pool_data_percent{job="node"}': "89x30"}, False, id="89 %"),
         pytest.param("thin-pool-down", {'nascluster_thin_pool_writable{job="node"}': "0x30"}, True, id="full pool"),
+        pytest.param("brick-suspect", {'nascluster_brick_suspect{job="node"}': "1x30"}, True, id="suspect brick"),
         pytest.param("etcd-no-quorum", {UP: "1x30"}, False, id="no etcd"),
         pytest.param("etcd-no-quorum", {LEADER: "1 1"}, True, id="all members are gone"),
         pytest.param(

@@ -1,0 +1,64 @@
+"""What the brick guard reports. The values of the enums are shared with resources/gluster/nascluster_guard."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+GUARD_VERSION = 1  # Raise it with a change of the program that existing nodes should get.
+GUARD_UNIT = "nascluster-brick-guard.service"
+PROGRAM_DIRECTORY = "/usr/local/lib/nascluster-brick-guard"
+MARK_DIRECTORY = "/var/lib/nascluster/suspect-bricks"
+AUTO_DELETE_OPTION = "user.nascluster-delete-snapshots"
+
+
+class SuspicionReason(StrEnum):
+    UNCLEAN_BOOT = "unclean-boot"
+    WRITE_ERROR = "write-error"
+    POOL_FULL = "pool-full"
+    UNKNOWN = "unknown"  # The mark is damaged, or from a later release.
+
+
+@dataclass(frozen=True)
+class BrickSuspicion:
+    """Why a brick may have lost writes that it acknowledged after the Unix time `since`."""
+
+    reason: SuspicionReason
+    since: float = 0.0
+
+    @property
+    def is_precaution(self) -> bool:
+        return self.reason is SuspicionReason.UNCLEAN_BOOT
+
+
+class PoolRestriction(StrEnum):
+    NONE = "none"
+    WRITE_THROUGH = "write_through"
+    NO_NEW_DATA = "no_new_data"
+    STOPPED = "stopped"
+
+
+@dataclass(frozen=True)
+class NodeGuard:
+    """The brick guard of one node.
+
+    Attributes:
+        version: 0 if it is not installed.
+        is_active: It runs, and starts at boot.
+        is_expected: The application has set the node up.
+        restrictions: By thin pool, as GROUP/POOL.
+        suspicions: By brick path.
+        read_error: Why the other fields are those of an earlier reading, or "".
+    """
+
+    version: int = 0
+    is_active: bool = False
+    is_expected: bool = False
+    restrictions: Mapping[str, PoolRestriction] = field(default_factory=dict)
+    suspicions: Mapping[str, BrickSuspicion] = field(default_factory=dict)
+    read_error: str = ""
+
+    @property
+    def is_current(self) -> bool:
+        return self.is_active and self.version >= GUARD_VERSION

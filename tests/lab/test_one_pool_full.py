@@ -1,0 +1,98 @@
+"""The real thin pool of one replica runs out of space. The other two have the lab's stand-in for LVM."""
+
+import pytest
+
+from nasclustergui.subsystems.gluster.guard.model import GUARD_UNIT, MARK_DIRECTORY
+from tests.lab.cluster import Lab
+from tests.lab.full_pools import (
+    CLIENT,
+    DISK,
+    assert_intact,
+    assert_nothing_was_lost,
+    await_restriction,
+    create_guarded_volume,
+    grow_to_limit,
+    leave_free,
+    release,
+    run,
+    write_files,
+)
+from tests.lab.procs import wait_until
+from tests.lab.test_thin_lvm import WAIT_SECONDS, change
+from tests.lab.test_thin_pools import GLUSTER, output_of
+
+pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
+LAB = dict(nodes=2, snap=True, guests=1, guest_gluster=True, etcd=False)
+NODES = (1, 2, 3)
+GUEST = 3
+
+
+def brick_checksums(cluster: Lab, name: str) -> str:
+    return run(cluster, GUEST, f"cd {DISK}/data && cksum $(ls -v {name}*)")
+
+
+@pytest.fixture(scope="module")
+def cluster(cluster: Lab) -> Lab:
+    create_guarded_volume(cluster, NODES)
+    grow_to_limit(cluster, GUEST)
+    return cluster
+
+
+def test_client_writes_until_the_pool_is_exhausted(cluster: Lab) -> None:
+    leave_free(cluster, GUEST, mib=76)
+
+    checksums = write_files(cluster, "one", count=20)
+
+    assert len(checksums.splitlines()) == 20
+    await_restriction(cluster, GUEST, "no_new_data")
+    assert_intact(cluster, checksums, NODES)
+    assert_nothing_was_lost(cluster)
+
+
+def test_exhausted_pool_is_reported(cluster: Lab) -> None:
+    assert wait_until(lambda: "pool is exhausted" in output_of(cluster, "status"), 40), output_of(cluster, "status")
+
+
+def test_brick_is_stopped_and_resumes_even_if_the_guard_restarts(cluster: Lab) -> None:
+    expected = run(cluster, CLIENT, "cd /mnt && rm one1? one2? && cksum one?")
+    leave_free(cluster, GUEST, mib=8)  # as by overwriting files that a snapshot holds
+    assert wait_until(lambda: not run(cluster, GUEST, "pgrep glusterfsd; true"), 60, pause=2)
+    run(cluster, GUEST, f"systemctl restart {GUARD_UNIT}")
+
+    release(cluster, GUEST)
+
+    assert wait_until(lambda: brick_checksums(cluster, "one") == expected, 120, pause=10)
+    assert "sync" not in run(cluster, GUEST, f"findmnt -n -o OPTIONS {DISK}")
+    assert_nothing_was_lost(cluster)
+
+
+def test_writes_that_were_lost_without_the_guard_are_avoided_and_repaired(cluster: Lab) -> None:
+    run(cluster, CLIENT, "rm /mnt/one*")
+    run(cluster, GUEST, f"systemctl stop {GUARD_UNIT} && lvchange --errorwhenfull y my-bricks/pool")
+    run(cluster, GUEST, f"touch /mnt/lost1 /mnt/lost2 && fsfreeze -f {DISK} && fsfreeze -u {DISK} && fstrim {DISK}")
+    leave_free(cluster, GUEST, mib=2)
+    checksums = write_files(cluster, "lost", count=2)
+    run(cluster, GUEST, "sync && blkdiscard -f /dev/my-bricks/filler && echo 3 >/proc/sys/vm/drop_caches")
+    assert brick_checksums(cluster, "lost") != checksums
+    run(cluster, GUEST, "systemctl stop nascluster-verify-agent.socket")
+
+    run(cluster, GUEST, f"systemctl start {GUARD_UNIT}")
+
+    assert '"reason": ' in run(cluster, GUEST, f"cat {MARK_DIRECTORY}/*.json")
+    assert wait_until(lambda: "choose-local: off" in run(cluster, CLIENT, f"{GLUSTER} volume info"), 120, pause=2)
+    assert_intact(cluster, checksums, NODES)
+    run(cluster, GUEST, "systemctl start nascluster-verify-agent.socket")
+    assert wait_until(lambda: not run(cluster, GUEST, f"ls {MARK_DIRECTORY}"), WAIT_SECONDS, pause=5)
+    assert brick_checksums(cluster, "lost") == checksums
+
+
+def test_oldest_scheduled_snapshot_is_deleted_with_consent(cluster: Lab) -> None:
+    names = [f"auto-data-daily_2025010{day}-0200" for day in (1, 2)]
+    change(cluster, "gluster", "guard", "auto-delete", "data", "on")
+    assert wait_until(lambda: run(cluster, CLIENT, f"{GLUSTER} volume info").count(": none") == 2, 120, pause=2)
+    for name in names:
+        run(cluster, CLIENT, f"{GLUSTER} snapshot create {name} data no-timestamp")
+
+    leave_free(cluster, GUEST, mib=200)
+
+    assert wait_until(lambda: run(cluster, CLIENT, f"{GLUSTER} snapshot list") == names[1], WAIT_SECONDS, pause=5)

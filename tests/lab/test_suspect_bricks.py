@@ -1,0 +1,102 @@
+"""Power cuts with the brick guard. These nodes share the host's cache, so the tests damage the files themselves."""
+
+import re
+
+import pytest
+
+from nasclustergui.subsystems.gluster.guard.model import GUARD_UNIT, MARK_DIRECTORY
+from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
+from tests.lab.test_faults import boot_id, responds
+from tests.lab.test_thin_lvm import change
+from tests.lab.test_thin_pools import GLUSTER, output_of
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = dict(nodes=3, disks=1, etcd=False)
+NODES = (1, 2, 3)
+BRICK = "/bricks/d1/data"
+MOUNT = "mount -t glusterfs localhost:/data /mnt"
+ROUTING_OPTION = re.compile(r"choose-local|read-subvolume|nascluster-(reads|suspect\S+): (?!none)")
+NO_VERIFICATION = "/etc/systemd/system/nascluster-verify.service.d/off.conf"
+
+
+def marked_nodes(cluster: Lab) -> list[int]:
+    return [node for node in NODES if cluster.sh(node, f"ls {MARK_DIRECTORY}; true").stdout]
+
+
+def volume_info(cluster: Lab) -> str:
+    return cluster.sh(2, f"{GLUSTER} volume info data").stdout
+
+
+def set_verification(cluster: Lab, *, enabled: bool) -> None:
+    disable = f"printf '[Unit]\\nConditionPathExists=/none\\n' | install -Dm644 /dev/stdin {NO_VERIFICATION}"
+    for node in NODES:
+        cluster.sh(node, f"rm -f {NO_VERIFICATION}" if enabled else disable)
+        cluster.sh(node, "systemctl daemon-reload")
+
+
+def reboot(cluster: Lab, node: int) -> None:
+    before = boot_id(cluster, node)
+    cluster.ssh(node, "systemctl", "reboot", check=False)
+    assert wait_until(lambda: responds(cluster, node) and boot_id(cluster, node) != before, 120, pause=1)
+    cluster.wait_healthy()
+    cluster.sh(node, f"systemctl is-active {GUARD_UNIT}")
+
+
+def await_recovery(cluster: Lab) -> None:
+    assert wait_until(lambda: not marked_nodes(cluster), 180, pause=2)
+    assert wait_until(lambda: not ROUTING_OPTION.search(volume_info(cluster)), 60, pause=2), volume_info(cluster)
+    assert wait_until(lambda: "Healthy" in output_of(cluster, "status"), 90, pause=3), output_of(cluster, "status")
+
+
+@pytest.fixture(scope="module")
+def cluster(cluster: Lab) -> Lab:
+    bricks = " ".join(f"node{node}:{BRICK}" for node in NODES)
+    cluster.sh(1, f"{GLUSTER} volume create data replica 3 {bricks} && {GLUSTER} volume start data")
+    cluster.sh(2, f"{MOUNT} && echo right >/mnt/zeroed && echo right >/mnt/other")
+    change(cluster, "gluster", "guard", "install")
+    return cluster
+
+
+def test_clean_reboot_marks_nothing(cluster: Lab) -> None:
+    set_verification(cluster, enabled=False)
+    cluster.sh(3, f"systemctl restart {GUARD_UNIT}")
+    reboot(cluster, 1)
+
+    assert not marked_nodes(cluster)
+    assert not change(cluster, "gluster", "guard", "install", "--ensure")["changed"]
+
+
+def test_suspect_brick_is_neither_read_nor_relied_on(cluster: Lab) -> None:
+    cluster.sh(1, f"head -c 6 /dev/zero >{BRICK}/zeroed")
+    cluster.poweroff(1)
+    cluster.poweron(1)
+
+    assert wait_until(lambda: "directed to a trusted replica" in output_of(cluster, "status"), 90, pause=2)
+    assert cluster.sh(1, f"{MOUNT} && cat /mnt/zeroed && umount /mnt").stdout == "right\n"
+    assert "would depend on suspect bricks" in output_of(cluster, "node", "may-reboot", "node2")
+    reboot(cluster, 1)
+    assert marked_nodes(cluster) == [1]
+
+
+def test_refill_clears_the_mark(cluster: Lab) -> None:
+    reset = f"{GLUSTER} volume reset-brick data node1:{BRICK}"
+    cluster.sh(2, f"{GLUSTER} volume set data cluster.heal-timeout 5")  # The next crawl would be in ten minutes.
+    cluster.sh(1, f"sleep 8 && {reset} start && sleep 2 && rm -r {BRICK} && {reset} node1:{BRICK} commit force")
+
+    await_recovery(cluster)
+    assert wait_until(lambda: cluster.sh(1, f"cat {BRICK}/zeroed", check=False).stdout == "right\n", 60)
+    cluster.sh(2, f"{GLUSTER} volume reset data cluster.heal-timeout")
+
+
+@pytest.mark.parametrize("nodes", [(1,), NODES], ids=["one node", "all nodes"])
+def test_nodes_recover_from_a_power_cut_by_themselves(cluster: Lab, nodes: tuple[int, ...]) -> None:
+    set_verification(cluster, enabled=True)
+    cluster.sh(1, f"head -c 6 /dev/zero >{BRICK}/zeroed && rm $(find {BRICK} -samefile {BRICK}/other)")
+    for node in nodes:
+        cluster.poweroff(node)
+    for node in nodes:
+        cluster.poweron(node)
+
+    await_recovery(cluster)
+    assert cluster.sh(1, f"cat {BRICK}/zeroed {BRICK}/other").stdout == "right\nright\n"
