@@ -35,7 +35,9 @@ def test_added_blank_disks_are_prepared_first(page: StoragePage) -> None:
     assert dialog.thin_box.isVisible()
     steps = dialog.make_plan().steps
     assert [step.node for step in steps if step.title == "Format /dev/sdx with XFS"] == list(NODES)
-    assert steps[-1].command.argv[-3:] == tuple(f"{node}:/bricks/sdx/data" for node in NODES)
+    (addition,) = (step for step in steps if "add-brick" in step.command.argv)
+    assert addition.command.argv[-3:] == tuple(f"{node}:/bricks/sdx/data" for node in NODES)
+    assert not any(step.title.startswith("Format") for step in steps[steps.index(addition) :])
 
 
 def test_auto_assign_prefers_formatted_disks(page: StoragePage) -> None:
