@@ -29,7 +29,7 @@ commands before it runs. A command line is included for scripting.
 %install
 cp -a @TREE@/. %{buildroot}
 # rpm scans only executable files for dependencies.
-find %{buildroot}/usr/lib -name '*.so*' -type f -exec chmod 755 {} +
+find %{buildroot}/usr/lib \( -name '*.so' -o -name '*.so.*' \) -type f -exec chmod 755 {} +
 
 %files
 /usr/bin/nasclustergui

@@ -34,7 +34,7 @@ USER = "nobody"
 HOME = "/tmp/home"
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 IGNORED_PATHS = ("/var/cache/", "/var/lib/apt/", "/var/log/")  # changed by Debian's own tools
-LIBRARIES = "find /usr/lib/nasclustergui -name '*.so*' -type f"
+LIBRARIES = r"find /usr/lib/nasclustergui \( -name '*.so' -o -name '*.so.*' \) -type f"
 PROFILE = """
 name = "x"
 nodes = [{{ name = "a", host = "127.0.0.1" }}]

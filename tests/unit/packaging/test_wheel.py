@@ -39,7 +39,9 @@ def run(installed: Path, *words: str) -> str:
 def test_wheel_contains_everything_it_needs(installed: Path) -> None:
     package = installed / "nasclustergui"
     names = {path.relative_to(package) for path in package.rglob("*.*")}
-    assert {path.relative_to(ROOT) for path in (ROOT / "resources").rglob("*.*")} <= names
+    resources = {path.relative_to(ROOT) for path in (ROOT / "resources").rglob("*.*")}
+    assert {path for path in resources if "__pycache__" not in path.parts} <= names
+    assert not [path for path in names if "__pycache__" in path.parts]
     place, icons, *ids = run(installed, "-c", INSPECT_SCRIPT).split()
     assert Path(place) == package / "resources"
     assert int(icons) == len(list((ROOT / "resources" / "icons").glob("*.svg")))

@@ -1,6 +1,7 @@
 """The decisions of the brick guard on the nodes. tests/lab/test_one_pool_full.py runs it on real thin LVM."""
 
 import json
+import sys
 from pathlib import Path
 
 import pytest
@@ -11,6 +12,7 @@ from nasclustergui.subsystems.gluster.guard import model
 pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("gluster"))
+    patch.setattr(sys, "dont_write_bytecode", True)
     from nascluster_guard import lost_writes, marks, pool_usage, read_routing, reclaim
     from nascluster_guard.bricks import StoredBrick, StoredVolume
 
