@@ -311,7 +311,7 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     check.add_argument("file", metavar="FILE", help=_("the profile, a TOML file"))
     route = subcommands.add_parser("route", help=_("show how a host is reached: jump hosts, user and keys"))
     route.add_argument("hosts", nargs="+", metavar="HOST", help=_("a node of the profile, or an ssh destination"))
-    trust = subcommands.add_parser("trust", help=_("verify and accept the nodes' host keys"))
+    trust = subcommands.add_parser("trust", help=_("verify and accept the nodes' host keys, or replace changed ones"))
     fingerprint_help = _("a verified fingerprint, such as SHA256:…; without one you are prompted")
     trust.add_argument("fingerprints", nargs="*", metavar="FINGERPRINT", help=fingerprint_help)
     endpoint = subcommands.add_parser("endpoint", help=_("add or remove an etcd endpoint"))

@@ -6,7 +6,7 @@ from argparse import Namespace
 from functools import partial
 
 from nasclustergui.console.exit_codes import Exit, exit_code
-from nasclustergui.console.host_keys import confirm_host_key
+from nasclustergui.console.host_keys import confirm_changed_host_key, confirm_host_key
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.terminal import (
     ask_secret,
@@ -16,7 +16,7 @@ from nasclustergui.console.terminal import (
     print_line,
     print_stderr,
 )
-from nasclustergui.core.errors import HostKeyUnknown, LoginRefused, NasError
+from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, LoginRefused, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
@@ -88,20 +88,26 @@ def trust(options: Namespace) -> Exit:
         profiles.load_profile(selected_profile_file(options.cluster)),
         StoreOrPromptCredentials(SecretStore(), ask_secret),
     )
-    rejected: set[str] = set()
+    decided: set[str] = set()
     try:
         while True:
             tasks = {name: partial(_check_host_key, nodes, name) for name in nodes}
             results = run_without_progress("trust", partial(gather_outcomes, tasks))
-            unknown = {error.host: error for error in results.values() if isinstance(error, HostKeyUnknown)}
-            new = [error for host, error in unknown.items() if host not in rejected]
+            new = {
+                error.host: error
+                for error in results.values()
+                if isinstance(error, HostKeyUnknown | HostKeyChanged) and error.key_base64 and error.host not in decided
+            }
             if not new:
                 break
-            for error in new:
-                if confirm_host_key(error, options.fingerprints):
-                    nodes.accept_host_key(error)
-                else:
-                    rejected.add(error.host)
+            decided.update(new)
+            for error in new.values():
+                if isinstance(error, HostKeyUnknown):
+                    if confirm_host_key(error, options.fingerprints):
+                        nodes.accept_host_key(error)
+                elif confirm_changed_host_key(error, options.fingerprints):
+                    nodes.replace_host_key(error)
+                    print_stderr(_("The host key of {machine} was replaced.").format(machine=error.machine_label))
     finally:
         nodes.close()
     if options.json:

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from nasclustergui.cluster.alerts.grouping import AlertGroup, group_problems
-from nasclustergui.cluster.credentials.health import credential_problems
+from nasclustergui.cluster.credentials.health import credential_problems, locked_out_advice
 from nasclustergui.cluster.discovery.findings import (
     EDIT_PROFILE_ACTION,
     discovery_problems,
@@ -130,7 +130,8 @@ def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
     if node is not None and all(other.connection_state is LinkState.LOGIN_REFUSED for other in state.nodes.nodes):
         # This is why nothing can be read. An untrusted host key ranks above a failed login.
         urgency = Urgency.CLUSTER_BLOCKED if node.host_key_untrusted else Urgency.NODE_BLOCKED
-        return replace(problem, severity=Severity.CRITICAL, urgency=urgency)
+        advice = problem.advice if node.host_key_untrusted else (*problem.advice, locked_out_advice())
+        return replace(problem, severity=Severity.CRITICAL, urgency=urgency, advice=advice)
     if problem.severity > Severity.WARN and state.has_no_workload(problem.unreachable_node):
         return replace(problem, severity=Severity.WARN)
     return problem

@@ -1,11 +1,11 @@
-"""Ask at the terminal whether to accept an unknown SSH host key."""
+"""Decide on the command line whether to accept an unknown or changed SSH host key."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 
 from nasclustergui.console.terminal import ask_yes_no, is_interactive, print_stderr
-from nasclustergui.core.errors import HostKeyUnknown
+from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown
 from nasclustergui.core.i18n import _
 from nasclustergui.remote.ssh.host_keys import fingerprint_command
 
@@ -24,3 +24,15 @@ def confirm_host_key(error: HostKeyUnknown, fingerprints: Collection[str]) -> bo
         )
     )
     return is_interactive() and ask_yes_no(_("Do the fingerprints match? [y/N] "))
+
+
+def confirm_changed_host_key(error: HostKeyChanged, fingerprints: Collection[str]) -> bool:
+    """Return whether the new key's fingerprint was given as an argument. A mere "yes" never replaces a key."""
+    if error.presented_fingerprint in fingerprints:
+        return True
+    text = _(
+        "The host key of {machine} has changed. To replace it, run “{command}” on the machine's own console, "
+        "and pass the fingerprint to “nasclustergui profile trust”."
+    )
+    print_stderr(text.format(machine=error.machine_label, command=fingerprint_command(error.key_type)))
+    return False

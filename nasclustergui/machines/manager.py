@@ -6,7 +6,7 @@ import threading
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeGuard
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.clock import wall_time
@@ -146,6 +146,7 @@ class NodesManager:
             is_unresponsive=isinstance(reported_error, Unresponsive),
             host_key_untrusted=isinstance(error, HostKeyUnknown | HostKeyChanged),
             sudo_refusal=self._nodes[name].sudo_refusals.current,
+            has_new_host_key=_is_new_host_key(error),
         )
 
     def with_sudo_refusals(self, state: NodesState) -> NodesState:
@@ -172,8 +173,12 @@ class NodesManager:
             return tuple(disk for name in self._nodes for disk in self._disks.get(name, ()))
 
 
+def _is_new_host_key(error: NasError | None) -> TypeGuard[HostKeyChanged]:
+    return isinstance(error, HostKeyChanged) and bool(error.key_base64) and not error.jump_host
+
+
 def _hint(error: NasError) -> str:
-    if isinstance(error, HostKeyChanged) and error.key_base64 and not error.jump_host:
+    if _is_new_host_key(error):
         offer = _("If you have reinstalled it, “nasclustergui node rebuild {node}” confirms the key and restores it.")
         return f"{error.hint} {offer.format(node=error.node)}"
     return error.hint

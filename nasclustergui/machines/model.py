@@ -29,6 +29,7 @@ class NodeState:
         is_unresponsive: The node accepts connections, but none of its services responds.
         host_key_untrusted: The host key of the node or of a jump host is unknown, changed or revoked.
         sudo_refusal: Why sudo has lately refused a command, or None.
+        has_new_host_key: The node itself presents another key than the stored one, as after a reinstallation.
     """
 
     name: str
@@ -45,6 +46,7 @@ class NodeState:
     is_unresponsive: bool = False
     host_key_untrusted: bool = False
     sudo_refusal: SudoRefusal | None = None
+    has_new_host_key: bool = False
 
     @property
     def online(self) -> bool:

@@ -1,4 +1,4 @@
-"""Host key dialogs. The user verifies and accepts unknown keys; a changed key cannot be accepted."""
+"""Host key dialogs. The user verifies unknown and changed keys before they are trusted."""
 
 from __future__ import annotations
 
@@ -247,9 +247,10 @@ def remove_key_command(error: HostKeyChanged) -> str:
 
 
 class HostKeyChangedDialog(SmallDialog):
-    """Explains a changed host key. There is deliberately no button to accept it.
+    """Explains a changed host key.
 
-    Accepting the dialog reconnects, with the same strict key check.
+    Accepting the dialog reconnects, with the same strict key check. Only for an open cluster can the user trust the new
+    key here; see `offer_to_trust`.
     """
 
     def __init__(self, error: HostKeyChanged, profile: Profile | None = None, parent: QWidget | None = None) -> None:
@@ -265,12 +266,24 @@ class HostKeyChangedDialog(SmallDialog):
         self.close_button = button(_("Close"), on_click=self.reject)
         self.retry_button = button(_("Reconnect"), icon="refresh-cw", on_click=self.accept)
         self.rebuild_button = button(_("Rebuild…"), icon="wrench", on_click=self.reject)
+        self.trust_button = button(_("Trust new key"), icon="fingerprint", on_click=self.reject)
+        self.verified_box = QCheckBox(_("The console shows the same fingerprint"))
+        self.verified_box.toggled.connect(self.trust_button.setEnabled)
+        self.trust_button.setEnabled(False)
         self.set_body_and_footer(
-            changed_key_layout(error), row(self.rebuild_button, FLEXIBLE_SPACE, self.retry_button, self.close_button)
+            col(changed_key_layout(error), self.verified_box),
+            row(self.rebuild_button, self.trust_button, FLEXIBLE_SPACE, self.retry_button, self.close_button),
         )
-        self.rebuild_button.hide()  # Only a node of an open cluster can be rebuilt.
+        for widget in (self.rebuild_button, self.trust_button, self.verified_box):
+            widget.hide()  # These need an open cluster.
         self.close_button.setDefault(True)
         self.close_button.setFocus()
+
+    def offer_to_trust(self, on_trust: Callable[[], object]) -> None:
+        """Show the button that replaces the stored key. It is enabled once the user has compared the fingerprint."""
+        self.verified_box.show()
+        self.trust_button.show()
+        self.trust_button.clicked.connect(lambda: on_trust())
 
 
 def changed_key_subtitle(error: HostKeyChanged) -> str:
@@ -396,6 +409,17 @@ class HostKeyPrompter(QObject):
         self.changed_key_dialog.finished.connect(lambda: setattr(self, "changed_key_dialog", None))
         self.changed_key_dialog.rebuild_button.setVisible(bool(error.key_base64) and not error.jump_host)
         self.changed_key_dialog.rebuild_button.clicked.connect(lambda: self.rebuild_requested.emit(error.node))
+        if error.key_base64:
+            self.changed_key_dialog.offer_to_trust(partial(self._trust_changed_key, error))
+
+    def _trust_changed_key(self, error: HostKeyChanged) -> None:
+        def replace_and_reconnect() -> None:
+            self._nodes.replace_host_key(error)
+            self._nodes.retry_now(None if error.jump_host else error.node)
+
+        self._jobs.submit_unlisted(
+            self._window, replace_and_reconnect, on_done=lambda _none: None, on_failed=partial(show_error, self._window)
+        )
 
     def _on_retry(self, node: str) -> None:
         self.allow_new_prompts(node)

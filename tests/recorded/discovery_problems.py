@@ -9,6 +9,8 @@ from dataclasses import replace
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
+from nasclustergui.machines.model import NodesState
+from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.discovery import DiscoveryState, Dismissal
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState
@@ -52,6 +54,17 @@ def reinstalled() -> ClusterState:
     pool = healthy.states_by_subsystem["gluster"]
     peers = tuple(replace(peer, state=PeerState.REJECTED) if peer.node == "node4" else peer for peer in pool.peers)
     return running(having(healthy, gluster=replace(pool, peers=peers)), node4=NodeDaemons(is_unconfigured=True))
+
+
+def with_new_host_key(state: ClusterState, *names: str) -> ClusterState:
+    """Return the state in which these nodes are refused, because their host keys have changed."""
+    nodes = tuple(
+        replace(node, connection_state=LinkState.LOGIN_REFUSED, host_key_untrusted=True, has_new_host_key=True)
+        if node.name in names
+        else node
+        for node in state.nodes.nodes
+    )
+    return replace(state, nodes=NodesState(nodes, state.nodes.read_at))
 
 
 def troubles() -> Iterator[tuple[str, ClusterState]]:

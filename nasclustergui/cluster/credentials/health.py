@@ -1,4 +1,4 @@
-"""The problem of an unfinished replacement of the credentials. No I/O."""
+"""The problem of an unfinished replacement of the credentials, and advice for those whom one locks out. No I/O."""
 
 from __future__ import annotations
 
@@ -19,3 +19,10 @@ def credential_problems(state: ClusterState) -> Iterator[Problem]:
             advice=(_("Finish it on this workstation (“cluster replace-credentials”)."),),
             action=Action("cluster.replace_credentials", subject="", label=_("Replace credentials…")),
         )
+
+
+def locked_out_advice() -> str:
+    return _(
+        "If another administrator has replaced the cluster's credentials, ask them to admit a new SSH key of yours, "
+        "and for a new certificate (“nasclustergui certificates add-admin”)."
+    )

@@ -125,11 +125,9 @@ class EtcdService(Manager[EtcdState]):
         try:
             state = self.manager().read(job)
         except NasError as error:
-            from nasclustergui.subsystems.etcd.certificates.read import expired_certificate_hint
-
             self._record_login_result(isinstance(error, StoreError) and error.login_failed)
             self._reconnect_if_renewed()
-            if hint := expired_certificate_hint(self._cluster.profile.etcd):
+            if hint := self._certificate_hint(error):
                 error.hint = hint
             elif outage := self._diagnose(error, job, may_connect=may_connect):
                 raise outage from error
@@ -138,6 +136,17 @@ class EtcdService(Manager[EtcdState]):
             self._reconnect_if_renewed()
         self._record_login_result(state.login_refused)
         return replace(state, disconnected_followers=self._find_disconnected_followers(state, job))
+
+    def _certificate_hint(self, error: NasError) -> str:
+        """Return advice if this workstation's certificates are why etcd cannot be read, or ""."""
+        from nasclustergui.subsystems.etcd.certificates.read import expired_certificate_hint, replaced_authority_hint
+
+        etcd = self._cluster.profile.etcd
+        # The client points to the settings only if all members respond, so asking them again does not block.
+        has_tls_failed = (
+            isinstance(error, StoreError) and bool(error.settings_section) and self._cluster.playback is None
+        )
+        return expired_certificate_hint(etcd) or (replaced_authority_hint(etcd) if has_tls_failed else "")
 
     def _diagnose(self, error: NasError, job: Job, *, may_connect: bool) -> EtcdOutage | None:
         """Ask the nodes why etcd does not respond. Return None if they cannot tell."""

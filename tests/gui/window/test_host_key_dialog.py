@@ -46,6 +46,7 @@ class FakeNodes:
         self.infos = {node.name: LinkInfo(LinkState.CONNECTING) for node in PROFILE.nodes}
         self.listeners: list[Callable[[str, LinkInfo], None]] = []
         self.accepted: list[HostKeyUnknown] = []
+        self.replaced: list[HostKeyChanged] = []
         self.retried: list[str | None] = []
 
     def __iter__(self) -> Iterator[str]:
@@ -60,6 +61,9 @@ class FakeNodes:
 
     def accept_host_key(self, error: HostKeyUnknown) -> None:
         self.accepted.append(error)
+
+    def replace_host_key(self, error: HostKeyChanged) -> None:
+        self.replaced.append(error)
 
     def retry_now(self, name: str | None = None) -> None:
         self.retried.append(name)
@@ -222,6 +226,23 @@ def test_changed_key_is_explained_and_can_be_retried(
     dialogs.changed_key_dialog.retry_button.click()
     assert nodes.retried == ["node3"]
     assert dialogs.changed_key_dialog is None
+
+
+def test_changed_key_is_trusted_only_after_the_comparison(
+    qtbot: QtBot, dialogs: HostKeyPrompter, nodes: FakeNodes, tmp_path: Path, output: Path
+) -> None:
+    error = changed_key(tmp_path)
+    dialogs.start()
+    nodes.fail(error)
+    qtbot.waitUntil(lambda: dialogs.changed_key_dialog is not None)
+    dialog = dialogs.changed_key_dialog
+    assert dialog is not None
+    assert not dialog.trust_button.isEnabled()
+    dialog.verified_box.click()
+    assert dialog.grab().save(str(output / "dialog-host-key-trust.png"))
+    dialog.trust_button.click()
+    qtbot.waitUntil(lambda: nodes.retried == ["node3"])
+    assert nodes.replaced == [error]
 
 
 @pytest.mark.parametrize(("name", "scale"), [("light", 1.0), ("dark", 1.0), ("light", 1.5)])

@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
+import paramiko
 import pytest
 
 from nasclustergui import __main__ as program
@@ -69,3 +70,30 @@ def test_script_passes_fingerprints(servers: Servers, tmp_path: Path, capsys: py
     assert json.loads(capsys.readouterr().out)["node1"]["code"] == "host-key-unknown"
     assert run_trust(tmp_path, "--json", one.host_key.fingerprint) == Exit.OK
     assert json.loads(capsys.readouterr().out) == {"node1": {"known": True}, "node2": {"known": True}}
+
+
+def test_changed_key_is_replaced_only_for_its_fingerprint(
+    servers: Servers, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    jump, one, two = servers
+    stored = jump.known_hosts() + one.known_hosts() + two.known_hosts()
+    (tmp_path / "known_hosts").write_text(stored)
+    old_key = two.host_key
+    two.host_key = paramiko.ECDSAKey.generate()
+    monkeypatch.setattr(host_keys, "is_interactive", lambda: True)
+    monkeypatch.setattr(terminal, "ask_line", lambda _question: "yes")
+    for fingerprints in ((), (old_key.fingerprint,)):
+        assert run_trust(tmp_path, *fingerprints) == Exit.UNREACHABLE
+        assert "The host key of node2 has changed" in capsys.readouterr().err
+        assert known_hosts_text(tmp_path) == stored
+    assert run_trust(tmp_path, two.host_key.fingerprint) == Exit.OK
+    assert known_hosts_text(tmp_path) == jump.known_hosts() + one.known_hosts() + two.known_hosts()
+
+
+def test_key_of_another_node_is_not_accepted(servers: Servers, tmp_path: Path) -> None:
+    jump, one, two = servers
+    stored = jump.known_hosts() + one.known_hosts() + two.known_hosts()
+    (tmp_path / "known_hosts").write_text(stored)
+    two.host_key = one.host_key
+    assert run_trust(tmp_path, one.host_key.fingerprint) == Exit.UNREACHABLE
+    assert known_hosts_text(tmp_path) == stored

@@ -12,6 +12,8 @@ from nasclustergui.cluster.credentials.read import describe_authority_error
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.core.script import to_script
+from nasclustergui.local.certificates import parse_certificate
+from nasclustergui.subsystems.etcd.certificates.read import replaced_authority_hint
 from tests.support.authority import example_authority
 from tests.support.credential_facts import (
     NAMES,
@@ -140,3 +142,15 @@ def test_an_unreadable_etcd_is_explained(tmp_path, monkeypatch):
     file.write_bytes(example_authority().certificate)
     monkeypatch.setattr("nasclustergui.subsystems.etcd.certificates.read.wall_time", lambda: float("inf"))
     assert "ca.crt has expired. Renew it" in describe_authority_error(error, EtcdProfile(ca=str(file)))
+
+
+@pytest.mark.parametrize(("issuer", "is_replaced"), [("example", False), ("successor", True)])
+def test_a_workstation_with_the_replaced_ca_is_advised_to_ask_for_a_certificate(
+    tmp_path, monkeypatch, issuer, is_replaced
+):
+    file = tmp_path / "ca.crt"
+    file.write_bytes(example_authority("example").certificate)
+    served = parse_certificate(example_authority(issuer).issue("node1", ["node1"]).certificate)
+    monkeypatch.setattr("nasclustergui.remote.etcd.certs.fetch_served_certificate", lambda _url: served)
+    hint = replaced_authority_hint(EtcdProfile(("https://node1:2379",), ca=str(file), cert="client.crt"))
+    assert ("certificates add-admin" in hint) is is_replaced

@@ -7,10 +7,12 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.cluster.rebuild import consul_login
+from nasclustergui.cluster.rebuild.health import with_rebuild_problems
 from nasclustergui.cluster.rebuild.plans import plan_rebuild
 from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, HostKeyChanged, InvalidInput
+from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.profile import ServiceProfile
@@ -22,7 +24,7 @@ from nasclustergui.remote.ssh.host_keys import HostKeys
 from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, rebuild_obstacle
 from nasclustergui.subsystems.consul.membership.model import ConsulNodeFacts, NodeAcl
 from nasclustergui.subsystems.consul.model import ConsulState
-from tests.recorded.discovery_problems import reinstalled, running
+from tests.recorded.discovery_problems import reinstalled, running, with_new_host_key
 from tests.support import cluster_scenes
 from tests.support.rebuild_facts import PROFILE, REBUILD, REPLACEMENT, rebuild_facts
 
@@ -66,6 +68,32 @@ def test_status_offers_the_rebuild_instead_of_repairs():
     problems = find_problems(reinstalled())
     assert problems[0].title == "node4 was reinstalled"
     assert {problem.action.command for problem in problems} == {"node.rebuild:node4"}
+
+
+def test_changed_host_key_of_a_missing_member_is_one_problem_that_offers_the_rebuild():
+    (problem,) = find_problems(with_new_host_key(reinstalled(), "node4"))
+    assert (problem.key, problem.action.command) == ("nodes/node4/link", "node.rebuild:node4")
+    assert "Peer node4 is rejected by the pool" in problem.text
+    assert "profile trust" in problem.advice[-1]
+
+
+def test_changed_host_key_is_as_severe_as_what_it_hides():
+    state = with_new_host_key(cluster_scenes.healthy(), "node2")
+    hidden = Problem("toy/node2", Severity.CRITICAL, "The toy is down", hidden_by_outage_of="node2")
+    unrelated = Problem("toy/node3", Severity.WARN, "The toy is slow", hidden_by_outage_of="node3")
+    cause, other = with_rebuild_problems([*find_problems(state), hidden, unrelated], state)
+    assert (cause.key, cause.severity, other) == ("nodes/node2/link", Severity.CRITICAL, unrelated)
+
+
+def test_changed_host_key_of_a_working_member_offers_to_verify_it():
+    (problem,) = find_problems(with_new_host_key(cluster_scenes.healthy(), "node2"))
+    assert (problem.action.command, problem.action.label) == ("nodes.connect:node2", "Verify host key…")
+
+
+def test_no_rebuild_is_offered_if_all_host_keys_have_changed():
+    state = reinstalled()
+    problems = find_problems(with_new_host_key(state, *(node.name for node in state.nodes.nodes)))
+    assert {problem.action.id for problem in problems} == {"nodes.connect"}
 
 
 def test_status_needs_both_signs_of_a_reinstallation():

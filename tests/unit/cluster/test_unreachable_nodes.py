@@ -125,6 +125,7 @@ def test_all_logins_refused_is_headline_with_host_key_first(untrusted: str) -> N
     nodes = tuple(replace(node, host_key_untrusted=node.name == untrusted) for node in snapshot.nodes.nodes)
     first = find_problems(replace(snapshot, nodes=NodesState(nodes)))[0]
     assert (first.severity, first.key) == (Severity.CRITICAL, f"nodes/{untrusted or 'node1'}/link")
+    assert any("add-admin" in advice for advice in first.advice) is not bool(untrusted)
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.resources import load_script
 from nasclustergui.local.authority import StoredAuthority
-from nasclustergui.local.certificates import Certificate, covers_host, parse_certificate
+from nasclustergui.local.certificates import Certificate, covers_host, is_signed_by, parse_certificate
 from nasclustergui.local.files import read_file
 from nasclustergui.machines.certificates import PRINT_CERTIFICATES_SCRIPT
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
@@ -92,6 +92,21 @@ def expired_certificate_hint(etcd: EtcdProfile) -> str:
             text = _("{file} has expired. Renew it on etcd's Access tab, or with “nasclustergui certificates renew”.")
             return text.format(file=file.path)
     return ""
+
+
+def replaced_authority_hint(etcd: EtcdProfile) -> str:
+    """Return advice if no member has a certificate from the profile's CA, or "". Connects to the members."""
+    from nasclustergui.remote.etcd.certs import fetch_served_certificate  # Imports gRPC.
+
+    if not (etcd.ca and etcd.cert):
+        return ""
+    served = list(filter(None, map(fetch_served_certificate, etcd.endpoints)))
+    if not served or any(is_signed_by(certificate.pem, read_file(etcd.ca)) for certificate in served):
+        return ""
+    return _(
+        "If another administrator has replaced the cluster's credentials, ask them for a new profile and certificate "
+        "(“nasclustergui certificates add-admin”). Otherwise, correct the CA certificate in the cluster's profile."
+    )
 
 
 def read_files_of_node(node: Node, job: Job) -> CertificateInventory:
