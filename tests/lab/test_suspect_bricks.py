@@ -67,6 +67,19 @@ def test_clean_reboot_marks_nothing(cluster: Lab) -> None:
     assert not change(cluster, "gluster", "guard", "install", "--ensure")["changed"]
 
 
+def test_heal_daemon_that_glusterd_has_lost_is_started_again(cluster: Lab) -> None:
+    cluster.sh(3, f"rm /run/gluster/shd/data/data-shd.pid && {GLUSTER} volume start data force")
+
+    def count_daemons() -> int:
+        status = cluster.sh(2, f"{GLUSTER} volume status data shd", check=False).stdout
+        return len(re.findall(r"^Self-heal Daemon .* Y ", status, re.MULTILINE))
+
+    assert wait_until(lambda: count_daemons() == 2, 60, pause=0.5)
+    assert wait_until(lambda: "had lost" in cluster.sh(3, f"journalctl -u {GUARD_UNIT}").stdout, 120, pause=2)
+    assert wait_until(lambda: cluster.sh(2, f"{GLUSTER} volume heal data", check=False).returncode == 0, 60, pause=2)
+    assert count_daemons() == 3
+
+
 def test_suspect_brick_is_neither_read_nor_relied_on(cluster: Lab) -> None:
     cluster.sh(1, f"head -c 6 /dev/zero >{BRICK}/zeroed")
     cluster.poweroff(1)

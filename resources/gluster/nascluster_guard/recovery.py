@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 
 from nascluster_guard.bricks import StoredVolume, own_bricks, own_uuid, process_of, read_volume, read_volumes
+from nascluster_guard.heal_daemon import HealDaemonWatch
 from nascluster_guard.marks import clear_if_refilled, mark_file
 from nascluster_guard.read_routing import is_routed, option_changes
 from nascluster_guard.system import gluster, log, logging_errors, run
@@ -22,11 +23,13 @@ class Recovery:
     def __init__(self) -> None:
         self._previous: dict[str, object] = {}  # by volume, like the next
         self._retries: dict[str, tuple[float, float]] = {}  # the time of the next comparison, and its delay
+        self._heal_daemon = HealDaemonWatch()
 
     def advance(self) -> None:
         for volume in read_volumes():
             with logging_errors():
                 self._advance_volume(volume)
+        self._heal_daemon.advance()
 
     def _advance_volume(self, volume: StoredVolume) -> None:
         bricks = own_bricks(volume)

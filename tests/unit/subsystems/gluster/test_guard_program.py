@@ -13,7 +13,7 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("gluster"))
     patch.setattr(sys, "dont_write_bytecode", True)
-    from nascluster_guard import lost_writes, marks, pool_usage, read_routing, reclaim
+    from nascluster_guard import heal_daemon, lost_writes, marks, pool_usage, read_routing, reclaim
     from nascluster_guard.bricks import StoredBrick, StoredVolume
 
 GIB = 1 << 30
@@ -100,3 +100,34 @@ def test_later_event_keeps_the_earlier_time_and_the_worse_reason(
 )
 def test_kernel_messages(message: str, device: str) -> None:
     assert lost_writes.device_with_lost_write(message) == device
+
+
+@pytest.mark.parametrize(
+    ("is_running", "is_named", "bricks_online", "is_started"),
+    [(True, False, "YYY", True), (True, True, "YYY", False), (False, False, "YYY", False), (True, False, "YNY", False)],
+)
+def test_only_a_running_heal_daemon_without_its_pid_file_is_reattached(
+    tmp_path: Path, monkeypatch, is_running: bool, is_named: bool, bricks_online: str, is_started: bool
+) -> None:
+    volume = stored_volume({"status": "1"})
+    commands = []
+
+    def gluster(*words: str) -> str:
+        commands.append(words)
+        return "".join(f"Online               : {online}\n" for online in bricks_online)
+
+    for folder in ("data", "149"):
+        (tmp_path / folder).mkdir()
+    (tmp_path / "149" / "cmdline").write_bytes(b"glusterfs\0--process-name\0glustershd\0" if is_running else b"")
+    (tmp_path / "data" / "data-shd.pid").write_text("149\n" if is_named else "1587\n")
+    for name in ("PID_DIRECTORY", "PROCESS_DIRECTORY"):
+        monkeypatch.setattr(heal_daemon, name, tmp_path)
+    monkeypatch.setattr(heal_daemon, "START_SECONDS", 0.0)
+    monkeypatch.setattr(heal_daemon, "read_volumes", lambda: [volume])
+    monkeypatch.setattr(heal_daemon, "own_bricks", lambda volume: volume.bricks[:1])
+    monkeypatch.setattr(heal_daemon, "gluster", gluster)
+
+    heal_daemon.HealDaemonWatch().advance()
+
+    assert (("volume", "start", "data", "force") in commands) == is_started
+    assert (tmp_path / "data" / "data-shd.pid").read_text() == ("149\n" if is_started or is_named else "1587\n")
