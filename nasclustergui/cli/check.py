@@ -65,7 +65,7 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
     read_state = partial(_read_state, options, time.monotonic() + limit - REPORT_SECONDS)
     try:
         # `gather_outcomes` returns at once when the job is cancelled, even if the reading hangs.
-        with time_limited_job(Job("check", unlisted=True), limit) as job:
+        with time_limited_job(Job("check", unlisted=True, is_poll=True), limit) as job:
             answer = run_job(job, partial(gather_outcomes, {"state": read_state}))["state"]
     except Cancelled:
         text = _("The cluster could not be read within {time}.").format(time=format_duration(limit))

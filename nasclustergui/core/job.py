@@ -45,6 +45,7 @@ class Job:
         locked_resources: The resource paths that it changes. Jobs with overlapping paths run one after another.
         started_by: The user who started it.
         unlisted: True for background polling, which is not shown in the job list.
+        is_poll: True for a reading that is repeated while a cluster is watched. sudo does not log each of its commands.
         activity_text: The current activity.
         step_number: The current step, or 0 if unknown.
         step_count: The number of steps, or 0 if unknown.
@@ -67,6 +68,7 @@ class Job:
         *,
         started_by: str = "",
         unlisted: bool = False,
+        is_poll: bool = False,
         icon: str = "list-checks",
     ) -> None:
         self.number = next(_job_numbers)
@@ -74,6 +76,7 @@ class Job:
         self.locked_resources = locked_resources
         self.started_by = started_by
         self.unlisted = unlisted
+        self.is_poll = is_poll
         self.icon = icon
         self.state = JobState.WAITING
         self.created_at = time.time()

@@ -31,7 +31,7 @@ def gather_outcomes(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = N
     threads finish on their own. A task that raises Cancelled by itself is left out of the result, and looking it up
     raises Cancelled. Any other exception that is not a NasError is re-raised.
     """
-    inner = Job("gather", unlisted=True)
+    inner = Job("gather", unlisted=True, is_poll=job is not None and job.is_poll)
     results: dict[str, Any] = {}
     changed = threading.Condition()
 
@@ -80,7 +80,7 @@ def gather_or_raise(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = N
 @contextmanager
 def time_limited_job(job: Job, seconds: float) -> Iterator[Job]:
     """Yield a job that is cancelled along with `job`, or after so many seconds."""
-    limited = Job(job.title, unlisted=True)
+    limited = Job(job.title, unlisted=True, is_poll=job.is_poll)
     timer = threading.Timer(seconds, limited.cancel)
     timer.daemon = True
     timer.start()

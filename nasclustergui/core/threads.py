@@ -104,6 +104,10 @@ class AdaptiveSemaphore:
         self._lock = threading.Lock()
         self._waiting: set[WakeupEvent] = set()
 
+    @property
+    def free_count(self) -> int:
+        return max(0, self._limit - self._used)
+
     def acquire(self, deadline: Deadline) -> None:
         """Wait for a slot and take it. Raises Cancelled or DeadlineExceeded without taking one."""
         try:

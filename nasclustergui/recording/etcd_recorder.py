@@ -43,7 +43,7 @@ class EtcdRecorder:
     def __init__(self, recorder: Recorder, client: EtcdClient) -> None:
         self._recorder = recorder
         self._client = client
-        self._job = Job("recording", unlisted=True)
+        self._job = Job("recording", unlisted=True, is_poll=True)
         self._wake = threading.Event()
         self._has_listing = False  # Whether the file has the listing, so that the watch's changes suffice.
         self._watched: tuple[KeyRange, ...] = ()

@@ -98,7 +98,7 @@ class HealthMonitor(QObject):
         if path in self._running:
             return
         self._running.add(path)
-        job = Job("health", unlisted=True)
+        job = Job("health", unlisted=True, is_poll=True)
         self._jobs.submit(
             self, job, partial(check_health, path), partial(self._on_result, path), partial(self._on_failed, path)
         )

@@ -15,6 +15,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "backup",
     "ceph",
     "drbd",
+    "journal",
     "k3s_lab",
     "kernel_clients",
     "probe_alarms",

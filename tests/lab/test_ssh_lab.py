@@ -125,6 +125,23 @@ def test_admin_with_password_and_sudo(connect: Callable[..., SshNodes], two: Lab
     assert not is_running(two, "lab-admin")
 
 
+def test_sudo_logs_changes_but_neither_scripts_nor_each_query(connect: Callable[..., SshNodes], two: Lab) -> None:
+    node = connect("admin")["node1"]
+    script = ("sh", "-c", "# its-source\n" * 100 + "id -un; cat", "sh", "its-argument")
+    for read_only in (False, True, True):
+        result = node.run(Command(script, stdin=b"input", read_only=read_only))
+        assert (result.status, result.stdout, result.stderr) == (0, "root\ninput", "")
+    node.run(Command(("echo", "a-query"), read_only=True))
+    node.run(Command(("echo", "a-change")))
+    log = two.exec(1, "sh", "-c", "journalctl --sync; journalctl --identifier=sudo --output=cat").stdout
+    logged = [word for word in ("its-source", "its-argument", "a-query", "a-change") if word in log]
+    assert logged == ["its-argument", "a-change"]
+
+    with pytest.raises(CommandTimeout):
+        node.run(Command(("sleep", "4713"), timeout=1, read_only=True))
+    wait_for(lambda: not is_running(two, "sleep 4713"), "the end of the late query")
+
+
 def test_wrong_sudo_password(connect: Callable[..., SshNodes]) -> None:
     node = connect("admin", sudo="falsch")["node1"]
     with pytest.raises(SudoRefused, match="sudo password for admin was rejected"):

@@ -22,6 +22,7 @@ from nasclustergui.core.units import format_duration
 from nasclustergui.remote.ssh.tunnel import (
     CHUNK_BYTES,
     CommandTunnel,
+    PollingTunnel,
     Tunnel,
     current_deadline,
     open_forwarded,
@@ -110,7 +111,7 @@ class NodeDockerClient:
         """
         with self._call(job, None if "follow" in params else DEFAULT_TIMEOUT) as client:
             path = client.versioned_path(path)
-            connection = self._open()
+            connection = self._open(for_stream=True)
             try:
                 # HTTP/1.0 avoids chunked encoding, which would send one chunk per line.
                 connection.sendall(f"GET {path}?{urlencode(params)} HTTP/1.0\r\n\r\n".encode())
@@ -170,7 +171,7 @@ class NodeDockerClient:
             self._client = load_client_class()(self._open)
         return self._client
 
-    def _open(self) -> Tunnel:
+    def _open(self, *, for_stream: bool = False) -> Tunnel:
         """Open a connection to the daemon. The client calls this in the requesting thread."""
         from nasclustergui.remote.ssh.channel import ChannelRefused
 
@@ -191,6 +192,8 @@ class NodeDockerClient:
                 self._is_installed = True
                 return tunnel
         self._is_installed = True
+        if deadline.job is not None and deadline.job.is_poll and not for_stream and self.node.uses_sudo:
+            return PollingTunnel(self.node, DIAL_STDIO)
         return CommandTunnel(self.node, DIAL_STDIO)
 
     def _probe_dial_stdio(self, deadline: Deadline) -> None:

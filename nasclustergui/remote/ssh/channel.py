@@ -74,14 +74,15 @@ class ChannelCommand:
 
     def __init__(self, channel: SshChannel, stdin: bytes = b"", prompt: StderrPrompt | None = None) -> None:
         self._channel = channel
-        self._prompt = prompt
-        self._stdin = memoryview(stdin)
+        self._prompts = [] if prompt is None else prompt.with_following()  # Those that are still expected.
+        self._password_prompt = b""  # Set once a password has been sent.
+        self._input_after_prompts = stdin
+        self._stdin = memoryview(b"" if self._prompts else stdin)
         self._out = bytearray()
         self._err = bytearray()
         self._login_filter = LoginOutputFilter()
         self._has_input = bool(stdin) or prompt is not None  # Otherwise nothing is sent after the command line.
         self._eof_sent = not self._has_input
-        self._prompt_answered = prompt is None
         self.started = False
         self.pid: int | None = None
         channel.settimeout(0.0)
@@ -128,17 +129,23 @@ class ChannelCommand:
         self._out += data
 
     def _answer_prompt(self) -> None:
-        if self._prompt is None or (at := self._err.find(self._prompt.prompt_text)) < 0:
-            return
-        if self._prompt_answered:
+        """Answer the first expected prompt that has appeared. Those before it will not come any more."""
+        if self._password_prompt and self._password_prompt in self._err:
             self.pid = None  # No command was started; EOF ends sudo.
             raise PromptRepeated
-        del self._err[: at + len(self._prompt.prompt_text)]
-        self._prompt_answered = True
-        self._stdin = memoryview(self._prompt.get_answer() + bytes(self._stdin))
+        prompt = next((prompt for prompt in self._prompts if prompt.prompt_text in self._err), None)
+        if prompt is None:
+            return
+        del self._err[: self._err.index(prompt.prompt_text) + len(prompt.prompt_text)]
+        self._prompts = prompt.with_following()[1:]
+        if prompt.is_for_password:
+            self._password_prompt = prompt.prompt_text
+        following_input = b"" if self._prompts else self._input_after_prompts
+        self._stdin = memoryview(bytes(self._stdin) + prompt.get_answer() + following_input)
+        self._answer_prompt()
 
     def _feed_stdin(self) -> None:
-        if self._prompt_answered and not self._eof_sent and self._send():
+        if not self._eof_sent and self._send() and not self._prompts:
             self._eof_sent = True
             self._channel.shutdown_write()
 
@@ -194,11 +201,9 @@ class StreamingCommand(ChannelCommand):
         del self._err[:-STDERR_KEPT]
 
     def _feed_stdin(self) -> None:
-        if not self._prompt_answered:
-            return
-        waiting = bytes(self._stdin) + self._handler.to_send()
-        sent = self._channel.send(waiting[:CHUNK_BYTES]) if waiting and self._channel.send_ready() else 0
-        self._stdin = memoryview(waiting[sent:])
+        if not self._prompts:
+            self._stdin = memoryview(bytes(self._stdin) + self._handler.to_send())
+        self._send()
 
 
 def streaming_factory(handler: StreamHandler) -> Callable[[SshChannel, bytes, StderrPrompt | None], ChannelCommand]:

@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 
 KILL_TIMEOUT = 10.0
+MAX_ROOT_SHELL_INPUT = 1 << 20  # Bytes. The shell holds a command's input in memory.
+ROOT_SHELL_ATTEMPTS = 3  # Another thread may take the shell that this one has started.
 
 
 class SshNode:
@@ -41,10 +43,16 @@ class SshNode:
         self._keepalive_pool = keepalive_pool
         self._sessions = SessionPool(profile.name, self._on_abandoned)
         self._kill_sessions = SessionPool(
-            profile.name, lambda _line, channel, _pid: channel.terminate_and_close(), limit=1
+            profile.name, lambda _line, channel, _pid: channel.terminate_and_close(), limit=1, other_pool=self._sessions
         )
         self._kill_lock = threading.Lock()
         self.recorder: NodeRecorder | None = None
+
+    @property
+    def uses_sudo(self) -> bool:
+        """Whether the node is connected, as a user other than root."""
+        transport = self.link.current_transport()
+        return transport is not None and transport.user != "root"
 
     def retry_now(self) -> None:
         """Reconnect at the user's request, forgetting earlier refusals."""
@@ -125,10 +133,30 @@ class SshNode:
             return sessions.run(transport, line, stdin, prompt, deadline=deadline, factory=factory)
 
         if command.needs_root and transport.user != "root":
+            is_query = command.read_only or (deadline.job is not None and deadline.job.is_poll)
+            if is_query and factory is None and (result := self._run_in_root_shell(command, transport, deadline)):
+                return result
             return self._sudo.run(
                 command, transport.user, self.host, execute, deadline=deadline, never_prompt=never_prompt
             )
         return execute(command.unmasked_command_line(), command.stdin_with_secret(), prompt=None)
+
+    def _run_in_root_shell(self, command: Command, transport: SshTransport, deadline: Deadline) -> Result | None:
+        """Run a query without a sudo call of its own. Return None if it needs one, in which case it has not run."""
+        stdin = command.stdin_with_secret()
+        if len(stdin) > MAX_ROOT_SHELL_INPUT:
+            return None
+
+        def start(line: str, _stdin: bytes, prompt: StderrPrompt | None) -> Result:
+            return self._sessions.start_root_shell(transport, line, prompt, deadline)
+
+        line = command.unmasked_command_line()
+        for _attempt in range(ROOT_SHELL_ATTEMPTS):
+            if result := self._sessions.run_in_root_shell(transport, line, stdin, deadline):
+                return result
+            if not self._sudo.start_root_shell(transport.user, self.host, start, deadline):
+                break
+        return None
 
     def _transport(self, deadline: Deadline) -> SshTransport:
         """Return the connection. An error gets `sent = False`, since the command cannot have reached the node."""

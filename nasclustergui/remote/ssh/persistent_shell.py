@@ -12,6 +12,7 @@ import secrets
 from nasclustergui.core.command import Result
 from nasclustergui.core.threads import Deadline
 from nasclustergui.remote.ssh.channel import ChannelCommand, as_text, wrap_command
+from nasclustergui.remote.ssh.sudo import StderrPrompt
 from nasclustergui.remote.ssh.transport import SshChannel
 
 SHELL = "sh -s"
@@ -27,8 +28,8 @@ class PersistentShell(ChannelCommand):
     It is unusable after an exception or once its channel has ended.
     """
 
-    def __init__(self, channel: SshChannel) -> None:
-        super().__init__(channel)
+    def __init__(self, channel: SshChannel, prompt: StderrPrompt | None = None) -> None:
+        super().__init__(channel, prompt=prompt)
         self.channel = channel
         self._mark = f"@nasclustergui-{secrets.token_hex(8)}:"
         self._end = re.compile(self._mark.encode() + rb"(\d+)\n\Z")
@@ -45,12 +46,15 @@ class PersistentShell(ChannelCommand):
 
     def run(self, line: str, deadline: Deadline) -> Result:
         """Run a command line. Raises SSHException, Cancelled or DeadlineExceeded."""
+        return self._run_script(COMMAND_TEMPLATE.format(line=line, mark=self._mark), deadline)
+
+    def _run_script(self, script: str, deadline: Deadline) -> Result:
         self.started = False
         self.channel.set_wakeup_event(deadline.wakeup)
         self._drain_output()
         del self._out[:], self._err[:]
         deadline.raise_if_expired_or_cancelled()
-        self._stdin = memoryview(COMMAND_TEMPLATE.format(line=line, mark=self._mark).encode("utf-8", "surrogateescape"))
+        self._stdin = memoryview(script.encode("utf-8", "surrogateescape"))
         self.started = True
         deadline.wait_until(self._pump)
         end = self._end_marker()

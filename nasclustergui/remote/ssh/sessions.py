@@ -11,11 +11,13 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NodeError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.threads import AdaptiveSemaphore, Deadline, DeadlineExceeded
+from nasclustergui.remote.ssh.idle_shells import IdleRootShells
 from nasclustergui.remote.ssh.sudo import StderrPrompt
 
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.channel import ChannelCommand
     from nasclustergui.remote.ssh.persistent_shell import PersistentShell
+    from nasclustergui.remote.ssh.root_shell import RootShell
     from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 
     CommandFactory = Callable[[SshChannel, bytes, StderrPrompt | None], ChannelCommand]
@@ -32,12 +34,18 @@ class SessionPool:
     """Runs command lines on one node. Thread-safe.
 
     `on_abandoned` is called, in the caller's thread, for an abandoned command that may still be running.
+    Idle root shells count towards the limit, and are closed when their sessions are needed. Those of `other_pool` are
+    closed too if the server refuses a session.
     """
 
-    def __init__(self, node: str, on_abandoned: AbandonHandler, limit: int = MAX_SESSIONS) -> None:
+    def __init__(
+        self, node: str, on_abandoned: AbandonHandler, limit: int = MAX_SESSIONS, other_pool: SessionPool | None = None
+    ) -> None:
         self._node = node
         self._on_abandoned = on_abandoned
         self._slots = AdaptiveSemaphore(limit)
+        self._root_shells = IdleRootShells()
+        self._other_pool = other_pool
         self._shell: PersistentShell | None = None
         self._shell_slot = AdaptiveSemaphore(1)
         self.waits_for_shell = False  # Whether a command waits briefly if the shell is busy.
@@ -83,6 +91,46 @@ class SessionPool:
             finally:
                 self._shell_slot.release()
         return self.run(transport, line, stdin=b"", prompt=None, deadline=deadline)
+
+    def start_root_shell(
+        self, transport: SshTransport, line: str, prompt: StderrPrompt | None, deadline: Deadline
+    ) -> Result:
+        """Start a root shell with this sudo command line, and keep it if the status is 0. Raises as `run`."""
+        from nasclustergui.remote.ssh.root_shell import RootShell
+
+        with self._translate_errors(transport):
+            channel = self._open(transport, deadline)
+            try:
+                shell = RootShell(channel, line, prompt)
+                with self._keep_root_shell(shell):
+                    return shell.start_through_sudo(deadline)
+            finally:
+                self._slots.release()
+
+    def run_in_root_shell(self, transport: SshTransport, line: str, stdin: bytes, deadline: Deadline) -> Result | None:
+        """Run a command line in an idle root shell, or return None if there is none. Raises as `run`."""
+        with self._translate_errors(transport):
+            self._slots.acquire(deadline)
+        try:
+            with self._translate_errors(transport):
+                shell = self._root_shells.take(transport, deadline)
+            if shell is None:
+                return None
+            with self._translate_errors(transport, lambda: shell.started), self._keep_root_shell(shell):
+                return shell.run_with_input(line, stdin, deadline)
+        finally:
+            self._slots.release()
+
+    @contextmanager
+    def _keep_root_shell(self, shell: RootShell) -> Iterator[None]:
+        """Keep the shell for the next command, or kill it along with an abandoned one."""
+        try:
+            yield
+        except BaseException:
+            if not shell.channel.ended():
+                self._on_abandoned(shell.sudo_line, shell.channel, shell.pid)
+            raise
+        self._root_shells.add(shell)
 
     def open_unpooled_session(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
         """Open a session outside the pool's limit. If the server has none to spare, wait as a command would."""
@@ -159,6 +207,7 @@ class SessionPool:
         while True:
             self._slots.acquire(deadline)
             try:
+                self._root_shells.close_all_but(self._slots.free_count, transport, deadline)
                 return self._open_channel(transport, deadline)
             except ChannelRefused as error:
                 others_open = self._slots.try_lower_limit()
@@ -180,12 +229,14 @@ class SessionPool:
     def _open_channel(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
         """Open a session.
 
-        If the server refuses, give up the persistent shell for good to free one. Raises as `open_channel`.
+        If the server refuses, close the idle root shells and give up the persistent shell for good to free one. Raises
+        as `open_channel`.
         """
         from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
 
         with suppress(ChannelRefused):
             return open_channel(transport, "session", (), deadline)
+        (self._other_pool or self)._root_shells.close_all_but(0, transport, deadline)
         self._no_shell_on = transport
         self._shell_slot.acquire(deadline)
         try:

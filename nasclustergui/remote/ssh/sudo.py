@@ -7,6 +7,7 @@ import secrets
 import time
 from collections import OrderedDict
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 
 from nasclustergui.core.command import Command, Result
@@ -14,8 +15,14 @@ from nasclustergui.core.errors import SudoRefused
 from nasclustergui.core.i18n import _
 from nasclustergui.core.threads import AdaptiveSemaphore, Deadline
 from nasclustergui.local.credentials import CredentialCache
+from nasclustergui.remote.ssh.script_loader import READY_MARKER, loader_for, loader_input
 
 MAX_REMEMBERED_COMMANDS = 512  # Command lines that are remembered as needing the password.
+# Seconds after which sudo is asked for a root shell again, so that a change of the sudoers file takes effect.
+ROOT_SHELL_LIFETIME = 1800.0
+# `cat` shows that the shell may start programs, which sudoers can forbid with NOEXEC.
+ROOT_SHELL = Command(("sh", "-c", f"cat /dev/null && echo {READY_MARKER} >&2 && exec sh -s", "nasclustergui-queries"))
+_READY_LINE = f"{READY_MARKER}\n".encode()
 _NEEDS_PASSWORD = re.compile(r"a password is required|interactive authentication is required|terminal is required")
 _TTY_PATTERN = re.compile(r"must have a tty")
 _WRONG_PASSWORD = re.compile(
@@ -38,10 +45,18 @@ class StderrPrompt:
     Attributes:
         prompt_text: The prompt's text. It and everything before it are removed from the output.
         get_answer: Returns the reply, including its newline. Never shown.
+        is_for_password: Whether a repetition means that the answer was wrong.
+        next_prompt: The prompt that follows. The command's input is held back until that one is answered too, since
+            sudo may read ahead when it reads the password.
     """
 
     prompt_text: bytes
     get_answer: Callable[[], bytes]
+    is_for_password: bool = True
+    next_prompt: StderrPrompt | None = None
+
+    def with_following(self) -> list[StderrPrompt]:
+        return [self, *(self.next_prompt.with_following() if self.next_prompt else ())]
 
 
 Execute = Callable[[str, bytes, StderrPrompt | None], Result]  # Takes a command line, its input and a prompt to answer.
@@ -54,6 +69,9 @@ class Sudo:
     `sudo -k -S`: -k forces a prompt despite cached credentials, and -S reads the password from stdin. The password is
     sent only after the prompt, so a command never receives it as its own input. After a wrong password there are no
     further attempts until `forget_refusal`, as they could lock the account.
+
+    A long script is passed through the loader of `script_loader`. If sudo refuses that, the command is tried as it is,
+    since the sudoers file may allow its program but no shell.
     """
 
     def __init__(self, node: str, credentials: CredentialCache) -> None:
@@ -63,9 +81,27 @@ class Sudo:
         self._refusal: SudoRefused | None = None
         self._verify_slot = AdaptiveSemaphore(1)
         self._password_verified = False
+        self._no_shell_until = 0.0  # Monotonic time.
 
     def forget_refusal(self) -> None:
         self._refusal = None
+        self._no_shell_until = 0.0
+
+    def start_root_shell(self, user: str, host: str, execute: Execute, deadline: Deadline) -> bool:
+        """Have `execute` start a root shell, and return whether sudo allowed it. Never asks for the password."""
+        if time.monotonic() < self._no_shell_until:
+            return False
+        ready = StderrPrompt(_READY_LINE, lambda: b"", is_for_password=False)
+        with suppress(SudoRefused):
+            if not self._run(ROOT_SHELL, user, host, execute, deadline, never_prompt=True, ready=ready).status:
+                return True
+        self._note_refused_shell(ROOT_SHELL)
+        return False
+
+    def _note_refused_shell(self, shell: Command) -> None:
+        """Ask for no shell for a while, as each refusal is logged. A missing password is not such a refusal."""
+        if self._password_verified or shell.argv not in self._needs_password:
+            self._no_shell_until = time.monotonic() + ROOT_SHELL_LIFETIME
 
     def run(
         self,
@@ -81,8 +117,39 @@ class Sudo:
 
         With `never_prompt`, only send a password that was accepted before.
         """
+        loader = loader_for(command)
+        is_shell = command.argv[0] == "sh"
+        if loader is not None and (is_shell or time.monotonic() >= self._no_shell_until):
+            was_loaded = False
+
+            def load() -> bytes:
+                nonlocal was_loaded
+                was_loaded = True
+                return loader_input(command)
+
+            ready = StderrPrompt(_READY_LINE, load, is_for_password=False)
+            try:
+                return self._run(loader, user, host, execute, deadline, never_prompt=never_prompt, ready=ready)
+            except SudoRefused:
+                if is_shell or was_loaded:
+                    raise
+                self._note_refused_shell(loader)
+        return self._run(command, user, host, execute, deadline, never_prompt=never_prompt, ready=None)
+
+    def _run(
+        self,
+        command: Command,
+        user: str,
+        host: str,
+        execute: Execute,
+        deadline: Deadline,
+        *,
+        never_prompt: bool,
+        ready: StderrPrompt | None,
+    ) -> Result:
+        """Pass a command to sudo as it is. `ready` is the prompt that the command prints once it runs."""
         if command.argv not in self._needs_password:
-            result = execute(f"sudo -n -- {command.unmasked_command_line()}", command.stdin_with_secret(), None)
+            result = execute(f"sudo -n -- {command.unmasked_command_line()}", command.stdin_with_secret(), ready)
             sudo_error = _sudo_error_text(result)
             if not _NEEDS_PASSWORD.search(sudo_error):
                 return self._check_result(result, sudo_error, user, host)
@@ -96,6 +163,7 @@ class Sudo:
             user=user,
             host=host,
             execute=execute,
+            ready=ready,
         )
 
     def _remember(self, argv: tuple[str, ...]) -> None:
@@ -120,13 +188,17 @@ class Sudo:
         finally:
             self._verify_slot.release()
 
-    def _with_password(self, arguments: str, stdin: bytes, user: str, host: str, execute: Execute) -> Result:
+    def _with_password(
+        self, arguments: str, stdin: bytes, user: str, host: str, execute: Execute, ready: StderrPrompt | None = None
+    ) -> Result:
         password = self._credentials.get_or_prompt("sudo_password", user, host)
         if not password:
             hint = _("Reconnect to enter it. For unattended use, allow sudo without a password or log in as root.")
             raise self._refuse(_("user {user} needs a password for sudo").format(user=user), hint)
         mark = f"[{secrets.token_hex(8)}]"
-        prompt = StderrPrompt(mark.encode(), lambda: password.reveal().encode("utf-8", "surrogateescape") + b"\n")
+        prompt = StderrPrompt(
+            mark.encode(), lambda: password.reveal().encode("utf-8", "surrogateescape") + b"\n", next_prompt=ready
+        )
         try:
             result = execute(f"sudo -k -S -p {mark!r} {arguments}", stdin, prompt)
         except PromptRepeated:
@@ -175,7 +247,9 @@ def _sudo_error_text(result: Result) -> str:
         return ""
     patterns = (_NEEDS_PASSWORD, _TTY_PATTERN, _WRONG_PASSWORD, _NOT_ALLOWED, _BROKEN_SUDO_MESSAGE)
     stderr_lines = result.stderr.splitlines()
-    lines = [line for line in stderr_lines if line.startswith(("sudo:", "Sorry, user ")) or _is_denial(line)]
+    lines = [
+        line for line in stderr_lines if line.startswith(("sudo:", "sudo-rs:", "Sorry, user ")) or _is_denial(line)
+    ]
     return "\n".join(line for line in lines if any(pattern.search(line) for pattern in patterns))
 
 

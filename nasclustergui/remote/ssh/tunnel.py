@@ -11,6 +11,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Command, Result
@@ -24,6 +25,10 @@ if TYPE_CHECKING:
     from nasclustergui.remote.ssh.transport import SshChannel
 
 CHUNK_BYTES = 1 << 16
+# Runs "$@" with an input that stays open after the request, since a server may take its end for a client that has left.
+_HOLD_INPUT_OPEN = (
+    'sh -c \'echo $$; cat; exec sleep 600\' | { read -r holder; "$@"; status=$?; kill -KILL "$holder"; exit $status; }'
+)
 
 current_deadline: ContextVar[Deadline] = ContextVar("current_deadline")  # The deadline of this thread's request.
 
@@ -159,12 +164,15 @@ class CommandTunnel(Tunnel):
 
     def _run(self) -> None:
         try:
-            self._outcome = self._node.stream(self._command, self, self._job)
+            self._outcome = self._exchange()
         except Cancelled:
             self._outcome = Result(0, stdout="")
         except NasError as error:
             self._outcome = error
         self._deadline.wakeup.set()
+
+    def _exchange(self) -> Result:
+        return self._node.stream(self._command, self, self._job)
 
     def received(self, data: bytes) -> None:
         self._response += data
@@ -174,6 +182,17 @@ class CommandTunnel(Tunnel):
         request = self._request
         self._request = b""
         return request.replace(b"Connection: keep-alive", b"Connection: close", 1)
+
+
+class PollingTunnel(CommandTunnel):
+    """A command tunnel for a request of a poll. It needs no sudo call of its own, and delivers the response at once."""
+
+    def _exchange(self) -> Result:
+        argv = ("sh", "-c", _HOLD_INPUT_OPEN, "sh", *self._command.argv)
+        command = replace(self._command, argv=argv, stdin=self.to_send(), timeout=None, read_only=True)
+        result = self._node.run(command, self._job)
+        self.received(result.stdout.encode("utf-8", "surrogateescape"))
+        return result
 
 
 def open_forwarded(node: SshNode, kind: str, target: tuple[str | int, ...], deadline: Deadline) -> ForwardedTunnel:

@@ -54,7 +54,7 @@ class Prober:
         self._cluster = cluster
         self.known_endpoints: tuple[Endpoint, ...] | None = None
         self._unable_nodes: set[str] = set()
-        self._job = Job(PROBES_ID, unlisted=True)
+        self._job = Job(PROBES_ID, unlisted=True, is_poll=True)
         self._lock = threading.Lock()
         self._findings = ProbeFindings(on_change=partial(cluster.request_refresh, PROBES_ID))
         self._running: set[str] = set()

@@ -84,7 +84,7 @@ class BackgroundListing(ABC, Generic[T]):
         with self._lock:
             if self._background_job is not None or time.monotonic() < self._due_at:
                 return
-            job = self._background_job = Job(name, unlisted=True)
+            job = self._background_job = Job(name, unlisted=True, is_poll=True)
         threading.Thread(target=self._refresh_and_notify, args=(state, job), name=name, daemon=True).start()
 
     def expire(self) -> None:

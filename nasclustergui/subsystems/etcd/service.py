@@ -238,7 +238,9 @@ class EtcdService(Manager[EtcdState]):
             return lambda: ()
         from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache
 
-        self._expiry_cache = CertificateExpiryCache(lambda: self._read_expiry_times(Job("certificates", unlisted=True)))
+        self._expiry_cache = CertificateExpiryCache(
+            lambda: self._read_expiry_times(Job("certificates", unlisted=True, is_poll=True))
+        )
         return self._expiry_cache
 
     def _create_client(self, profile: EtcdProfile, password: Secret | None) -> EtcdClient:

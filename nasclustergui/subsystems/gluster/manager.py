@@ -294,7 +294,7 @@ class GlusterManager(Manager[GlusterState]):
                 job.sleep(HEAL_RETRY_DELAY)
             return self._client.run_change(node, command, job)
         except OutcomeUnknown as error:
-            blocked = self._reader.find_blocking_nodes(Job("probe", unlisted=True))
+            blocked = self._reader.find_blocking_nodes(Job("probe", unlisted=True, is_poll=True))
             error.hint = join_sentences(blocked.message if blocked else "", error.hint)
             raise
         finally:

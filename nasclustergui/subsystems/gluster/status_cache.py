@@ -27,7 +27,7 @@ class StatusCache:
     def __init__(self, reader: StatusReader) -> None:
         self._reader = reader
         reader.on_partial_reading = self._publish
-        self._job = Job("volume status", unlisted=True)
+        self._job = Job("volume status", unlisted=True, is_poll=True)
         self._lock = threading.Lock()
         self._idle = threading.Condition(self._lock)
         self._reading = StatusReading()

@@ -23,7 +23,7 @@ class TrafficMonitor:
 
     def __init__(self, read_counters: Callable[[str, Job], Sequence[BrickProfile]]) -> None:
         self._read_counters = read_counters
-        self._job = Job("profile", unlisted=True)
+        self._job = Job("profile", unlisted=True, is_poll=True)
         # By volume: the time of the last sample, and its counters by brick.
         self._previous: dict[str, tuple[float, dict[str, BrickProfile]]] = {}
         self._next_sample_at = 0.0

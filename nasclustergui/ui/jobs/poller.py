@@ -139,7 +139,7 @@ class Poller(QObject):
         self._started_at = time.monotonic()
         self._current_deadline_ms = self.deadline_ms
         self._deadline_timer.start(self.deadline_ms)
-        self.job = Job(self._name, unlisted=True)
+        self.job = Job(self._name, unlisted=True, is_poll=True)
         self._jobs.submit(self, self.job, self._read, self._on_result, self._on_error, self._on_cancelled)
 
     def _finish_read(self) -> bool:

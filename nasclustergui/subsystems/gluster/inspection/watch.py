@@ -67,7 +67,7 @@ class RepeatedReading(Generic[K, V]):
         self.result: Mapping[K, V] = {}
         self._name = name
         self.interval = interval
-        self._job = Job(name, unlisted=True)
+        self._job = Job(name, unlisted=True, is_poll=True)
         self._lock = threading.Lock()
         self._idle = threading.Event()
         self._idle.set()

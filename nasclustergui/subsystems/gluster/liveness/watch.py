@@ -122,7 +122,7 @@ class LivenessWatch:
 
     def __init__(self, pool: Pool) -> None:
         self._pool = pool
-        self._job = Job("brick liveness", unlisted=True)
+        self._job = Job("brick liveness", unlisted=True, is_poll=True)
         self._lock = threading.Lock()
         self._idle = threading.Event()
         self._idle.set()

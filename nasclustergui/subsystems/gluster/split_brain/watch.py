@@ -23,7 +23,7 @@ class SplitBrainWatch:
 
     def __init__(self, client: GlusterClient) -> None:
         self._client = client
-        self._job = Job("heal info", unlisted=True)
+        self._job = Job("heal info", unlisted=True, is_poll=True)
         self._lock = threading.Lock()
         self._counts: dict[str, dict[str, int]] = {}
         self._checked_at: dict[str, float] = {}
