@@ -130,6 +130,7 @@ nav:
           - user/reference/command-line.md
           - user/reference/commands.md
           - user/reference/limits.md
+          - user/reference/node-software.md
   - Handbuch (Deutsch):
       - de/index.md
       - Erste Schritte:
@@ -238,6 +239,7 @@ nav:
           - de/reference/command-line.md
           - de/reference/commands.md
           - de/reference/limits.md
+          - de/reference/node-software.md
   - Development:
       - architecture.md
       - stored-formats.md

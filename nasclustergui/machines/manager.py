@@ -25,6 +25,7 @@ from nasclustergui.machines.disks import DiskReader
 from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.machines.package_errors import package_error
 from nasclustergui.machines.packages import is_package_command, require_apt_for_plan
+from nasclustergui.machines.python_check import require_python_for_plan
 from nasclustergui.remote.sampler import MISSES_BEFORE_PROBE, OnSample, Sampler, sample_once
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.node import SshNode
@@ -52,6 +53,7 @@ class NodesManager:
 
     def check_plan(self, plan: Plan, job: Job) -> None:
         require_apt_for_plan(self._nodes, plan, job)
+        require_python_for_plan(self._nodes, plan, job)
 
     def check_precondition(self, step: Step, job: Job) -> None:
         """Do nothing: steps of this driver have no precondition."""

@@ -1,5 +1,7 @@
 """Read directories without following links. Paths are relative to the top of a volume, which is ""."""
 
+from __future__ import annotations
+
 import errno
 import os
 import stat
@@ -34,7 +36,7 @@ class Entry(NamedTuple):
     gid: int
 
     @classmethod
-    def from_status(cls, path: str, status: os.stat_result) -> "Entry":
+    def from_status(cls, path: str, status: os.stat_result) -> Entry:
         kind = KINDS.get(stat.S_IFMT(status.st_mode), "special")
         size = status.st_size if kind == "file" else 0
         modified = status.st_mtime_ns // 10**9

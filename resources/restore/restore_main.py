@@ -1,5 +1,7 @@
 """The commands of the restore program. Each takes one JSON object as its argument and prints another."""
 
+from __future__ import annotations
+
 import errno
 import fcntl
 import fnmatch
@@ -192,7 +194,7 @@ def restore(request: Json) -> Json:
                 placer = Placer(manifest, staged, volume.top, replaceable_paths(request, manifest, volume.top))
                 volume.require_complete()
                 progress.write("placing")
-                destinations = dict(zip(paths, request["destinations"], strict=True))
+                destinations = {path: request["destinations"][index] for index, path in enumerate(paths)}
                 for entry in manifest.chosen:
                     placer.place(entry, destinations[entry.path])
             volume.require_complete()

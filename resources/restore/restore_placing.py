@@ -3,6 +3,8 @@
 Users can change the volume at any time, so everything outside the staging directory is reached through descriptors.
 """
 
+from __future__ import annotations
+
 import fcntl
 import os
 import shutil
@@ -38,7 +40,7 @@ class Manifest:
                 raise Failure("not-found", path)
         self.chosen = [self.by_path[path] for path in paths]
 
-    def without(self, files: set[str]) -> "Manifest":
+    def without(self, files: set[str]) -> Manifest:
         paths = [entry.path for entry in self.chosen if entry.path not in files]
         return Manifest(paths, (entry for entry in self.by_path.values() if entry.path not in files))
 

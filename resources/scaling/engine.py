@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-# nascluster-scaling 6
+# nascluster-scaling 7
 """Scale Docker Swarm services according to the policies in the cluster's store. Usage: engine.py NODE etcd|consul
 
 The engine runs on every swarm node and reports the resource usage of its tasks. The managers elect a leader, which

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from itertools import pairwise
 from typing import Any, NamedTuple
 
 HOUR = 3600.0
@@ -152,4 +151,4 @@ def _seconds_beyond(
 
 def _count_reversals(changes: Sequence[Change]) -> int:
     directions = [change.after > change.before for change in changes]
-    return sum(earlier != later for earlier, later in pairwise(directions))
+    return sum(earlier != later for earlier, later in zip(directions, directions[1:]))

@@ -6,7 +6,7 @@ import threading
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from nasclustergui.core.command import Command, Result
+from nasclustergui.core.command import DEFAULT_TIMEOUT, Command, Result
 from nasclustergui.core.errors import CommandTimeout, InvalidInput, NasError, NodeError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -14,6 +14,7 @@ from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.threads import DaemonPool, Deadline, DeadlineExceeded, WakeupEvent
 from nasclustergui.core.units import format_duration
 from nasclustergui.local.credentials import CredentialCache
+from nasclustergui.remote.python_version import check_version, required_python, version_command
 from nasclustergui.remote.ssh.link import NodeLink
 from nasclustergui.remote.ssh.sessions import SessionPool
 from nasclustergui.remote.ssh.sudo import StderrPrompt, Sudo
@@ -46,6 +47,7 @@ class SshNode:
             profile.name, lambda _line, channel, _pid: channel.terminate_and_close(), limit=1, other_pool=self._sessions
         )
         self._kill_lock = threading.Lock()
+        self._checked_pythons: dict[str, SshTransport] = {}  # The connection on which each was recent enough.
         self.recorder: NodeRecorder | None = None
 
     @property
@@ -84,9 +86,34 @@ class SshNode:
             self.recorder.record_result(self.name, command, result)
         return result
 
+    def require_python(self, command: Command, job: Job | None = None) -> None:
+        """Raise PythonTooOld if `run` would refuse the command for that reason. Raises the same errors as `run`."""
+        with Deadline(DEFAULT_TIMEOUT, job) as deadline:
+            try:
+                self._require_python(command, deadline)
+            except DeadlineExceeded:
+                raise self.timeout_error(DEFAULT_TIMEOUT) from None
+
+    def _require_python(self, command: Command, deadline: Deadline) -> None:
+        """Check the version once per connection. Without Python, the command is left to fail or to install it."""
+        python = required_python(command)
+        if python is None or self._checked_pythons.get(python) is (transport := self._transport(deadline)):
+            return
+        try:
+            result = self._run(version_command(python, as_root=command.needs_root), deadline, self._sessions)
+        except DeadlineExceeded as exceeded:
+            exceeded.command_was_sent = False
+            raise
+        except NodeError as error:
+            error.may_have_been_sent = False
+            raise
+        if check_version(self.name, result):
+            self._checked_pythons[python] = transport
+
     def _run_with_timeout(self, command: Command, job: Job | None) -> Result:
         with Deadline(command.timeout, job) as deadline:
             try:
+                self._require_python(command, deadline)
                 return self._run(command, deadline, self._sessions)
             except DeadlineExceeded as exceeded:
                 error = self.timeout_error(command.timeout or 0.0, str(command))
@@ -104,6 +131,7 @@ class SshNode:
         from nasclustergui.remote.ssh.channel import streaming_factory
 
         with Deadline(job=job, wakeup=input_ready) as deadline:
+            self._require_python(command, deadline)
             return self._run(command, deadline, self._sessions, factory=streaming_factory(handler))
 
     def open_session(self, deadline: Deadline) -> SshChannel:
