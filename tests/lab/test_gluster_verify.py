@@ -10,7 +10,9 @@ from urllib.parse import quote
 import pytest
 
 from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
 from tests.lab.smb_cluster import PROGRAM, run_app
+from tests.lab.test_window_bitrot import RESTART_SIGNER_SCRIPT
 from tests.support import replica_damage
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -74,6 +76,15 @@ class LabVolume:
     def wait_until_healed(self) -> None:
         self.wait_for(1, f"! gluster volume heal {self.name} info | grep 'entries: [^0]'")
 
+    def wait_until_signed(self, node: int, path: str) -> None:
+        """A brick sometimes never connects to its signer, which then has to be restarted."""
+        read_signature = f"getfattr -n trusted.bit-rot.signature {self.brick}{path}"
+        for _attempt in range(5):
+            if wait_until(lambda: self.lab.sh(node, read_signature, check=False).returncode == 0, 15, pause=1):
+                return
+            self.lab.sh(node, RESTART_SIGNER_SCRIPT)
+        raise AssertionError(f"{path} was not signed on node {node}")
+
     def check_bricks(self) -> None:
         for node in NODES:
             self.script(node, "check", self.brick)
@@ -127,6 +138,7 @@ def test_sole_good_copy_is_not_outvoted(cluster: Lab, volume: LabVolume) -> None
 
 def test_suspect_bricks_heal_by_themselves_after_a_boot(cluster: Lab, volume: LabVolume) -> None:
     volume.create()
+    cluster.sh(1, f"touch -h -d '8 days ago' {volume.brick}/.glusterfs/00/00/*-000000000001")  # It has missed a run.
     volume.run("schedule", "weekly")
     volume.wait_for(1, f"grep -qs '\"last_scan\": {{' /var/lib/nascluster/verify/*{volume.name}.report")
     volume.damage(1, {"/d1/f1": "zeros", "/d2/f2": "lost", "/d3": "tree", "/d4/f4": "empty"})
@@ -183,15 +195,14 @@ def test_arbiter_and_shards(cluster: Lab, volume: LabVolume) -> None:
 def test_signatures_break_a_tie(cluster: Lab, volume: LabVolume) -> None:
     volume.create("replica 3 arbiter 1")
     cluster.sh(1, f"gluster volume bitrot {volume.name} enable && gluster volume bitrot {volume.name} signing-time 1")
-    digest = cluster.sh(1, "echo text | tee /mnt/signed | sha256sum").stdout[:64]
     for node in (1, 2):
-        volume.wait_for(node, f"getfattr -e hex -n trusted.bit-rot.signature {volume.brick}/signed | grep {digest}")
-    volume.damage(1, {"/signed": "bit"})
+        volume.wait_until_signed(node, "/d1/f1")
+    volume.damage(1, {"/d1/f1": "bit"})
 
-    assert volume.verify() == {"/signed": {"content": [1]}}
+    assert volume.verify() == {"/d1/f1": {"content": [1]}}
     volume.run("repair")
 
-    assert cluster.sh(1, f"cat {volume.brick}/signed").stdout == "text\n"
+    volume.script(1, "check", volume.brick)
 
 
 def test_dispersed_volume_is_compared_without_content(cluster: Lab, volume: LabVolume) -> None:
@@ -215,7 +226,11 @@ def test_encrypted_volume_resumes_after_a_pause_and_a_power_cut(cluster: Lab, vo
     report = f"/var/lib/nascluster/verify/*{volume.name}.report"
     volume.wait_for(1, f'grep -q \'"cursor": "/\' {report}')
 
+    for node in (2, 3):  # A timer that fires in the middle of the pause must not take over.
+        cluster.sh(node, "systemd-run --unit=timer sh -c 'while sleep 3; do systemctl start nascluster-verify; done'")
     volume.run("pause")
+    for node in (2, 3):
+        cluster.sh(node, "systemctl stop timer")
     assert volume.status()["last_verified"] is None
     volume.run("resume")
     cluster.poweroff(1)

@@ -28,6 +28,7 @@ with (
         directories,
         heal,
         model,
+        read_ahead,
         recheck,
         records,
         repair,
@@ -39,7 +40,19 @@ with (
         volumes,
     )
 
-__all__ = ["channel", "directories", "heal", "model", "recheck", "repair", "scan", "schedule", "throttle", "verdict"]
+__all__ = [
+    "channel",
+    "directories",
+    "heal",
+    "model",
+    "read_ahead",
+    "recheck",
+    "repair",
+    "scan",
+    "schedule",
+    "throttle",
+    "verdict",
+]
 VOLUME_ID = "ab" * 16
 
 

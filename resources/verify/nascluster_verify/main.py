@@ -9,6 +9,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from pathlib import Path
 from urllib.parse import unquote
 
 from nascluster_verify import agent, scan
@@ -20,6 +21,7 @@ from nascluster_verify.replicas import Replicas, lock_replicas
 from nascluster_verify.volumes import BrickSet, find_set, is_local, read_sets, read_volume_names
 
 _LOCK_SECONDS = 30
+_HOLD_SECONDS = 120
 _MAX_LISTED_FAILURES = 20
 
 
@@ -37,7 +39,7 @@ def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="nascluster-verify", description=__doc__)
     subparsers = parser.add_subparsers(dest="command", required=True)
     for_node = {"serve": _serve, "start-due": _start_due}
-    for_set = {"run": _run, "start": _start, "pause": _pause, "resume": _resume, "repair": _repair}
+    for_set = {"run": _run, "start": _start, "stop": _stop, "pause": _pause, "resume": _resume, "repair": _repair}
     for name, handler in {**for_node, **for_set}.items():
         command = subparsers.add_parser(name, help=handler.__doc__)
         command.set_defaults(handler=handler)
@@ -66,15 +68,17 @@ def _serve(_options: argparse.Namespace) -> None:
 def _start_due(_options: argparse.Namespace) -> None:
     """Start the unit of each set that is suspect, scheduled or unfinished."""
     for brick_set in (brick_set for volume in read_volume_names() for brick_set in read_sets(volume)):
+        if not brick_set.is_started or _is_held(brick_set.name):
+            continue
         for position, records in _local_records(brick_set).items():
-            if brick_set.is_started and scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
+            if scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
                 _start_unit(brick_set)
 
 
 def _run(options: argparse.Namespace) -> None:
     """Do what is due, unless another node is doing it."""
     brick_set = find_set(options.set)
-    if brick_set is None or not brick_set.is_started:
+    if brick_set is None or not brick_set.is_started or _is_held(options.set):
         return
     try:
         with lock_replicas(brick_set) as replicas:
@@ -91,6 +95,24 @@ def _start(options: argparse.Namespace) -> None:
     """Start a verification in the background."""
     with _edit_report(options.set) as replicas:
         scan.request_scan(replicas, options.content, options.rate)
+
+
+def _stop(options: argparse.Namespace) -> None:
+    """Stop this node's unit, and keep the timer from taking over until the pause is recorded."""
+    _hold_file(options.set).touch()
+    if brick_set := find_set(options.set):
+        subprocess.run(["systemctl", "stop", brick_set.unit], check=True)
+
+
+def _hold_file(set_name: str) -> Path:
+    return Path(f"/run/nascluster-verify-hold-{set_name}")
+
+
+def _is_held(set_name: str) -> bool:
+    try:
+        return abs(time.time() - _hold_file(set_name).stat().st_mtime) < _HOLD_SECONDS
+    except FileNotFoundError:
+        return False
 
 
 def _pause(options: argparse.Namespace) -> None:
@@ -147,6 +169,7 @@ def _edit_report(name: str) -> Iterator[Replicas]:
         yield replicas
         replicas.save_report()
     if replicas.report.scans and not replicas.report.paused:
+        _hold_file(name).unlink(missing_ok=True)
         _start_unit(brick_set, verb="restart")  # It may be waiting for its next attempt.
 
 

@@ -30,6 +30,7 @@ from nascluster_verify.model import (
     VerifyError,
     walk_order,
 )
+from nascluster_verify.read_ahead import drop_from_cache, open_ahead
 from nascluster_verify.throttle import Throttle
 from nascluster_verify.volumes import Brick, BrickSet
 
@@ -84,16 +85,26 @@ class BrickReader:
         """Yield the entries that follow a path, in walk order, if they may have been moved since that time."""
         cursor = walk_order(after)
 
+        def is_left(path: str) -> bool:
+            return walk_order(path) > cursor or f"{after}/".startswith(f"{path}/")
+
         def walk(directory: int, prefix: str, changed_since: float) -> Iterator[ManifestRow]:
-            for name in sorted_names(directory):
+            names = sorted_names(directory)
+            if not prefix:
+                names = (name for name in names if not is_internal(name))
+            if cursor:
+                names = (name for name in names if is_left(f"{prefix}/{name}"))
+            since = None if content_since is None else max(content_since, changed_since)
+            has_content = not (self._brick.is_arbiter or self._is_dispersed)
+            for name, file in open_ahead(directory, names, since if has_content else None):
                 path = f"{prefix}/{name}"
                 is_done = bool(cursor) and walk_order(path) <= cursor
-                if (is_done and not f"{after}/".startswith(f"{path}/")) or (not prefix and is_internal(name)):
-                    continue
                 self._throttle.spend(_ENTRY_COST)
                 try:
-                    since = None if content_since is None or is_done else max(content_since, changed_since)
-                    copy = self._read_copy(directory, name, since)
+                    if file is None:
+                        copy = self._read_copy(directory, name, None if is_done else since)
+                    else:
+                        copy = self._read_file(file, since, is_fresh=True)
                     if copy.exists and not is_done and copy.changed >= changed_since:
                         yield _manifest_row(path, copy)
                     if copy.kind == DIRECTORY:
@@ -151,7 +162,7 @@ class BrickReader:
         finally:
             os.close(file)
 
-    def _read_file(self, file: int, content_since: float | None) -> Copy:
+    def _read_file(self, file: int, content_since: float | None, *, is_fresh: bool = False) -> Copy:
         status = os.fstat(file)
         if not stat.S_ISREG(status.st_mode):
             return Copy()
@@ -163,7 +174,9 @@ class BrickReader:
         is_blank = False
         if content_since is not None and status.st_ctime >= content_since and not self._brick.is_arbiter:
             checksum, is_blank = (
-                (_FRAGMENT, False) if self._is_dispersed else self._read_content(file, 0, status.st_size)
+                (_FRAGMENT, False)
+                if self._is_dispersed
+                else self._read_content(file, 0, status.st_size, is_fresh=is_fresh)
             )
         return Copy(
             FILE,
@@ -179,10 +192,10 @@ class BrickReader:
             is_blank,
         )
 
-    def _read_content(self, file: int, start: int, end: int) -> tuple[str, bool]:
-        """Return the checksum of a range, and whether it has only zeros."""
-        # After a failed write-back, the page cache still has the data that the disk lacks.
-        os.posix_fadvise(file, start, 0, os.POSIX_FADV_DONTNEED)
+    def _read_content(self, file: int, start: int, end: int, *, is_fresh: bool = False) -> tuple[str, bool]:
+        """Return the checksum of a range, and whether it has only zeros. A fresh file has just left the cache."""
+        if not is_fresh:
+            drop_from_cache(file, start)
         digest = hashlib.sha256()
         is_blank = True
         try:

@@ -134,7 +134,7 @@ def _merge(manifests: list[Iterator[ManifestRow]]) -> Iterator[tuple[str, list[M
     """Yield each path with the rows of the bricks that have it."""
     heads = [next(manifest, None) for manifest in manifests]
     while paths := {head[0] for head in heads if head}:
-        path = min(paths, key=walk_order)
+        path = min(paths, key=walk_order) if len(paths) > 1 else paths.pop()
         rows = []
         for position, head in enumerate(heads):
             if head and head[0] == path:

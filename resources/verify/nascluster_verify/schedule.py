@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import re
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from nascluster_verify.volumes import BrickSet
+from nascluster_verify.volumes import BrickSet, is_local
 
 OPTION = "user.nascluster-verify"
+_ROOT_HANDLE = ".glusterfs/00/00/00000000-0000-0000-0000-000000000001"  # created when a brick first starts
 _FORMAT = re.compile(r"(daily|weekly|monthly),(1?[0-9]|2[0-3]),(all|recent|none),([0-9]{1,6})")
 
 
@@ -33,4 +35,12 @@ def due_schedule(brick_set: BrickSet, last_start: float) -> Schedule | None:
     if match is None:
         return None
     schedule = Schedule(match[1], int(match[2]), match[3], int(match[4]))
-    return schedule if last_start < schedule.last_due(datetime.now()).timestamp() else None
+    since = last_start or _read_creation_time(brick_set)  # A new volume has missed no run.
+    return schedule if since < schedule.last_due(datetime.now()).timestamp() else None
+
+
+def _read_creation_time(brick_set: BrickSet) -> float:
+    try:
+        return min(os.lstat(f"{brick.path}/{_ROOT_HANDLE}").st_mtime for brick in brick_set.bricks if is_local(brick))
+    except (OSError, ValueError):
+        return 0.0

@@ -44,6 +44,11 @@ class BrickSet:
         return f"nascluster-verify@{self.name}.service"
 
     @property
+    def translator(self) -> str:
+        """That of a replica set in the clients' volfile."""
+        return f"{self.volume}-replicate-{self.index}"
+
+    @property
     def brick_ids(self) -> list[str]:
         return [f"{brick.peer}:{brick.path}" for brick in self.bricks]
 
@@ -88,6 +93,17 @@ def find_set(name: str) -> BrickSet | None:
     volume = name.partition(":")[0]
     brick_sets = read_sets(volume) if volume in read_volume_names() else []
     return next((brick_set for brick_set in brick_sets if brick_set.name == name), None)
+
+
+def read_set_volfile(brick_set: BrickSet) -> str:
+    """Return a client's volfile that ends at a replica set. The client's own --volume-name has no effect."""
+    file = GLUSTERD_DIRECTORY / "vols" / brick_set.volume / f"trusted-{brick_set.volume}.tcp-fuse.vol"
+    blocks = {
+        match[1]: match[0] for match in re.finditer(r"(?ms)^volume (\S+).*?^end-volume\n", file.read_text("utf-8"))
+    }
+    top = blocks[brick_set.translator]
+    clients = top.partition(" subvolumes ")[2].partition("\n")[0].split()
+    return "".join(blocks[client] for client in clients) + top
 
 
 def is_local(brick: Brick) -> bool:

@@ -27,19 +27,28 @@ def verification_problems(volume: Volume) -> Iterator[Problem]:
             text = _("These entries have less redundancy than the volume. Self-heal does not know of this.")
             advice = _("Run a full heal or reset the brick that differs, then verify again.")
         yield volume_problem(
-            volume, "differences", Severity.CRITICAL, title, text, (advice,), action, n=format_count(count)
+            volume,
+            "differences",
+            Severity.CRITICAL,
+            title,
+            text,
+            advice=(advice,),
+            action=action,
+            n=format_count(count),
         )
     if verification.read_error:
         title = _("Volume {volume}: the result of the verification is unknown")
-        yield volume_problem(volume, "verification", Severity.UNKNOWN, title, verification.read_error, (), action)
+        yield volume_problem(
+            volume, "verification", Severity.UNKNOWN, title, verification.read_error, advice=(), action=action
+        )
     elif verification.error and all(brick.online for brick in volume.bricks):
         title = _("Volume {volume}: the verification is interrupted")
         advice = _("The nodes try again every minute. If a node lacks the program, resume the verification.")
         yield volume_problem(
-            volume, "verification", Severity.WARN, title, printable(verification.error), (advice,), action
+            volume, "verification", Severity.WARN, title, printable(verification.error), advice=(advice,), action=action
         )
     elif verification.is_overdue:
         title = _("Volume {volume}: the scheduled verification is overdue")
         text = _("It has not started, or the previous one has not finished.")
         advice = _("Save the schedule again. If the verification takes too long, raise its speed limit.")
-        yield volume_problem(volume, "verification", Severity.WARN, title, text, (advice,), action)
+        yield volume_problem(volume, "verification", Severity.WARN, title, text, advice=(advice,), action=action)

@@ -15,7 +15,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
 from nasclustergui.machines.units import UnitVerb, unit_step
-from nasclustergui.subsystems.gluster.checks import same_started_volume, same_volume
+from nasclustergui.subsystems.gluster.checks import Preconditions, same_started_volume, same_volume
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.plans.steps import (
@@ -54,7 +54,8 @@ def plan_verify(volume: Volume, content: ContentScope, rate: int, state: Gluster
     consequences = list(_scan_consequences(volume, content, rate))
     if volume.verification.is_paused:
         consequences.append(Consequence(Severity.INFO, _("The paused verification starts over")))
-    return _plan(_("Start verifying {volume}"), volume, cluster, steps, consequences, _("Pause the verification."))
+    title = _("Start verifying {volume}")
+    return _plan(title, volume, cluster, steps, consequences, undo_text=_("Pause the verification."))
 
 
 @rebuildable_from_fresh_state
@@ -65,14 +66,16 @@ def plan_pause(volume: Volume, state: GlusterState, cluster: str) -> Plan:
         if report.is_running:
             title = _("Stop verifying set {number}").format(number=index + 1)
             unit = program.set_unit(volume.name, index)
-            steps += [unit_step(brick.node, title, UnitVerb.STOP, unit) for brick in bricks]
+            stop = program.set_command("stop", volume.name, index)
+            steps += [replace(unit_step(brick.node, title, UnitVerb.STOP, unit), command=stop) for brick in bricks]
             command = program.set_command("pause", volume.name, index)
             steps.append(_control_step(volume, index, _("Mark set {number} as paused"), command, running=False))
     if not steps:
         raise AlreadyInEffect(_("No verification is running."))
     details = _("It continues when you resume it, at the next scheduled time, or when a brick becomes suspect.")
     consequences = [Consequence(Severity.INFO, _("The progress is kept"), details)]
-    return _plan(_("Pause verifying {volume}"), volume, cluster, steps, consequences, _("Resume the verification."))
+    title = _("Pause verifying {volume}")
+    return _plan(title, volume, cluster, steps, consequences, undo_text=_("Resume the verification."))
 
 
 @rebuildable_from_fresh_state
@@ -87,14 +90,8 @@ def plan_resume(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     if not steps:
         raise AlreadyInEffect(_("There is no verification to resume."))
     steps = _install_steps(volume) + steps
-    return _plan(
-        _("Resume verifying {volume}"),
-        volume,
-        cluster,
-        steps,
-        [_background_consequence()],
-        _("Pause the verification."),
-    )
+    title = _("Resume verifying {volume}")
+    return _plan(title, volume, cluster, steps, [_background_consequence()], undo_text=_("Pause the verification."))
 
 
 @rebuildable_from_fresh_state
@@ -113,16 +110,20 @@ def plan_verify_schedule(volume: Volume, schedule: VerifySchedule | None, state:
         details = _("This is the nodes' local time. A missed run is made up for, so the first one may start at once.")
         consequences = [Consequence(Severity.INFO, text.schedule_text(schedule).removesuffix("."), details)]
         consequences += _scan_consequences(volume, schedule.content, schedule.rate)
+    steps.append(schedule_step(volume.name, schedule, pick_command_node(state), preconditions=[same_volume(volume)]))
+    title = _("Change the verification schedule of {volume}")
+    return _plan(title, volume, cluster, steps, consequences, undo_text=_("Restore the previous values."))
+
+
+def schedule_step(volume: str, schedule: VerifySchedule | None, node: str, preconditions: Preconditions = ()) -> Step:
     value = schedule.option_value if schedule else NO_SCHEDULE
     step = gluster_step(
-        _("Store the schedule in the volume's options"),
-        pick_command_node(state),
-        gluster_change_command("volume", "set", volume.name, SCHEDULE_OPTION, value),
-        preconditions=[same_volume(volume)],
+        _("Store the verification schedule of {volume}").format(volume=volume),
+        node,
+        gluster_change_command("volume", "set", volume, SCHEDULE_OPTION, value),
+        preconditions=preconditions,
     )
-    steps.append(step.with_postconditions(option_is(volume.name, SCHEDULE_OPTION, value)))
-    title = _("Change the verification schedule of {volume}")
-    return _plan(title, volume, cluster, steps, consequences, _("Restore the previous values."))
+    return step.with_postconditions(option_is(volume, SCHEDULE_OPTION, value))
 
 
 @rebuildable_from_fresh_state
@@ -155,7 +156,7 @@ def plan_repair_replicas(
     ]
     consequences = _repair_consequences(selected, source, left_count=len(differences) - len(selected))
     undo_text = _("Copy the kept files back through a mount of the volume.")
-    plan = _plan(_("Repair the replicas of {volume}"), volume, cluster, steps, consequences, undo_text)
+    plan = _plan(_("Repair the replicas of {volume}"), volume, cluster, steps, consequences, undo_text=undo_text)
     return replace(
         plan,
         locked_resources=volume_resources(volume.name, "verify", "heal", "bricks"),
@@ -284,7 +285,13 @@ def _background_consequence() -> Consequence:
 
 
 def _plan(
-    title: str, volume: Volume, cluster: str, steps: Sequence[Step], consequences: Iterable[Consequence], undo_text: str
+    title: str,
+    volume: Volume,
+    cluster: str,
+    steps: Sequence[Step],
+    consequences: Iterable[Consequence],
+    *,
+    undo_text: str,
 ) -> Plan:
     return Plan(
         title=title.format(volume=volume.name),

@@ -14,7 +14,7 @@ PORT = 60997
 KEPT_DIRECTORY = ".glusterfs/nascluster-replaced"
 _ENABLED_UNITS = ("nascluster-verify-agent.socket", "nascluster-verify.timer")
 _SERVICES = ("nascluster-verify-agent@.service", "nascluster-verify.service", "nascluster-verify@.service")
-_BACKUP_MODULES = ("__init__.py", "client_graph.py", "isolation.py", "volume_mount.py")
+_BACKUP_MODULES = ("__init__.py", "isolation.py")
 
 
 def program_files() -> dict[str, str]:

@@ -303,6 +303,32 @@ def test_schedule_of_the_application_is_understood(period: str, day: int) -> Non
     assert node.schedule.due_schedule(brick_set, datetime.now().timestamp() + 60) is None
 
 
+def test_new_volume_waits_for_its_first_scheduled_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node.schedule, "is_local", lambda _brick: True)
+    brick_set = node.brick_set_of([str(tmp_path)], **{SCHEDULE_OPTION: VerifySchedule(VerifyPeriod.DAILY).option_value})
+    handle = tmp_path / ".glusterfs/00/00/00000000-0000-0000-0000-000000000001"
+    handle.mkdir(parents=True)
+    now = datetime.now().timestamp()
+    os.utime(handle, (now, now + 60))
+    assert node.schedule.due_schedule(brick_set, 0) is None
+    os.utime(handle, (now, now - 2 * 86_400))
+    assert node.schedule.due_schedule(brick_set, 0)
+
+
+def test_reading_ahead_keeps_the_order_and_closes_its_files(tmp_path: Path) -> None:
+    names = [f"{number:02}" for number in range(40)]
+    for name in names[:-2]:
+        (tmp_path / name).write_text(name)
+    (tmp_path / "38").mkdir()
+    with node.directories.open_entry(0, str(tmp_path)) as directory:
+        entries = node.read_ahead.open_ahead(directory, names, changed_since=0)
+        contents = [(name, file and os.read(file, 2).decode()) for name, file in entries]
+        assert contents == [*zip(names[:-2], names, strict=False), ("38", None), ("39", None)]
+        with closing(node.read_ahead.open_ahead(directory, names, changed_since=0)) as abandoned:
+            next(abandoned)
+    assert not [link for link in Path("/proc/self/fd").iterdir() if tmp_path in link.resolve().parents]
+
+
 def test_throttle_sleeps_for_what_exceeds_the_rate(monkeypatch: pytest.MonkeyPatch) -> None:
     pauses: list[float] = []
     monkeypatch.setattr(node.throttle, "time", Mock(monotonic=lambda: sum(pauses), sleep=pauses.append))
