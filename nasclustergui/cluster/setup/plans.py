@@ -29,6 +29,7 @@ from nasclustergui.cluster.setup.steps.smb import smb_steps
 from nasclustergui.cluster.setup.steps.snapshots import snapshot_steps
 from nasclustergui.cluster.setup.steps.swarm import docker_steps, swarm_steps
 from nasclustergui.cluster.setup.steps.time_sync import time_steps, time_warnings
+from nasclustergui.cluster.setup.steps.verify_schedule import verify_schedule_steps
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
@@ -65,7 +66,16 @@ def plan_setup(facts: SetupFacts) -> Plan:
         raise AlreadyInEffect(_("Cluster {name} has already been set up. Nothing was changed.").format(name=name))
     preparation = [step for machine in facts.machines for step in _machine_steps(facts, machine)]
     etcd = bootstrap_steps(facts.etcd) if facts.etcd else BootstrapSteps((), (), ())
-    planners = (volume_steps, snapshot_steps, balancer_steps, swarm_steps, prometheus_steps, log_steps, smb_steps)
+    planners = (
+        volume_steps,
+        verify_schedule_steps,
+        snapshot_steps,
+        balancer_steps,
+        swarm_steps,
+        prometheus_steps,
+        log_steps,
+        smb_steps,
+    )
     services = [plan(facts) for plan in planners]
     steps = (
         *_profile_steps(facts),

@@ -93,6 +93,8 @@ def test_volume_of_an_interrupted_run_is_only_started() -> None:
     system = parse_system_facts("nas1", Result(0, "@volume data\n@never-started data\n@end\n"))
     facts = with_first_machine(fresh_facts(), system=system)
     assert [title for title in titles(facts, "nas1") if "volume" in title] == ["Start volume data"]
+    assert "Store the verification schedule of data" in titles(facts, "nas1")
+    assert "Store the verification schedule of data" not in titles(completed_facts(but="nas4"), "nas1")
 
 
 def test_clone_loses_the_loopback_entry_of_its_original() -> None:
