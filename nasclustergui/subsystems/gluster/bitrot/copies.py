@@ -86,12 +86,13 @@ def heal_blocking_reason(volume: Volume, brick: str, copies: Sequence[FileCopy])
     if len({copy.checksum for copy in usable}) > 1:
         text = _("The other copies differ from each other, so gluster could heal from the wrong one ({copies}).")
         return text.format(copies="; ".join(f"{copy.brick}: {integrity_text(copy)}" for copy in usable))
-    # A copy is trusted if it is signed, matches the corrupted copy's signature, or agrees with a second copy.
-    if (
-        len(usable) > 1
-        or usable[0].integrity is CopyIntegrity.VERIFIED
-        or usable[0].checksum == corrupted_copy.signed_checksum
-    ):
+    # A copy is trusted if it matches the corrupted copy's signature, is signed, or agrees with a second copy.
+    if usable[0].checksum == corrupted_copy.signed_checksum:
+        return ""
+    if {copy.brick for copy in usable} <= {suspect.name for suspect in volume.suspect_bricks}:
+        text = _("{brick} may hold the only good copy of some files: other bricks of its set are suspect.")
+        return text.format(brick=brick)
+    if len(usable) > 1 or usable[0].integrity is CopyIntegrity.VERIFIED:
         return ""
     return _("The other copy cannot be verified: it was never signed, and there is no second copy that matches it.")
 

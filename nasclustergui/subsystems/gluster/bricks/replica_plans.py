@@ -22,6 +22,7 @@ from nasclustergui.subsystems.gluster.bricks.plans import RemovalAction, removal
 from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec
 from nasclustergui.subsystems.gluster.checks import BricksUnused, NoTaskRunning, VolumeExists
 from nasclustergui.subsystems.gluster.client_access import admit_peers_steps
+from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.layout import BrickSpec, check_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.plans.steps import (
@@ -134,6 +135,7 @@ def plan_increase_replicas(
     """
     replica_count.validate_increase(volume, target, len(bricks))
     require_no_task(volume)
+    require_trusted_bricks(volume)
     check_bricks(volume.name, bricks, state)
     replica_count.validate_placement(volume, target, bricks, force)
     after = replica_count.with_increased_replicas(volume, target, bricks)

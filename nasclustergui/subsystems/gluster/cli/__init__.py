@@ -345,7 +345,7 @@ def _add_guard_commands(group: CommandGroup) -> None:
     text = _("let the guard delete old scheduled snapshots when a thin pool runs out of space")
     deletion = _add_volume_command(group, "auto-delete", text, "guard.cli:set_snapshot_deletion")
     deletion.add_argument("setting", choices=("on", "off"), help=_("whether snapshots may be deleted"))
-    text = _("dismiss the warning about lost writes on a volume that is not replicated")
+    text = _("dismiss the warning about lost writes on bricks that cannot be compared")
     _add_volume_command(group, "dismiss", text, "guard.cli:dismiss")
 
 

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.guard.model import (
     MARK_DIRECTORY,
     PROGRAM_DIRECTORY,
 )
-from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, GlusterState, Volume
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.change import plan_change
 from nasclustergui.subsystems.gluster.plans.steps import DRIVER, volume_resources
@@ -116,9 +116,9 @@ def plan_snapshot_deletion(volume: Volume, state: GlusterState, cluster: str, *,
         volume,
         state,
         cluster,
-        title.format(volume=volume.name),
-        set_option_command(volume.name, AUTO_DELETE_OPTION, value),
-        [consequence],
+        title=title.format(volume=volume.name),
+        command=set_option_command(volume.name, AUTO_DELETE_OPTION, value),
+        consequences=[consequence],
         icon="camera",
         preconditions=[same_volume(volume)],
         undo_advice=_("Change the setting again. Deleted snapshots cannot be recovered."),
@@ -129,14 +129,19 @@ def plan_snapshot_deletion(volume: Volume, state: GlusterState, cluster: str, *,
 
 @rebuildable_from_fresh_state
 def plan_dismiss_suspicion(volume: Volume, cluster: str) -> Plan:
-    """Plan to clear the marks of a volume that has no replicas to compare. Raises AlreadyInEffect or InvalidInput."""
+    """Plan to clear the marks of the bricks that cannot be compared. Raises AlreadyInEffect or InvalidInput."""
     if not volume.suspect_bricks:
         raise AlreadyInEffect(_("No brick of {volume} is known to be suspect.").format(volume=volume.name))
-    if volume.type in REPLICATED_TYPES:
+    bricks = [brick for brick in volume.suspect_bricks if _can_dismiss(volume, brick)]
+    if not bricks:
         text = _("The bricks of {volume} can be compared with each other.").format(volume=volume.name)
         raise InvalidInput(text, hint=_("Verify and repair the volume first."))
+    consequences = [Consequence(Severity.WARN, _("No file is repaired"), _("Clients may read damaged files."))]
+    if volume.type in REPLICATED_TYPES:
+        text = _("Do this only if the offline bricks are lost for good, and verify the volume once they are replaced.")
+        consequences.insert(0, Consequence(Severity.CRITICAL, _("The nodes will not compare these copies"), text))
     steps = []
-    for brick in volume.suspect_bricks:
+    for brick in bricks:
         file = f"{MARK_DIRECTORY}/{quote(brick.path, safe='')}.json"
         title = _("Trust {brick} again").format(brick=brick.name)
         step = Step(title, brick.node, Command(("rm", "-f", "--", file)), DRIVER, risk=Risk.CAUTION)
@@ -145,8 +150,15 @@ def plan_dismiss_suspicion(volume: Volume, cluster: str) -> Plan:
         title=_("Dismiss the warning about lost writes on {volume}").format(volume=volume.name),
         cluster=cluster,
         steps=tuple(steps),
-        consequences=(Consequence(Severity.WARN, _("No file is repaired"), _("Clients may read damaged files.")),),
+        consequences=tuple(consequences),
         undo_text=_("This cannot be undone."),
         locked_resources=volume_resources(volume.name, "heal"),
         icon="shield",
     )
+
+
+def _can_dismiss(volume: Volume, suspect: Brick) -> bool:
+    """Replicas cannot be compared while a brick of their set is lost. That brick's own mark goes with its refill."""
+    if volume.type not in REPLICATED_TYPES:
+        return True
+    return bool(suspect.online) and any(brick.online is False for brick in volume.brick_set_of(suspect.name))

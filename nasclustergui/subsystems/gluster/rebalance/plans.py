@@ -24,6 +24,7 @@ from nasclustergui.subsystems.gluster.checks import (
     same_started_volume,
     same_volume,
 )
+from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.peers.commands import RESTART_GLUSTERD
 from nasclustergui.subsystems.gluster.peers.plans import PEERS_RESOURCE
@@ -177,6 +178,7 @@ def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: Gluster
 
 
 def _add_rebalance(volume: Volume, state: GlusterState, steps: list[Step], consequences: list[Consequence]) -> None:
+    require_trusted_bricks(volume)
     node = pick_command_node(state)
     steps += [*safeguard_steps(volume, node), rebalance_step(volume.name, node, fix_layout=False)]
     consequences += [rebalance_consequence(), *safeguard_consequences(volume)]

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.rebuild.model import BrickSlot, PeerRebuil
 
 
 def require_heal_sources(facts: PeerRebuildFacts, slot: BrickSlot) -> None:
-    """Raise InvalidInput if too few bricks are online and current. An emptied one is not waited for."""
+    """Raise InvalidInput if too few bricks are online, current and trusted. An emptied one is not waited for."""
     volume = slot.volume
     sources = [brick for brick in slot.partners if brick.name in facts.references and brick.online is not False]
     has_enough_data = sum(not brick.arbiter for brick in sources) >= volume.data_bricks_per_set
@@ -22,6 +22,7 @@ def require_heal_sources(facts: PeerRebuildFacts, slot: BrickSlot) -> None:
         raise InvalidInput(text, hint=_("Bring the other bricks of its set online first."))
     if not slot.brick.arbiter:
         _require_current_sources(slot, sources)
+        _require_trusted_sources(slot, sources)
 
 
 def can_heal(facts: PeerRebuildFacts, slot: BrickSlot) -> bool:
@@ -47,3 +48,14 @@ def _require_current_sources(slot: BrickSlot, sources: Sequence[Brick]) -> None:
         )
         others = ", ".join(brick.name for brick in sources if brick.missing_changes and not brick.arbiter)
         raise InvalidInput(text.format(brick=slot.brick.name, others=others), hint=hint)
+
+
+def _require_trusted_sources(slot: BrickSlot, sources: Sequence[Brick]) -> None:
+    if not has_current_data(slot.volume, (brick for brick in sources if not brick.suspicion)):
+        text = _("{brick} may hold the only good copy of some files: other bricks of its set are suspect.")
+        hint = _(
+            "Start the old machine and let the nodes compare the copies. Or put its disk into a machine with the "
+            "node's name and address, and rebuild that. If the disk is lost, accept the remaining copies: "
+            "nasclustergui gluster guard dismiss {volume}"
+        )
+        raise InvalidInput(text.format(brick=slot.brick.name), hint=hint.format(volume=slot.volume.name))

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.checks import VolumeStarted
 from nasclustergui.subsystems.gluster.client_access import admit_node_steps, peer_hosts, revoke_node_steps
 from nasclustergui.subsystems.gluster.disk_replacement.plans import healing_steps
+from nasclustergui.subsystems.gluster.guard.trust import suspect_source_consequences
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, PeerState, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, require_no_task, require_started
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
@@ -264,6 +265,7 @@ def _consequences(facts: PeerRebuildFacts, placements: Sequence[BrickPlacement])
             title = _("{brick} was found on {disk}").format(brick=name, disk=disk)
             text = _("The brick starts with its existing data, and the changes it missed are healed")
             yield Consequence(Severity.OK, title, f"{text}.")
+    yield from suspect_source_consequences(brick for item in placements for brick in item.slot.partners)
 
 
 def _left_out(facts: PeerRebuildFacts) -> Iterator[Problem]:

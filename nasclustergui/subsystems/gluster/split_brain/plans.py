@@ -15,6 +15,7 @@ from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.checks import VolumeStarted, same_volume
 from nasclustergui.subsystems.gluster.commands import volume_heal
+from nasclustergui.subsystems.gluster.guard.trust import suspect_source_consequences
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.plans.steps import (
@@ -65,8 +66,10 @@ def plan_resolve(
         "Resolve {n} split-brain entry in {volume}", "Resolve {n} split-brain entries in {volume}", len(resolvable)
     )
     title = title.format(n=format_count(len(resolvable)), volume=name)
-    consequences = tuple(
-        _consequences(resolvable, decisions, overwritten, backup_dir, self_heal_enabled=self_heal_enabled)
+    winners = {decision.winner.brick for decision in resolvable if decision.winner and not decision.merges_entries}
+    consequences = (
+        *suspect_source_consequences(brick for brick in volume.bricks if brick.name in winners),
+        *_consequences(resolvable, decisions, overwritten, backup_dir, self_heal_enabled=self_heal_enabled),
     )
     undo = _undo_text(overwritten, backup_dir)
     touches = volume_resources(name, "heal")

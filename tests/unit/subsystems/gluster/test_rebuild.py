@@ -7,6 +7,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.machines.block_devices.bricks import BrickDirectory, BrickSearch, DataFilesystem
 from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.subsystems.gluster.guard.model import BrickSuspicion, SuspicionReason
 from nasclustergui.subsystems.gluster.model import (
     Brick,
     GlusterState,
@@ -149,6 +150,16 @@ def test_only_good_copy_is_not_replaced():
     facts = running_peer(BrickDirectory("id"), behind, arbiter)
     with pytest.raises(InvalidInput, match="only good copy"):
         peer_rebuild_steps(facts)
+
+
+def test_brick_is_not_filled_from_suspect_bricks_alone():
+    first, second = (replace(brick, suspicion=BrickSuspicion(SuspicionReason.UNCLEAN_BOOT)) for brick in BRICKS[:2])
+    steps = peer_rebuild_steps(running_peer(BrickDirectory("id"), first, BRICKS[1]))
+    assert "Files are taken from suspect bricks" in [item.title for item in steps.consequences]
+    assert peer_rebuild_steps(running_peer(FIRST, first, second)).steps  # Its own disk is still welcome.
+    with pytest.raises(InvalidInput, match="are suspect") as refusal:
+        peer_rebuild_steps(running_peer(BrickDirectory("id"), first, second))
+    assert "gluster guard dismiss data" in refusal.value.hint
 
 
 def test_fragments_are_not_healed_from_an_outdated_brick():

@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.checks import PeersConnected, same_started_volume
+from nasclustergui.subsystems.gluster.guard.trust import suspect_source_consequences
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import (
     gluster_step,
@@ -60,7 +61,8 @@ def plan_create(
         for volume in volumes
     )
     touches = tuple(resource for volume in volumes for resource in volume_resources(volume.name))
-    consequences = _create_consequences(volumes, inventory)
+    bricks = (brick for volume in volumes for brick in volume.bricks)
+    consequences = (*suspect_source_consequences(bricks), *_create_consequences(volumes, inventory))
     cancel_effect = _("If you cancel, snapshots that were already created are kept.")
     seconds = 3.0 * len(steps)
     return Plan(

@@ -29,6 +29,7 @@ from nasclustergui.subsystems.gluster.client_access import (
     inheritance_consequences,
     inherited_allow_list,
 )
+from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     REPLICA_2_PROMPT,
@@ -222,6 +223,7 @@ def plan_add_brick(
         *new_set_steps(volume, node),
     ]
     if with_rebalance:
+        require_trusted_bricks(volume)
         steps += [*safeguard_steps(volume, node), rebalance_step(volume.name, node, fix_layout=False)]
     # A rebalance can take days, and must not block other changes to the bricks for that long.
     locked_parts = ("rebalance",) if with_rebalance else ("rebalance", "bricks")

@@ -20,6 +20,7 @@ from nasclustergui.subsystems.gluster.checks import (
     same_volume,
 )
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients, client_consequences
+from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     DELETE_PROMPT,
@@ -212,6 +213,8 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
         text = _("Volume {volume} has only one set of bricks, so there is nothing to rebalance.")
         raise InvalidInput(text.format(volume=volume.name), hint=_("Add a set of bricks first."))
     require_no_task(volume)
+    if not fix_layout:
+        require_trusted_bricks(volume)
     step = rebalance_step(volume.name, pick_command_node(state), fix_layout)
     safeguards = [] if fix_layout else safeguard_steps(volume, step.node)
     consequences = [rebalance_consequence(), *safeguard_consequences(volume)]
@@ -274,6 +277,8 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
         text = _("Volume {volume} has no redundancy, so there is nothing to heal from.")
         raise InvalidInput(text.format(volume=name))
     require_started(volume)
+    if full and not volume.disperse:  # Fragments have versions, from which GlusterFS can tell the source.
+        require_trusted_bricks(volume)
     node = pick_command_node(state)
     offline_bricks = [brick for brick in volume.bricks if brick.online is False]
     title = (_("Run a full heal of {volume}") if full else _("Heal {volume}")).format(volume=name)
@@ -304,7 +309,9 @@ def _heal_consequences(volume: Volume, full: bool, offline_bricks: list[str]) ->
         yield Consequence(Severity.WARN, _("Some bricks are offline"), text)
     if full:
         text = _("This reads the whole volume, which takes a long time and increases the load on the bricks.")
-        yield Consequence(Severity.BUSY, _("All files are compared, including those not known to differ"), text)
+        yield Consequence(Severity.BUSY, _("All files are compared, and missing ones are copied"), text)
+        text = _("To find files that are damaged on one brick, verify the replicas.")
+        yield Consequence(Severity.INFO, _("The content of files is not compared"), text)
     elif pending := volume.heal_pending:
         title = ngettext("{n} entry pending heal", "{n} entries pending heal", pending)
         yield Consequence(Severity.BUSY, title.format(n=format_count(pending)), _("Clients are unaffected."))

@@ -29,6 +29,7 @@ from tests.recorded.fake_gluster import FakeNodes, make_response, recorded
 from tests.recorded.plan_text import to_json
 from tests.recorded.pools import state, volume
 from tests.support.gluster_checks import precondition_difference
+from tests.support.thin_pools import suspect_volume
 
 GFID = "95e0345b-da87-4a2e-ad97-50ddc2a2ef22"
 ENABLED_VOLUME = replace(volume(), options={"features.bitrot": "on"})
@@ -163,6 +164,13 @@ def copies(*integrities: tuple[CopyIntegrity, str]) -> tuple[FileCopy, ...]:
 def test_only_good_copy_is_never_removed(others: tuple[tuple[CopyIntegrity, str], ...], why: str) -> None:
     reason = heal_blocking_reason(ENABLED_VOLUME, ENABLED_VOLUME.bricks[0].name, copies(*others))
     assert reason == "" if not why else why in reason
+
+
+def test_suspect_copies_do_not_vouch_for_each_other() -> None:
+    suspect = suspect_volume(1, 2, of=ENABLED_VOLUME)
+    equally_damaged = copies(*[(CopyIntegrity.UNSIGNED, "11" * 32)] * 2)
+    assert "are suspect" in heal_blocking_reason(suspect, suspect.bricks[0].name, equally_damaged)
+    assert not heal_blocking_reason(suspect, suspect.bricks[0].name, copies(*[(CopyIntegrity.UNSIGNED, CHECKSUM)] * 2))
 
 
 def test_distributed_and_dispersed_volumes() -> None:
