@@ -23,6 +23,7 @@ from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks import removal
 from nasclustergui.subsystems.gluster.bricks.checks import BricksEmptied, NoUncommittedRemoval, SameRemoval, same_bricks
 from nasclustergui.subsystems.gluster.checks import NoTaskRunning, Preconditions, VolumeExists, VolumeStarted
+from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Task, TaskState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import (
     gluster_step,
@@ -312,6 +313,7 @@ def _validate_removal(
     if not is_retry:
         require_no_task(volume)
     _require_bricks_online(volume, set_indices, state)
+    require_trusted_bricks(volume)
     return set_indices
 
 

@@ -118,7 +118,8 @@ def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
         )
         hint = _(
             "The files remain in place and accessible to clients. "
-            "See {log} on the bricks' nodes for the cause; often the other bricks are too full. "
+            "See {log} on the bricks' nodes for the cause; "
+            "often the files are locked, or the other bricks are too full. "
             "Fix it and retry the removal, or stop the removal and keep the bricks."
         ).format(log=f"/var/log/glusterfs/{volume}-rebalance.log")
         raise NasError(text.format(n=format_count(n), bricks=names), hint=hint, details=details)

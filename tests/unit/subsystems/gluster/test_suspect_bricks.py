@@ -1,5 +1,6 @@
 """How suspect bricks and the brick guard affect the status, the impact model and plans."""
 
+from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
@@ -7,18 +8,24 @@ import pytest
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies
+from nasclustergui.subsystems.gluster.bricks.plans import plan_remove_sets
 from nasclustergui.subsystems.gluster.guard.model import GUARD_VERSION, NodeGuard, SuspicionReason
 from nasclustergui.subsystems.gluster.guard.plans import plan_dismiss_suspicion, plan_install_guard
 from nasclustergui.subsystems.gluster.guard.read import parse_guard
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.impact import failure_effects
-from nasclustergui.subsystems.gluster.model import GlusterState
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification, SetReport
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
+from nasclustergui.subsystems.gluster.volumes.plans import plan_heal, plan_rebalance
 from tests.recorded.pools import peer, state, with_bricks
 from tests.support.thin_pools import PLAIN, suspect_volume, thin_volume
 
 HEALED = with_bricks(PLAIN, *[{"heal_pending": 0}] * 3)
+EMPTY_SET = tuple(replace(brick, path="/bricks/d2/data", free=brick.size) for brick in PLAIN.bricks)
+TWO_SETS = replace(PLAIN, bricks=(*PLAIN.bricks, *EMPTY_SET))
 RUNNING = NodeGuard(GUARD_VERSION, is_active=True)
 
 
@@ -83,3 +90,31 @@ def test_installation_covers_only_the_nodes_that_lack_it() -> None:
 def test_mark_of_a_replica_cannot_be_dismissed() -> None:
     with pytest.raises(InvalidInput, match="can be compared"):
         plan_dismiss_suspicion(suspect_volume(0), "lab")
+
+
+def test_marks_of_the_survivors_can_be_dismissed_while_a_replica_is_lost() -> None:
+    volume = with_bricks(suspect_volume(0, 1, 2), {"online": True}, {"online": True}, {"online": False})
+    assert [step.node for step in plan_dismiss_suspicion(volume, "lab").steps] == ["node1", "node2"]
+
+
+COPYING_PLANS: dict[str, Callable[[Volume], Plan]] = {
+    "full heal": lambda it: plan_heal(it, state(it), "lab", full=True),
+    "rebalance": lambda it: plan_rebalance(it, state(it), "lab"),
+    "removal": lambda it: plan_remove_sets(it, [brick.name for brick in it.brick_sets[0]], state(it), "lab"),
+}
+
+
+@pytest.mark.parametrize("name", COPYING_PLANS)
+def test_files_are_not_copied_from_bricks_that_are_suspect_or_differ(name: str) -> None:
+    assert COPYING_PLANS[name](TWO_SETS).steps
+    with pytest.raises(InvalidInput, match="are suspect: node1:"):
+        COPYING_PLANS[name](suspect_volume(0, of=TWO_SETS))
+    differing = replace(TWO_SETS, verification=ReplicaVerification((SetReport(difference_count=1), SetReport())))
+    with pytest.raises(InvalidInput, match="differ"):
+        COPYING_PLANS[name](differing)
+
+
+def test_suspect_brick_blocks_neither_an_index_heal_nor_a_new_layout() -> None:
+    suspect = suspect_volume(0, of=TWO_SETS)
+    assert plan_heal(suspect, state(suspect), "lab").steps
+    assert plan_rebalance(suspect, state(suspect), "lab", fix_layout=True).steps
