@@ -189,7 +189,9 @@ class PollingTunnel(CommandTunnel):
 
     def _exchange(self) -> Result:
         argv = ("sh", "-c", _HOLD_INPUT_OPEN, "sh", *self._command.argv)
-        command = replace(self._command, argv=argv, stdin=self.to_send(), timeout=None, read_only=True)
+        # The command ends only when the server closes the connection.
+        request = self.to_send().replace(b"\r\n", b"\r\nConnection: close\r\n", 1)
+        command = replace(self._command, argv=argv, stdin=request, timeout=None, read_only=True)
         result = self._node.run(command, self._job)
         self.received(result.stdout.encode("utf-8", "surrogateescape"))
         return result

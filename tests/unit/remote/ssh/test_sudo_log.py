@@ -195,11 +195,11 @@ def test_idle_shells_make_room_for_other_commands(server_limit: int) -> None:
             assert [result.stdout for result in pool.map(admin.node.run, commands)] == [f"{n}\n" for n in range(12)]
 
 
-def test_polling_tunnel_keeps_the_input_open_and_needs_no_call_of_its_own(admin: SudoNode) -> None:
-    server = Command(("sh", "-c", 'read -r request; timeout 0.05 cat || printf "%s\\377" "$request"'))
+def test_polling_tunnel_keeps_its_input_open_and_asks_the_server_to_close(admin: SudoNode) -> None:
+    server = Command(("sh", "-c", 'timeout 0.5 cat || printf "\\377"'))
     for _poll in range(2):
         with request_deadline(20.0, Job("poll", is_poll=True)):
             tunnel = PollingTunnel(admin.node, server)
-            tunnel.sendall(b"GET /info\n")
-            assert tunnel.makefile().read() == b"GET /info\xff"
+            tunnel.sendall(b"GET /info HTTP/1.1\r\n\r\n")
+            assert tunnel.makefile().read() == b"GET /info HTTP/1.1\r\nConnection: close\r\n\r\n\xff"
     assert len(admin.calls) == 1
