@@ -63,6 +63,7 @@ def run() -> Iterator[Figure]:
 def log_in_as_admin(lab: Lab) -> None:
     for n in lab.spec.numbers:
         lab.sh(n, "echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/zz-free")
+        lab.exec(n, "runuser", "-u", "admin", "sudo", "true")  # Creates the user's journal file, with its hash tables.
         # NFS-Ganesha is installed but unused here. systemd would reload and reject this unit for every poll.
         lab.sh(n, "systemctl mask --quiet nfs-ganesha-lock.service")
     lab.profile_path.write_text(lab.profile_path.read_text().replace('user = "root"', 'user = "admin"'))
