@@ -298,6 +298,7 @@ nav:
           - design/share-speed.md
           - design/shares.md
           - design/ssh.md
+          - design/node-programs.md
           - design/terminal.md
           - design/ui.md
           - design/untrusted-input.md

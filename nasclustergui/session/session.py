@@ -123,8 +123,14 @@ class Session:
             profile=profile,
             cluster_lock_guard=self.cluster_lock,
             replan=self.replan,
-            preflight=self._preflight,
+            preflight=self._check_before_first_step,
         )
+
+    def _check_before_first_step(self, plan: Plan, job: Job) -> None:
+        from nasclustergui.machines.programs.downgrade import refuse_downgrades
+
+        refuse_downgrades(self.nodes, plan, job)
+        self._preflight(plan, job)
 
     def _preflight(self, plan: Plan, job: Job) -> None:
         """Let a subclass refuse a plan just before its first step."""

@@ -12,6 +12,7 @@ from nasclustergui.cluster.drift import node_settings
 from nasclustergui.cluster.drift.local_settings import read_local_settings_drift
 from nasclustergui.cluster.drift.node_settings import not_compared_drift
 from nasclustergui.cluster.drift.recording import RecordedDrift, record_drift, replay_drift
+from nasclustergui.cluster.programs.drift import program_drifts
 from nasclustergui.cluster.reboot.drift import unit_drifts
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.drift import Drift, DriftIgnoreEntry
@@ -110,6 +111,8 @@ def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]
             if node.online:
                 name = _("Units on {node}").format(node=node.name)
                 yield _Comparison("nodes", name, partial(unit_drifts, session.nodes[node.name], state))
+                name = _("Programs on {node}").format(node=node.name)
+                yield _Comparison("nodes", name, partial(program_drifts, session.nodes[node.name]))
 
 
 def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:

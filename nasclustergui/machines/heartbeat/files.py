@@ -6,11 +6,11 @@ The heartbeat is a service that keeps the node registered in etcd or Consul for 
 from __future__ import annotations
 
 import hashlib
-import re
 from functools import cache
 
 from nasclustergui.core.resources import bundled_path, resource_text
 from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.machines.programs.catalog import CONSUL_HEARTBEAT, ETCD_HEARTBEAT
 
 RESOURCES = bundled_path("heartbeat")
 UNIT = "nascluster-heartbeat"
@@ -26,7 +26,6 @@ CERTIFICATE_PATH = "/etc/nascluster/etcd-client.crt"
 KEY_PATH = "/etc/nascluster/etcd-client.key"
 # By version, the digest of a released script that differs from the bundled one only in a comment.
 _EQUIVALENT_SCRIPTS = {1: "cb8537a6b7d1f8f4e81215712e3a2d23a0106f5d4f9ed2bf9dd5d55287ff2aab"}
-_VERSION_PATTERN = re.compile(r"^# nascluster-heartbeat (\d+)$", re.MULTILINE)
 
 
 def script_text() -> str:
@@ -37,26 +36,13 @@ def unit_text() -> str:
     return resource_text("heartbeat", f"{UNIT}.service")
 
 
-def store_module_text() -> str:
-    """Return the Python module through which services on the nodes use etcd or Consul."""
-    return resource_text("cluster_store", "cluster_store.py")
-
-
 def consul_files() -> dict[str, str]:
     """Return the files of the heartbeat for Consul, as path → content."""
-    return {
-        STORE_MODULE_PATH: store_module_text(),
-        CONSUL_SCRIPT_PATH: resource_text("heartbeat", "heartbeat.py"),
-        UNIT_PATH: resource_text("heartbeat", f"{UNIT}-consul.service"),
-    }
+    return CONSUL_HEARTBEAT.files()
 
 
-@cache
 def bundled_version(store: StoreKind = StoreKind.ETCD) -> int:
-    """Return the version of the bundled script, which is given in its second line."""
-    match = _VERSION_PATTERN.search(script_text() if store is StoreKind.ETCD else consul_files()[CONSUL_SCRIPT_PATH])
-    assert match is not None
-    return int(match[1])
+    return (ETCD_HEARTBEAT if store is StoreKind.ETCD else CONSUL_HEARTBEAT).version
 
 
 @cache

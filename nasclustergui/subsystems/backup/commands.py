@@ -10,12 +10,12 @@ from functools import cache
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command, Secret
-from nasclustergui.core.resources import bundled_path, load_compact_script
+from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.backup.model import BackupJob, Retention, RunKind
 
-RUNNER = "/usr/local/sbin/nascluster-backup"
-LIBRARY_DIR = "/usr/local/lib/nascluster-backup"
+LIBRARY_DIR, RUNNER = BACKUP_RUNNER.paths
 JOBS_DIR = "/etc/nasclustergui/backup"
 NOTES_DIR = "/etc/nasclustergui/backup-notes"
 UNITS_DIR = "/etc/systemd/system"
@@ -80,11 +80,7 @@ def timer_text(job: BackupJob, kind: RunKind) -> str:
 @cache
 def runner_files() -> Mapping[str, str]:
     """Return the content of the runner's files by their paths on a node."""
-    folder = bundled_path("backup")
-    files = {f"{LIBRARY_DIR}/nascluster_backup/{file.name}": file for file in folder.glob("nascluster_backup/*.py")}
-    files |= {f"{UNITS_DIR}/{file.name}": file for file in (*folder.glob("*.service"), folder / REFRESH_TIMER)}
-    files[RUNNER] = folder / "nascluster-backup"
-    return {path: files[path].read_text("utf-8") for path in sorted(files)}
+    return dict(sorted(BACKUP_RUNNER.files().items()))
 
 
 def read_command() -> Command:

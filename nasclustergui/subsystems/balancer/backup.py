@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.machines.programs.catalog import BACKEND_SYNC_AGENT
 from nasclustergui.machines.service_catalog import HAPROXY, KEEPALIVED
 from nasclustergui.subsystem.backup import BackupService
 from nasclustergui.subsystem.rebuild import RebuildStage
@@ -28,7 +29,7 @@ def backup_services() -> Iterator[BackupService]:
             "/etc/keepalived",
             "/etc/default/keepalived",
             "/etc/nascluster-follow",
-            "/usr/local/lib/nascluster-follow",
+            *BACKEND_SYNC_AGENT.paths,
         ),
         packages=(*HAPROXY.packages, *KEEPALIVED.packages, "python3"),
         ports=(KEEPALIVED,),

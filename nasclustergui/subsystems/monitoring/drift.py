@@ -82,7 +82,7 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
 
 
 def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Drift]:
-    setup_planner = _setup_planner(state, central)
+    plan_again = setup_planner(state, central)
     for node_state in state.nodes:
         component = node_state.component(PROMETHEUS_SERVER)
         steps = lifecycle_steps(state, node_state.node, LifecycleEvent.JOIN).steps
@@ -100,7 +100,7 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
                 file_value="",
                 running_value=running,
                 explanation=missing,
-                enforce_plan_factory=setup_planner,
+                enforce_plan_factory=plan_again,
             )
     if (
         webhooks.unstored_secret_refs(state.receivers)
@@ -117,11 +117,11 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
                 "An earlier release stored them where others can read them. "
                 "A webhook URL often contains a secret token."
             ),
-            enforce_plan_factory=setup_planner,
+            enforce_plan_factory=plan_again,
         )
 
 
-def _setup_planner(state: MonitoringState, central: MonitoringNode) -> DriftPlanner:
+def setup_planner(state: MonitoringState, central: MonitoringNode) -> DriftPlanner:
     central_node = next(iter(central_and_standby(state)), central.node)
     return partial(
         plan_setup, state, central_node, state.retention_days_or_default, retention_size=state.retention_size
@@ -167,7 +167,7 @@ def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterat
             desired_value=_("as configured"),
             running_value=running,
             explanation=_("The silences in Alertmanager differ from those on the Alerts page."),
-            enforce_plan_factory=_setup_planner(state, node_state),
+            enforce_plan_factory=setup_planner(state, node_state),
         )
 
 
@@ -180,7 +180,7 @@ def _receivers_drift(state: MonitoringState, node_state: MonitoringNode) -> Iter
             desired_value=_("as configured"),
             running_value=_("an older version of the file"),
             explanation=_("Alertmanager on {node} has outdated receivers").format(node=node_state.node),
-            enforce_plan_factory=_setup_planner(state, node_state),
+            enforce_plan_factory=setup_planner(state, node_state),
         )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _
+from nasclustergui.machines.programs.catalog import SCALING_ENGINE
 from nasclustergui.subsystem.backup import BackupService
 from nasclustergui.subsystem.rebuild import RebuildStage
 
@@ -15,6 +16,6 @@ def backup_services() -> Iterator[BackupService]:
         title=_("Scaling"),
         stage=RebuildStage.MONITORING,
         units=("nascluster-scaling.service",),
-        paths=("/usr/local/lib/nascluster-scaling",),
+        paths=SCALING_ENGINE.paths,
         packages=("python3", "etcd-client"),
     )

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-from functools import cache
 from hashlib import sha256
 
 from nasclustergui.core.command import Command, Result
@@ -14,14 +12,13 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.files import (
     with_backups,
 )
-from nasclustergui.machines.heartbeat.files import store_module_text
+from nasclustergui.machines.programs.catalog import SCALING_ENGINE
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.subsystems.scaling.model import ScalingEngineStatus
 
 UNIT = "nascluster-scaling"
-INSTALL_DIR = f"/usr/local/lib/{UNIT}"
+(INSTALL_DIR,) = SCALING_ENGINE.paths
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
-_VERSION_PATTERN = re.compile(r"^# nascluster-scaling (\d+)$", re.MULTILINE)
 
 STATUS_SCRIPT = load_script("scaling", "status.sh")
 # The unit counts as started once the store and Docker have responded; otherwise its last log line gives the reason.
@@ -41,8 +38,7 @@ def status_command(store: StoreKind) -> Command:
 def engine_files(node: str, store: StoreKind) -> dict[str, str]:
     """Return the engine's files for a node, as path → content."""
     unit = resource_text("scaling", f"{UNIT}.service").replace("%NODE%", node).replace("%STORE%", store)
-    scripts = {f"{INSTALL_DIR}/{name}": resource_text("scaling", name) for name in ("rules.py", "engine.py")}
-    return {f"{INSTALL_DIR}/cluster_store.py": store_module_text(), **scripts, UNIT_PATH: unit}
+    return SCALING_ENGINE.files() | {UNIT_PATH: unit}
 
 
 def engine_digest(node: str, store: StoreKind) -> str:
@@ -60,12 +56,8 @@ def up_to_date_postcondition(node: str, store: StoreKind) -> Postcondition:
     )
 
 
-@cache
 def shipped_version() -> int:
-    """Return the version of the shipped engine, from the second line of its script."""
-    match = _VERSION_PATTERN.search(resource_text("scaling", "engine.py"))
-    assert match is not None
-    return int(match[1])
+    return SCALING_ENGINE.version
 
 
 def parse_engine_status(node: str, result: Result, store: StoreKind) -> ScalingEngineStatus:

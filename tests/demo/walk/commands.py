@@ -81,6 +81,7 @@ _NOT_FOR_RECORDINGS = (
     "monitoring query",
     "node add",
     "node preflight",
+    "node program",
     "profile",
     "scaling preview",
     "store",

@@ -31,6 +31,7 @@ def add_node_commands(commands: CommandGroup) -> None:
     _add_rebuild_commands(commands)
     _add_address_commands(commands)
     _add_disk_commands(commands)
+    _add_program_commands(commands)
     _add_reboot_commands(commands)
     shutdown_help = _("power off one node if the reboot check allows it")
     _with_node_argument(
@@ -100,6 +101,19 @@ def _add_disk_commands(commands: CommandGroup) -> None:
     wipe_help = _("make an unused disk blank; everything on it is lost")
     wipe = disks.add_command("wipe", wipe_help, "cluster.disks.cli:wipe", runs_plan=True)
     _with_node_argument(wipe).add_argument("disk", metavar="DISK", help=disk_help)
+
+
+def _add_program_commands(commands: CommandGroup) -> None:
+    programs = commands.subgroup("program", _("list, update or remove the application's programs on the nodes"))
+    listing = programs.add_command(
+        "list", _("show the installed programs and their versions"), "cluster.programs.cli:list_programs"
+    )
+    listing.add_argument("names", nargs="*", metavar="NAME", help=_("nodes of the profile (default: all)"))
+    programs.add_command("update", _("update all outdated programs"), "cluster.programs.cli:update", runs_plan=True)
+    remove = programs.add_command(
+        "remove", _("remove a program that the node no longer uses"), "cluster.programs.cli:remove", runs_plan=True
+    )
+    _with_node_argument(remove).add_argument("program", metavar="PROGRAM", help=_("the program's name in the list"))
 
 
 def _add_address_commands(commands: CommandGroup) -> None:

@@ -6,16 +6,13 @@ import json
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import load_script, resource_text
+from nasclustergui.core.resources import load_script
 from nasclustergui.machines.files import with_replace_file
+from nasclustergui.machines.programs.catalog import BACKEND_SYNC_AGENT
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.balancer.commands import perl_source
 from nasclustergui.subsystems.balancer.following.model import ServiceFollowerSettings
 
-PROGRAM_FOLDER = "/usr/local/lib/nascluster-follow"
-UNIT_FILE = "nascluster-follow@.service"
-_MODULES = ("follower.py", "haproxy_backend.py", "health_checks.py", "instances.py")
-_PRINT_SOCKET_ADDRESS = 'send_command "show cli level";\nprint $socket_used->{address};\n'
+(PROGRAM_FOLDER,) = BACKEND_SYNC_AGENT.paths
 
 _START = load_script("balancer", "start_follower.sh")
 _STOP = 'systemctl disable -q --now "nascluster-follow@$1.service"'
@@ -25,16 +22,6 @@ _FORGET = 'rm -f -- "/etc/nascluster-follow/$1.json"'
 
 def unit_name(balancer: str) -> str:
     return f"nascluster-follow@{balancer}.service"
-
-
-def program_files() -> dict[str, str]:
-    """Return the files that all followers of a node share, as path → content."""
-    return {
-        **{f"{PROGRAM_FOLDER}/{name}": resource_text("services", name) for name in _MODULES},
-        f"{PROGRAM_FOLDER}/cluster_store.py": resource_text("cluster_store", "cluster_store.py"),
-        f"{PROGRAM_FOLDER}/find_socket.pl": perl_source("service.pl", "haproxy.pl") + _PRINT_SOCKET_ADDRESS,
-        f"/etc/systemd/system/{UNIT_FILE}": resource_text("services", UNIT_FILE),
-    }
 
 
 def start(balancer: str, settings: ServiceFollowerSettings, *, replace_added_servers: bool) -> Command:

@@ -16,6 +16,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.files import replace_file_step
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.programs.catalog import BACKEND_SYNC_AGENT
 from nasclustergui.subsystems.balancer import plans, postconditions
 from nasclustergui.subsystems.balancer.following import commands
 from nasclustergui.subsystems.balancer.following.health import service_follower_problems
@@ -90,7 +91,7 @@ def copy_followers_steps(source: HaproxyNode, host: HaproxyNode) -> Iterator[Ste
 
 
 def _program_steps(node: str) -> Iterator[Step]:
-    for path, text in commands.program_files().items():
+    for path, text in BACKEND_SYNC_AGENT.files().items():
         title = _("Write {file}").format(file=path.rpartition("/")[2])
         yield as_bookkeeping(replace_file_step(node, title, path, text))
 

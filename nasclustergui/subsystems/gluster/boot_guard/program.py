@@ -9,11 +9,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import files_deleted_postcondition, with_backups, write_files_step
+from nasclustergui.machines.programs.catalog import BOOT_GUARD
 from nasclustergui.machines.units import UnitVerb, unit_step
 
-PROGRAM_FOLDER = "/usr/local/lib/nascluster-boot-guard"
+PROGRAM_FOLDER, DROP_IN = BOOT_GUARD.paths
 LATE_DISKS_UNIT = "nascluster-late-disks.service"
-DROP_IN = "/etc/systemd/system/glusterd.service.d/nascluster-boot-guard.conf"
 
 
 def program_text() -> str:
@@ -21,12 +21,7 @@ def program_text() -> str:
 
 
 def guard_files() -> dict[str, str]:
-    return {
-        f"{PROGRAM_FOLDER}/boot_guard.py": program_text(),
-        f"{PROGRAM_FOLDER}/restart_glusterd_only.sh": resource_text("gluster", "restart_glusterd_only.sh"),
-        f"/etc/systemd/system/{LATE_DISKS_UNIT}": resource_text("gluster", LATE_DISKS_UNIT),
-        DROP_IN: resource_text("gluster", "boot_guard.conf"),
-    }
+    return BOOT_GUARD.files()
 
 
 def boot_guard_steps(node: str, *, can_undo: bool = False) -> tuple[Step, ...]:

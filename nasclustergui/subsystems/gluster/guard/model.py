@@ -6,9 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-GUARD_VERSION = 1  # Raise it with a change of the program that existing nodes should get.
+from nasclustergui.machines.programs.catalog import BRICK_GUARD
+
+GUARD_VERSION = BRICK_GUARD.version
 GUARD_UNIT = "nascluster-brick-guard.service"
-PROGRAM_DIRECTORY = "/usr/local/lib/nascluster-brick-guard"
+(PROGRAM_DIRECTORY,) = BRICK_GUARD.paths
 MARK_DIRECTORY = "/var/lib/nascluster/suspect-bricks"
 AUTO_DELETE_OPTION = "user.nascluster-delete-snapshots"
 

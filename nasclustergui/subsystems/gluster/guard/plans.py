@@ -12,8 +12,8 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.resources import bundled_path, resource_text
 from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
+from nasclustergui.machines.programs.catalog import BRICK_GUARD
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.gluster.checks import same_volume
 from nasclustergui.subsystems.gluster.guard.model import (
@@ -21,7 +21,6 @@ from nasclustergui.subsystems.gluster.guard.model import (
     GUARD_UNIT,
     GUARD_VERSION,
     MARK_DIRECTORY,
-    PROGRAM_DIRECTORY,
 )
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.read import set_option_command
@@ -30,18 +29,12 @@ from nasclustergui.subsystems.gluster.plans.steps import DRIVER, volume_resource
 from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.replicas.program import install_steps as install_verification_steps
 
-_PACKAGE = "nascluster_guard"
-
 
 def install_guard_steps(node: str, installed_version: int = 0, risk: Risk = Risk.SAFE) -> Iterator[Step]:
     """Install the guard, and the verification that clears its marks. The programs of a later release are kept."""
     if installed_version <= GUARD_VERSION:
-        modules = sorted(path.name for path in bundled_path("gluster", _PACKAGE).glob("*.py"))
-        files = {f"{PROGRAM_DIRECTORY}/{_PACKAGE}/{name}": resource_text("gluster", _PACKAGE, name) for name in modules}
-        files[f"/etc/systemd/system/{GUARD_UNIT}"] = resource_text("gluster", GUARD_UNIT)
-        files[f"{PROGRAM_DIRECTORY}/version"] = f"{GUARD_VERSION}\n"
         yield from install_verification_steps(node)
-        yield write_files_step(node, _("Install the brick guard"), files)
+        yield write_files_step(node, _("Install the brick guard"), BRICK_GUARD.files())
     yield unit_step(node, _("Start the brick guard"), UnitVerb.ENABLE_AND_RESTART, GUARD_UNIT, risk=risk)
 
 

@@ -5,26 +5,19 @@ from __future__ import annotations
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
-from nasclustergui.core.resources import bundled_path, resource_text
 from nasclustergui.machines.files import write_files_step
+from nasclustergui.machines.programs.catalog import REPLICA_VERIFICATION
 from nasclustergui.machines.units import UnitVerb, unit_step
 
-DIRECTORY = "/usr/local/lib/nascluster-verify"
+(DIRECTORY,) = REPLICA_VERIFICATION.paths
 PORT = 60997
 KEPT_DIRECTORY = ".glusterfs/nascluster-replaced"
 _ENABLED_UNITS = ("nascluster-verify-agent.socket", "nascluster-verify.timer")
-_SERVICES = ("nascluster-verify-agent@.service", "nascluster-verify.service", "nascluster-verify@.service")
-_BACKUP_MODULES = ("__init__.py", "isolation.py")
 
 
 def program_files() -> dict[str, str]:
     """Return the content of each file by its path on a node."""
-    files = {f"{DIRECTORY}/nascluster-verify": resource_text("verify", "nascluster-verify")}
-    own_modules = sorted(path.name for path in bundled_path("verify", "nascluster_verify").glob("*.py"))
-    for folder, modules in (("verify", own_modules), ("backup", _BACKUP_MODULES)):
-        package = f"nascluster_{folder}"
-        files |= {f"{DIRECTORY}/{package}/{name}": resource_text(folder, package, name) for name in modules}
-    return files | {f"/etc/systemd/system/{unit}": resource_text("verify", unit) for unit in _SERVICES + _ENABLED_UNITS}
+    return REPLICA_VERIFICATION.files()
 
 
 def install_steps(node: str) -> tuple[Step, ...]:

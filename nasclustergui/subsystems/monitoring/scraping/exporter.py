@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import unit_is_enabled
-from nasclustergui.core.resources import load_compact_script, resource_text
 from nasclustergui.machines.files import files_checksum, write_files_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_listens
+from nasclustergui.machines.programs.catalog import SERVICE_EXPORTER
 from nasclustergui.machines.scripts import shell
 from nasclustergui.registry import subsystems
 from nasclustergui.subsystems.monitoring.model import MonitoringNode
@@ -31,15 +31,8 @@ _EQUIVALENT_CHECKSUMS = {
 
 def exporter_files() -> dict[str, str]:
     endpoints = [endpoint._asdict() for subsystem in subsystems() for endpoint in subsystem.metrics_endpoints()]
-    read_haproxy = (
-        load_compact_script("balancer", "service.pl", "haproxy.pl") + 'print send_command "show stat -1 3 -1";\n'
-    )
-    return {
-        f"{EXPORTER_FOLDER}/exporter.py": resource_text("monitoring", "exporter.py"),
-        f"{EXPORTER_FOLDER}/haproxy.pl": read_haproxy,
-        f"{EXPORTER_FOLDER}/endpoints.json": json.dumps(endpoints, indent=1) + "\n",
-        f"/etc/systemd/system/{UNIT}.service": resource_text("monitoring", f"{UNIT}.service"),
-    }
+    *scripts, unit = SERVICE_EXPORTER.files().items()  # The checksum depends on the order.
+    return dict([*scripts, (f"{EXPORTER_FOLDER}/endpoints.json", json.dumps(endpoints, indent=1) + "\n"), unit])
 
 
 def exporter_steps(node_state: MonitoringNode) -> Iterator[Step]:

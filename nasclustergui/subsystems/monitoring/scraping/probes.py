@@ -11,10 +11,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.probes import Endpoint, Probe, ProbeSite
-from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import write_files_step
+from nasclustergui.machines.programs.catalog import INSTALLED_PROBES
+from nasclustergui.machines.programs.model import UNITS_DIR
 from nasclustergui.machines.scripts import shell
-from nasclustergui.remote.probes import FOLDER, module_names, module_source, probe_request
+from nasclustergui.remote.probes import module_names, probe_request
 from nasclustergui.subsystems.monitoring.model import MonitoredProbes, MonitoringNode
 from nasclustergui.subsystems.monitoring.scraping.read import PROBES_FOLDER
 
@@ -61,12 +62,10 @@ def _entry(endpoint: Endpoint, probe: Probe, nodes: Sequence[str]) -> dict[str, 
 
 
 def _program_files(modules: Iterable[str]) -> dict[str, str]:
-    units = ("nascluster-probes.service", TIMER)
-    return {
-        f"{PROBES_FOLDER}/collector.py": resource_text(FOLDER, "collector.py"),
-        **{f"{PROBES_FOLDER}/{module}.py": module_source(module) for module in modules},
-        **{f"/etc/systemd/system/{unit}": resource_text(FOLDER, unit) for unit in units},
-    }
+    files = INSTALLED_PROBES.files()
+    units = (f"{UNITS_DIR}/{unit}" for unit in INSTALLED_PROBES.units)
+    paths = (INSTALLED_PROBES.main_file, *(f"{PROBES_FOLDER}/{module}.py" for module in modules), *units)
+    return {path: files[path] for path in paths}
 
 
 def lacks_probes(node_state: MonitoringNode, probes: MonitoredProbes) -> bool:

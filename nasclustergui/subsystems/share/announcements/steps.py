@@ -8,18 +8,17 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
 from nasclustergui.machines.firewall.model import FirewallFacts, IpProtocol, PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
+from nasclustergui.machines.programs.catalog import ANNOUNCEMENTS
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import ServiceDefinition
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.announcements.model import (
     ANNOUNCER,
-    ANNOUNCER_FOLDER,
     ANNOUNCER_PROGRAM,
     is_announced,
 )
@@ -36,7 +35,7 @@ ANNOUNCER_SERVICE = ServiceDefinition(
 CHECK_COMMAND = shell(
     'systemctl is-active "$1" && python3 -ISB "$2" check', ANNOUNCER, ANNOUNCER_PROGRAM
 ).as_side_effect_free()
-_UNITS = (f"{ANNOUNCER}.service", f"{ANNOUNCER}-wsd.service", f"{ANNOUNCER}-mdns.service")
+_UNITS = ANNOUNCEMENTS.units
 _UNIT_FILES = tuple(f"/etc/systemd/system/{unit}" for unit in _UNITS)
 _STOCK_UNITS = ("avahi-daemon.socket", "avahi-daemon.service", "wsdd2.service", "wsdd.service", "wsdd-server.service")
 # All are disabled first, since smbd would start Avahi again through D-Bus.
@@ -50,10 +49,8 @@ def setup_steps(node: str, firewall: FirewallFacts | None) -> Iterator[Step]:
     yield _disable_step(node, _("Stop the node's own announcements"), _STOCK_UNITS)
     if firewall is not None:
         yield from firewall_steps(node, firewall, PORT_RULES)
-    paths = (ANNOUNCER_PROGRAM, *_UNIT_FILES)
-    files = {path: resource_text("share", "announcements", path.rpartition("/")[2]) for path in paths}
     title = _("Install the service that announces the cluster")
-    yield replace(write_files_step(node, title, files), driver_args=SHOW_STDIN)
+    yield replace(write_files_step(node, title, ANNOUNCEMENTS.files()), driver_args=SHOW_STDIN)
     title = _("Start and enable {unit}").format(unit=ANNOUNCER)
     yield unit_step(node, title, UnitVerb.ENABLE_AND_RESTART, ANNOUNCER, undo=UnitVerb.DISABLE_NOW)
 
@@ -73,7 +70,7 @@ def member_announcer_steps(state: ShareState | None, node: str, firewall: Firewa
 
 def removal_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
     title = _("Stop announcing the cluster")
-    paths = (ANNOUNCER_FOLDER, *_UNIT_FILES)
+    paths = (*ANNOUNCEMENTS.paths, *_UNIT_FILES)
     steps = []
     for node in nodes:
         command = shell('rm -rf -- "$@" && systemctl daemon-reload', *paths)

@@ -8,23 +8,22 @@ from functools import partial
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
-from nasclustergui.core.resources import load_script, resource_text
+from nasclustergui.core.resources import load_script
 from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY, read_central_config
 from nasclustergui.machines.files import files_checksum
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, read_packages
+from nasclustergui.machines.programs.catalog import NFS_EVENTS
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.config import EVENT_SCRIPT
-from nasclustergui.subsystems.share.nfs.model import UNIT, NfsServer
+from nasclustergui.subsystems.share.nfs.model import NfsServer
 from nasclustergui.subsystems.share.nfs.read import read_server
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 
 PACKAGES = ("nfs-ganesha", "nfs-ganesha-gluster")
-_UNIT_FILE = f"/etc/systemd/system/{UNIT}.service"
 # Their GlusterFS back end crashes whenever it releases the handle of a file.
 CRASHING_RELEASE_PATTERN = r"[56]\."
 
@@ -90,10 +89,7 @@ def read_node_facts(node: Node, job: Job) -> NfsNodeFacts:
 
 
 def service_files() -> dict[str, str]:
-    return {
-        _UNIT_FILE: resource_text("share", "nfs", "nfs-ganesha.service"),
-        EVENT_SCRIPT: resource_text("share", "nfs", "events.sh"),
-    }
+    return NFS_EVENTS.files()
 
 
 def read_candidate(node: Node, job: Job) -> NfsCandidate:

@@ -1,0 +1,48 @@
+"""Report outdated node programs as configuration drift."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from nasclustergui.cluster.programs.plans import command_advice, plan_update_programs
+from nasclustergui.core.drift import Drift
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.machines.programs import catalog
+from nasclustergui.machines.programs.model import InstalledProgram, ProgramInventory, ProgramStatus
+from nasclustergui.machines.programs.read import read_programs
+from nasclustergui.remote.node import Node
+
+# Their subsystems' polls compare them together with their settings, and report them.
+_REPORTED_ELSEWHERE = (
+    catalog.BACKUP_RUNNER,
+    catalog.SCALING_ENGINE,
+    catalog.SERVICE_EXPORTER,
+    catalog.INSTALLED_PROBES,
+    catalog.METRICS_COLLECTORS,
+    catalog.ALERTMANAGER_LOG_FILTER,
+)
+
+
+def program_drifts(node: Node, job: Job) -> list[Drift]:
+    """A program from a later release is no drift. Raises NasError."""
+    programs = [program for program in catalog.NODE_PROGRAMS if program not in _REPORTED_ELSEWHERE]
+    return [_drift(each) for each in read_programs(node, job, programs) if each.status is ProgramStatus.OUTDATED]
+
+
+def _drift(installed: InstalledProgram) -> Drift:
+    program = installed.program
+    version_text = _("version {number}")
+    is_earlier = installed.version < program.version
+    update = partial(plan_update_programs, ProgramInventory((installed,), errors={}), None)
+    return Drift(
+        key=f"nodes/program/{installed.node}/{program.name}",
+        setting=program.label,
+        node=installed.node,
+        desired_value=version_text.format(number=program.version),
+        file_value=version_text.format(number=installed.version) if is_earlier else _("other files"),
+        explanation=command_advice(program.setup_command or "node program update"),
+        severity=Severity.INFO,
+        enforce_plan_factory=None if program.setup_command else update,
+    )

@@ -1,0 +1,1 @@
+"""The programs that the application installs on the nodes. See docs/design/node-programs.md."""

@@ -1,0 +1,320 @@
+"""Every program that the application leaves on a node. Their features decide where they are installed."""
+
+from __future__ import annotations
+
+from nasclustergui.core.i18n import N_
+from nasclustergui.core.resources import bundled_path, load_compact_script, resource_text
+from nasclustergui.machines.programs.model import UNITS_DIR, NodeProgram
+
+_HEARTBEAT = "/usr/local/lib/nascluster"
+_BRICK_GUARD = "/usr/local/lib/nascluster-brick-guard"
+_VERIFY = "/usr/local/lib/nascluster-verify"
+_BOOT_GUARD = "/usr/local/lib/nascluster-boot-guard"
+_BOOT_GUARD_DROP_IN = f"{UNITS_DIR}/glusterd.service.d/nascluster-boot-guard.conf"
+_SNAPSHOT = "/usr/local/sbin/nasclustergui-snapshot"
+_RECYCLE = "/usr/local/lib/nascluster-recycle"
+_ANNOUNCE = "/usr/local/lib/nascluster-announce"
+_NFS_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
+_BACKUP = "/usr/local/lib/nascluster-backup"
+_BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
+_FOLLOW = "/usr/local/lib/nascluster-follow"
+_SCALING = "/usr/local/lib/nascluster-scaling"
+_EXPORTER = "/usr/local/lib/nascluster-exporter"
+_PROBES = "/usr/local/lib/nascluster-probes"
+_COLLECTORS = "/usr/local/lib/nascluster-bricks"
+_LOG_FILTER = "/usr/local/lib/nascluster-prometheus-alertmanager"
+_TEAMS_RELAY = "/etc/prometheus/nascluster-prometheus-alertmanager/teams_relay.py"
+_UPS = "/usr/local/lib/nascluster-ups"
+
+_HEARTBEAT_UNIT = "nascluster-heartbeat.service"
+_HAS_VOLUMES = "ls /var/lib/glusterd/vols/*/info"
+_VERIFY_UNITS = (
+    *("nascluster-verify-agent@.service", "nascluster-verify.service", "nascluster-verify@.service"),
+    *("nascluster-verify-agent.socket", "nascluster-verify.timer"),
+)
+_RECYCLE_UNITS = ("nascluster-recycle.service", "nascluster-recycle.timer")
+_ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.service", "nascluster-announce-mdns.service")
+_PROBES_UNITS = ("nascluster-probes.service", "nascluster-probes.timer")
+
+
+def _copies(target: str, source: str, *names: str) -> dict[str, str]:
+    """Return resources of the folder `source` as files of the directory `target`. A name may be a pattern."""
+    folder = bundled_path(source)
+    found = (path.relative_to(folder).as_posix() for name in names for path in sorted(folder.glob(name)))
+    return {f"{target}/{name}": resource_text(source, name) for name in found}
+
+
+def _store_module(target: str) -> dict[str, str]:
+    return _copies(target, "cluster_store", "cluster_store.py")
+
+
+def _haproxy_script(statements: str) -> str:
+    return load_compact_script("balancer", "service.pl", "haproxy.pl") + statements
+
+
+ETCD_HEARTBEAT = NodeProgram(
+    name="heartbeat",
+    title=N_("Heartbeat"),
+    version=1,
+    files=lambda: _copies(_HEARTBEAT, "heartbeat", "heartbeat.sh") | _copies(UNITS_DIR, "heartbeat", _HEARTBEAT_UNIT),
+    main_file=f"{_HEARTBEAT}/heartbeat.sh",
+    paths=(_HEARTBEAT,),
+    units=(_HEARTBEAT_UNIT,),
+    services=(_HEARTBEAT_UNIT,),
+    packages=("etcd-client",),
+    presence_test=f"grep '^ExecStart=.*/heartbeat.sh' {UNITS_DIR}/{_HEARTBEAT_UNIT}",
+    removal_command="node heartbeat remove",
+)
+CONSUL_HEARTBEAT = NodeProgram(
+    name="consul-heartbeat",
+    title=N_("Heartbeat"),
+    version=1,
+    files=lambda: {
+        **_store_module(_HEARTBEAT),
+        **_copies(_HEARTBEAT, "heartbeat", "heartbeat.py"),
+        f"{UNITS_DIR}/{_HEARTBEAT_UNIT}": resource_text("heartbeat", "nascluster-heartbeat-consul.service"),
+    },
+    main_file=f"{_HEARTBEAT}/heartbeat.py",
+    paths=(_HEARTBEAT,),
+    units=(_HEARTBEAT_UNIT,),
+    services=(_HEARTBEAT_UNIT,),
+    presence_test=f"grep '^ExecStart=.*/heartbeat.py' {UNITS_DIR}/{_HEARTBEAT_UNIT}",
+    removal_command="node heartbeat remove",
+)
+BRICK_GUARD: NodeProgram = NodeProgram(
+    name="brick-guard",
+    title=N_("Brick guard"),
+    version=1,
+    files=lambda: {
+        **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py"),
+        **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),
+        f"{_BRICK_GUARD}/version": f"{BRICK_GUARD.version}\n",
+    },
+    main_file=f"{_BRICK_GUARD}/nascluster_guard/__main__.py",
+    paths=(_BRICK_GUARD,),
+    units=("nascluster-brick-guard.service",),
+    services=("nascluster-brick-guard.service",),
+    version_file=f"{_BRICK_GUARD}/version",
+    in_use_test=_HAS_VOLUMES,
+)
+REPLICA_VERIFICATION = NodeProgram(
+    name="verify",
+    title=N_("Replica verification"),
+    version=1,
+    files=lambda: {
+        **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
+        **_copies(f"{_VERIFY}/nascluster_backup", "backup/nascluster_backup", "__init__.py", "isolation.py"),
+        **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),
+    },
+    main_file=f"{_VERIFY}/nascluster-verify",
+    paths=(_VERIFY,),
+    units=_VERIFY_UNITS,
+    services=("nascluster-verify-agent.socket",),
+    tasks=("nascluster-verify@*.service", "nascluster-verify-agent@*.service"),
+    in_use_test=_HAS_VOLUMES,
+)
+BOOT_GUARD = NodeProgram(
+    name="boot-guard",
+    title=N_("Boot guard"),
+    version=1,
+    files=lambda: {
+        **_copies(_BOOT_GUARD, "gluster", "boot_guard.py", "restart_glusterd_only.sh"),
+        **_copies(UNITS_DIR, "gluster", "nascluster-late-disks.service"),
+        _BOOT_GUARD_DROP_IN: resource_text("gluster", "boot_guard.conf"),
+    },
+    main_file=f"{_BOOT_GUARD}/boot_guard.py",
+    paths=(_BOOT_GUARD, _BOOT_GUARD_DROP_IN),
+    units=("nascluster-late-disks.service",),
+    in_use_test=_HAS_VOLUMES,
+)
+SNAPSHOT_SCRIPT = NodeProgram(
+    name="snapshot",
+    title=N_("Script for scheduled snapshots"),
+    version=1,
+    files=lambda: {_SNAPSHOT: resource_text("gluster", "scheduled_snapshot.sh")},
+    main_file=_SNAPSHOT,
+    paths=(_SNAPSHOT,),
+    units=("nasclustergui-snapshot-*",),
+    packages=(),
+    removal_command="gluster snapshot schedule",
+)
+RECYCLE_BIN_CLEANER = NodeProgram(
+    name="recycle",
+    title=N_("Recycle bin cleaner"),
+    version=1,
+    files=lambda: _copies(_RECYCLE, "share", "recycle_bins.py") | _copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
+    main_file=f"{_RECYCLE}/recycle_bins.py",
+    paths=(_RECYCLE,),
+    units=_RECYCLE_UNITS,
+    removal_command="share teardown",
+)
+ANNOUNCEMENTS = NodeProgram(
+    name="announce",
+    title=N_("Network announcements"),
+    version=1,
+    files=lambda: {
+        **_copies(_ANNOUNCE, "share/announcements", "announce.py"),
+        **_copies(UNITS_DIR, "share/announcements", *_ANNOUNCE_UNITS),
+    },
+    main_file=f"{_ANNOUNCE}/announce.py",
+    paths=(_ANNOUNCE,),
+    units=_ANNOUNCE_UNITS,
+    services=("nascluster-announce.service",),
+    packages=("wsdd2", "avahi-daemon"),
+    removal_command="share server set",
+)
+NFS_EVENTS = NodeProgram(
+    name="nfs-events",
+    title=N_("CTDB event script for NFS"),
+    version=1,
+    files=lambda: {
+        **_copies(UNITS_DIR, "share/nfs", "nfs-ganesha.service"),
+        _NFS_EVENTS: resource_text("share", "nfs", "events.sh"),
+    },
+    main_file=_NFS_EVENTS,
+    paths=(_NFS_EVENTS,),
+    units=("nfs-ganesha.service",),
+    packages=(),
+    removal_command="share teardown",
+)
+BACKUP_RUNNER = NodeProgram(
+    name="backup",
+    title=N_("Backup runner"),
+    version=1,
+    files=lambda: {
+        **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
+        **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),
+        _BACKUP_RUNNER: resource_text("backup", "nascluster-backup"),
+    },
+    main_file=_BACKUP_RUNNER,
+    paths=(_BACKUP, _BACKUP_RUNNER),
+    units=("nascluster-backup*", "nascluster-drill*"),
+    tasks=("nascluster-backup*@*.service", "nascluster-drill*@*.service"),
+    packages=("restic", "python3"),
+    in_use_test="ls /etc/nasclustergui/backup/*/job.json",
+    removal_command="backup delete",
+)
+BACKEND_SYNC_AGENT = NodeProgram(
+    name="follow",
+    title=N_("Backend sync agent"),
+    version=1,
+    files=lambda: {
+        **_copies(_FOLLOW, "services", "follower.py", "haproxy_backend.py", "health_checks.py", "instances.py"),
+        **_store_module(_FOLLOW),
+        f"{_FOLLOW}/find_socket.pl": _haproxy_script(
+            'send_command "show cli level";\nprint $socket_used->{address};\n'
+        ),
+        **_copies(UNITS_DIR, "services", "nascluster-follow@.service"),
+    },
+    main_file=f"{_FOLLOW}/follower.py",
+    paths=(_FOLLOW,),
+    units=("nascluster-follow@*",),
+    services=("nascluster-follow@*.service",),
+    in_use_test="ls /etc/nascluster-follow/*.json",
+    removal_command="balancer unfollow",
+)
+SCALING_ENGINE = NodeProgram(
+    name="scaling",
+    title=N_("Scaling engine"),
+    version=7,
+    files=lambda: _store_module(_SCALING) | _copies(_SCALING, "scaling", "rules.py", "engine.py"),
+    main_file=f"{_SCALING}/engine.py",
+    paths=(_SCALING,),
+    units=("nascluster-scaling.service",),
+    services=("nascluster-scaling.service",),
+    removal_command="scaling engine remove",
+)
+SERVICE_EXPORTER = NodeProgram(
+    name="exporter",
+    title=N_("Service exporter"),
+    version=1,
+    files=lambda: {
+        **_copies(_EXPORTER, "monitoring", "exporter.py"),
+        f"{_EXPORTER}/haproxy.pl": _haproxy_script('print send_command "show stat -1 3 -1";\n'),
+        **_copies(UNITS_DIR, "monitoring", "nascluster-exporter.service"),
+    },
+    main_file=f"{_EXPORTER}/exporter.py",
+    paths=(_EXPORTER,),
+    units=("nascluster-exporter.service",),
+    services=("nascluster-exporter.service",),
+    removal_command="monitoring remove",
+)
+INSTALLED_PROBES = NodeProgram(
+    name="probes",
+    title=N_("Probes"),
+    version=1,
+    files=lambda: (
+        _copies(_PROBES, "probes", "collector.py", "probe_*.py") | _copies(UNITS_DIR, "probes", *_PROBES_UNITS)
+    ),
+    main_file=f"{_PROBES}/collector.py",
+    paths=(_PROBES,),
+    units=_PROBES_UNITS,
+    removal_command="monitoring remove",
+    is_modular=True,
+)
+METRICS_COLLECTORS = NodeProgram(
+    name="collectors",
+    title=N_("Metrics of bricks and virtual IPs"),
+    version=1,
+    files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "virtual_ips.py"),
+    main_file=f"{_COLLECTORS}/bricks.py",
+    paths=(_COLLECTORS,),
+    units=("nascluster-bricks.*", "nascluster-split-brain.*", "nascluster-virtual-ips.*"),
+    removal_command="monitoring remove",
+    is_modular=True,
+)
+ALERTMANAGER_LOG_FILTER = NodeProgram(
+    name="log-filter",
+    title=N_("Filter for Alertmanager's log"),
+    version=1,
+    files=lambda: _copies(_LOG_FILTER, "monitoring", "mask_log.pl"),
+    main_file=f"{_LOG_FILTER}/mask_log.pl",
+    paths=(_LOG_FILTER,),
+    services=("prometheus-alertmanager.service",),
+    packages=(),
+    removal_command="monitoring remove",
+)
+TEAMS_RELAY = NodeProgram(
+    name="teams-relay",
+    title=N_("Teams relay"),
+    version=1,
+    files=lambda: {_TEAMS_RELAY: resource_text("monitoring", "teams_relay.py")},
+    main_file=_TEAMS_RELAY,
+    paths=(_TEAMS_RELAY,),
+    units=("nascluster-teams.socket", "nascluster-teams@.service"),
+    removal_command="monitoring remove",
+)
+UPS_SHUTDOWN = NodeProgram(
+    name="ups",
+    title=N_("UPS shutdown script"),
+    version=1,
+    files=lambda: (
+        {f"{_UPS}/shutdown.sh": resource_text("power", "ups_shutdown.sh")} | _copies(_UPS, "power", "task.sh")
+    ),
+    main_file=f"{_UPS}/shutdown.sh",
+    paths=(_UPS,),
+    packages=("nut-client",),
+    removal_command="cluster ups remove",
+    setup_command="cluster ups setup",
+)
+
+NODE_PROGRAMS = (
+    ETCD_HEARTBEAT,
+    CONSUL_HEARTBEAT,
+    REPLICA_VERIFICATION,
+    BRICK_GUARD,
+    BOOT_GUARD,
+    SNAPSHOT_SCRIPT,
+    RECYCLE_BIN_CLEANER,
+    ANNOUNCEMENTS,
+    NFS_EVENTS,
+    BACKUP_RUNNER,
+    BACKEND_SYNC_AGENT,
+    SCALING_ENGINE,
+    SERVICE_EXPORTER,
+    INSTALLED_PROBES,
+    METRICS_COLLECTORS,
+    ALERTMANAGER_LOG_FILTER,
+    TEAMS_RELAY,
+    UPS_SHUTDOWN,
+)
