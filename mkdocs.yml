@@ -264,6 +264,7 @@ nav:
           - design/cluster-backup.md
           - design/backup.md
           - design/credentials.md
+          - design/administrators.md
           - design/consul.md
           - design/consul-operations.md
           - design/discovery.md

@@ -328,6 +328,13 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     node = subcommands.add_parser("node", help=_("remove a node that has left the cluster from the profile"))
     add_positional_words(node, ("remove", _("the action")), ("NODE", _("the node's name in the profile")))
     old = ("OLD", _("the node's name in the profile"))
+    addition = subcommands.add_parser("add-node", help=_("add a node to the profile, without checking it"))
+    add_positional_words(
+        addition,
+        ("NEW", _("the name for the node")),
+        ("HOST", _("the machine's address")),
+        ("RACK", _("its rack, which may be empty")),
+    )
     copy = subcommands.add_parser("copy-node", help=_("add a node to the profile, with the settings of another"))
     add_positional_words(copy, old, ("NEW", _("the name for the node")), ("HOST", _("the machine's address")))
     swap = subcommands.add_parser("replace-node", help=_("put a node in the place of another in the profile"))

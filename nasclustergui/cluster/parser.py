@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 from collections.abc import Callable
 
+from nasclustergui.cluster.administrators.parser import add_administrator_commands
 from nasclustergui.cluster.backup.parser import add_backup_commands
 from nasclustergui.cluster.credentials.parser import add_credentials_commands
 from nasclustergui.cluster.power.parser import add_power_commands
@@ -20,6 +21,7 @@ _FEATURES: list[Callable[[CommandGroup], None]] = [
     add_power_commands,
     add_backup_commands,
     add_credentials_commands,
+    add_administrator_commands,
 ]
 
 

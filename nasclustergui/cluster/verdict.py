@@ -9,6 +9,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
+from nasclustergui.cluster.administrators.health import node_list_problems
 from nasclustergui.cluster.alerts.grouping import AlertGroup, group_problems
 from nasclustergui.cluster.credentials.health import credential_problems, locked_out_advice
 from nasclustergui.cluster.discovery.findings import (
@@ -84,6 +85,7 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     problems.extend(discovery_problems(state))
     problems.extend(power_problems(state))
     problems.extend(credential_problems(state))
+    problems.extend(node_list_problems(state))
     problems.extend(redirected_port_problems(state))
     problems.extend(lost_drain_problems(state))
     problems.extend(smb_balancer_problems(state))

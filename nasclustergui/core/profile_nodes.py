@@ -1,4 +1,4 @@
-"""The edits of a profile that put one node in the place of another. Each can be repeated."""
+"""The edits of a profile that add a node, or put one in the place of another. Each can be repeated."""
 
 from __future__ import annotations
 
@@ -37,6 +37,19 @@ def with_copied_node(profile: Profile, old: str, new: str, host: str) -> Profile
         text = _("{node} is already in the profile, with the address {host}.")
         raise InvalidInput(text.format(node=new, host=existing.host), field="host")
     return profile
+
+
+def node_like_others(profile: Profile, name: str, host: str, rack: str) -> NodeProfile:
+    """Return a new node with the SSH settings that all nodes of the profile have in common."""
+    logins = {replace(node, name=name, host=host, rack=rack, role="") for node in profile.nodes}
+    return logins.pop() if len(logins) == 1 else NodeProfile(name, host, rack=rack)
+
+
+def with_added_node(profile: Profile, name: str, host: str, rack: str) -> Profile:
+    """Add a node that is reached like the others. Raises InvalidInput."""
+    if profile.node(name) is not None:
+        return with_copied_node(profile, name, name, host)
+    return with_node(profile, node_like_others(profile, name, host, rack))
 
 
 def with_replaced_node(profile: Profile, old: str, new: str) -> Profile:

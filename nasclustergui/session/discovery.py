@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from types import ModuleType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, NasError
@@ -27,6 +27,9 @@ from nasclustergui.registry import subsystems
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session import shared_settings
 from nasclustergui.subsystem import Cluster, Subsystem
+
+if TYPE_CHECKING:
+    from nasclustergui.session.node_list.watcher import NodeListWatcher
 
 DISMISSED_PREFIX = "/cluster/discovery/dismissed/"  # Followed by the gap's key.
 
@@ -52,6 +55,7 @@ class DiscoveryState:
         available: False for a recording from a release without discovery.
         ups: The state of Network UPS Tools on the nodes that have them and responded to this scan.
         is_replacing_credentials: This workstation has begun to replace the credentials, and has not finished.
+        missed_node_changes: A sentence for each change in the cluster's node list that the profile lacks.
     """
 
     scans: Mapping[str, NodeDaemons] = field(default_factory=dict)
@@ -61,6 +65,7 @@ class DiscoveryState:
     available: bool = True
     ups: Mapping[str, NutState] = field(default_factory=dict)
     is_replacing_credentials: bool = False
+    missed_node_changes: tuple[str, ...] = ()
 
 
 DISCOVERY_UNAVAILABLE = DiscoveryState(available=False)
@@ -91,6 +96,7 @@ class DiscoveryReader:
         self._cluster = cluster
         self._last_scans: dict[str, NodeDaemons] = {}
         self._last_dismissals: Mapping[str, Dismissal] = {}
+        self._node_list: NodeListWatcher | None = None
         self.state_recorder: StateRecorder | None = StateRecorder(
             subsystem="discovery",
             name=_("Discovery"),
@@ -161,4 +167,14 @@ class DiscoveryReader:
             read_at=wall_time(),
             ups=read_nut_states(with_nut, job),
             is_replacing_credentials=os.path.exists(credential_replacement_file(self._cluster.profile)),
+            missed_node_changes=self._missed_node_changes(results, job),
         )
+
+    def _missed_node_changes(self, results: Mapping[str, NodeDaemons | NasError], job: Job) -> tuple[str, ...]:
+        revisions = {name: scan.node_list_revision for name, scan in results.items() if isinstance(scan, NodeDaemons)}
+        if not any(revisions.values()):
+            return ()
+        from nasclustergui.session.node_list.watcher import NodeListWatcher
+
+        self._node_list = self._node_list or NodeListWatcher(self._cluster.nodes)
+        return self._node_list.describe_changes(self._cluster.profile, revisions, job)

@@ -25,6 +25,7 @@ from nasclustergui.core.profile import (
     without_node,
 )
 from nasclustergui.core.profile_nodes import (
+    with_added_node,
     with_changed_address,
     with_copied_node,
     with_renamed_node,
@@ -117,6 +118,8 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
             return lambda profile: with_role(profile, node, role)
         case ("node", "remove", node):
             return lambda profile: without_node(profile, node)
+        case ("add-node", node, host, rack):
+            return lambda profile: with_added_node(profile, node, host, rack)
         case ("copy-node", old, new, host):
             return lambda profile: with_copied_node(profile, old, new, host)
         case ("replace-node", old, new):

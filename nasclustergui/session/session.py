@@ -56,6 +56,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.keyvalue.store import KeyValueStore
 
 CERTIFICATES_DRIVER = "certificates"
+NODE_LIST_DRIVER = "node-list"
 CONNECT_TIMEOUT = 8.0  # Seconds that a one-time read, as on the command line, waits for the nodes to connect.
 SAMPLE_GAP = 0.25  # Seconds between the two samples that a one-time read needs for rates.
 SHORT_GRACE = 0.5  # Extra seconds for a slow node that its peers also report as offline.
@@ -394,10 +395,14 @@ class SessionDrivers(Mapping[str, Driver]):
             from nasclustergui.session.certificate_driver import CertificateDriver  # Slow to import.
 
             return CertificateDriver(self._session)
+        if name == NODE_LIST_DRIVER:
+            from nasclustergui.session.node_list.driver import NodeListDriver
+
+            return NodeListDriver(self._session)
         return self.builtin[name] if name in self.builtin else self._session.managers()[name]
 
     def __iter__(self) -> Iterator[str]:
-        return iter((*self.builtin, CERTIFICATES_DRIVER, *self._session.managers()))
+        return iter((*self.builtin, CERTIFICATES_DRIVER, NODE_LIST_DRIVER, *self._session.managers()))
 
     def __len__(self) -> int:
         return len(tuple(iter(self)))

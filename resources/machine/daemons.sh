@@ -18,6 +18,7 @@ for table in /proc/net/tcp /proc/net/tcp6; do
 done
 OWN_INTERFACES 2>/dev/null
 read -r former 2>/dev/null </var/lib/nascluster/rebuild-unfinished && echo "@rebuilt-from $former"
+read -r revision 2>/dev/null </var/lib/nascluster/node-list && echo "@node-list $revision"
 is_unconfigured() {
     for file in /var/lib/glusterd/peers/* /var/lib/nascluster/cluster /etc/nascluster /etc/etcd/* /etc/ceph/ceph.conf; do
         [ ! -e "$file" ] || return 1

@@ -170,6 +170,7 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
         window.shot(output, "lab-join-plan", dialog_of_plan)
         steps = step_titles(dialog_of_plan.plan)
         assert steps == [
+            "Update the node list for other administrators",
             "Add the other nodes to /etc/hosts on node5",
             *(f"Add node5 to /etc/hosts on node{n}" for n in (1, 2, 3, 4)),
             "Move the old etcd data aside",

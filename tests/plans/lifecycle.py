@@ -33,7 +33,7 @@ def examples() -> Iterator[Plan]:
         glusterd_enabled=False,
     )
     stopped = inspection(machine=machine("node5", unit_states={"glusterd": "inactive"}))
-    session: Any = SimpleNamespace(profile=PROFILE, credentials=None, nodes={})
+    session: Any = SimpleNamespace(profile=PROFILE, credentials=None, nodes={}, playback=None)
     for facts in (inspection(), with_old_data, stopped):
         yield check_login_and_plan_join(session, verdict(facts), LOGIN, Job("plan"))
     yield check_login_and_plan_heartbeat(session, verdict(inspection()), LOGIN, Job("plan"))

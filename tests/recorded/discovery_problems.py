@@ -77,5 +77,8 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     etcd = cluster_scenes.etcd()
     registrations = (*etcd.registrations, Registration("old", "192.0.2.9", replaced_by="node3"))
     yield "a replaced machine is back", having(healthy, etcd=replace(etcd, registrations=registrations))
+    scanned = running(healthy)
+    discovery = replace(scanned.discovery, missed_node_changes=("node5 was added at 192.0.2.5.",))
+    yield "the profile is outdated", replace(scanned, discovery=discovery)
     yield "SMB is balanced without CTDB", balanced_smb()
     yield "a node cannot be scanned", running(healthy, node1=NodeDaemons(error="node1: no answer within 15 s"))

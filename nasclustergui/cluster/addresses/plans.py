@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 
 from nasclustergui.cluster.addresses.checks import ClientsReachAllBricks, HeartbeatArrives, NodeResponds
 from nasclustergui.cluster.addresses.model import DRIVER, AddressFacts, RenameFacts
@@ -24,6 +25,8 @@ from nasclustergui.machines.firewall.nftables import RULES_FILE
 from nasclustergui.machines.heartbeat import files as heartbeat
 from nasclustergui.machines.references import NodeReferences, ServiceFiles, address_substitution, update_service_steps
 from nasclustergui.machines.scripts import shell
+from nasclustergui.session.node_list.model import NodeEvent
+from nasclustergui.session.node_list.steps import record_step
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystem.addresses import AddressMove, ChangeSteps, NameChange
 
@@ -52,6 +55,7 @@ def plan_change_addresses(facts: AddressFacts) -> Plan:
     steps = [
         *(_connect_step(move, lines, facts.known_hosts_file) for move, lines in facts.known_hosts.items()),
         *_subsystem_steps(parts, change.references, substitution),
+        record_step(NodeEvent.MOVED, *chain.from_iterable(change.replacements.items())),
         *(
             profile_step(_("Replace {old} by {new} in the profile").format(old=old, new=new), "node-address", old, new)
             for old, new in change.replacements.items()
@@ -85,6 +89,7 @@ def plan_rename_node(facts: RenameFacts) -> Plan:
     parts = [system, *sorted(facts.parts, key=lambda part: part.stage), wake_on_lan, heartbeats]
     steps = [
         *_subsystem_steps(parts, change.references, substitution=""),
+        record_step(NodeEvent.RENAMED, change.old, change.new),
         profile_step(_("Replace {old} by {new} in the profile").format(**names), "node-name", change.old, change.new),
     ]
     text = _("Bricks, etcd members, HAProxy servers, and earlier metrics and logs keep that name.")
@@ -179,7 +184,8 @@ def _consequences(parts: Sequence[ChangeSteps], nodes: Sequence[NodeReferences])
     if nodes_by_file:
         text = "; ".join(f"{file} ({', '.join(names)})" for file, names in nodes_by_file.items())
         yield Consequence(Severity.WARN, _("Check these other files that have the old address or name"), text)
-    yield Consequence(Severity.INFO, _("DNS and the profiles of other administrators are not changed"))
+    text = _("Their status offers to update the profile, as long as they can still reach a node.")
+    yield Consequence(Severity.INFO, _("DNS and the profiles of other administrators are not changed"), text)
 
 
 def _address_warnings(facts: AddressFacts) -> Iterator[Consequence]:

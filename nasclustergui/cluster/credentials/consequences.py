@@ -50,8 +50,7 @@ def _describe_key(facts: CredentialFacts, fingerprint: str) -> str:
         for key in logins.keys
         if key.fingerprint == fingerprint
     }
-    label = f"{fingerprint} {facts.keys_by_fingerprint[fingerprint].comment}".strip()
-    return f"{label} ({summarize_names(sorted(accounts))})."
+    return f"{facts.keys_by_fingerprint[fingerprint].label} ({summarize_names(sorted(accounts))})."
 
 
 def authority_consequences(authority: AuthorityFacts | None, profile: Profile) -> Iterator[Consequence]:

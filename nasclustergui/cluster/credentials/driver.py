@@ -9,7 +9,12 @@ from functools import partial
 from pathlib import Path
 
 from nasclustergui.cluster.backup.reminder import note_replaced_credentials
-from nasclustergui.cluster.credentials.authorized_keys import addition_command, read_logins, removal_command
+from nasclustergui.cluster.credentials.authorized_keys import (
+    addition_command,
+    read_logins,
+    record_revocation_command,
+    removal_command,
+)
 from nasclustergui.cluster.credentials.jump_hosts import jump_host_names
 from nasclustergui.cluster.credentials.model import ReplacementRecord, StepAction
 from nasclustergui.cluster.credentials.node_certificates import reissue_certificates, write_trusted_cas
@@ -110,6 +115,8 @@ class CredentialsDriver(BaseDriver):
         keys = [key for key in read_logins(self._nodes, node, job).keys if key.fingerprint in revoked]
         public_keys = {*record.public_keys, *(b64encode(key.blob).decode() for key in keys)}
         replacement.save(replace(record, public_keys=tuple(sorted(public_keys))))
+        if revoked:
+            run_checked(self._nodes[node], record_revocation_command(revoked), job)
         for key in keys:
             run_checked(self._nodes[node], removal_command(key), job)
 

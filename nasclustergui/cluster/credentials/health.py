@@ -23,6 +23,6 @@ def credential_problems(state: ClusterState) -> Iterator[Problem]:
 
 def locked_out_advice() -> str:
     return _(
-        "If another administrator has replaced the cluster's credentials, ask them to admit a new SSH key of yours, "
-        "and for a new certificate (“nasclustergui certificates add-admin”)."
+        "If another administrator has replaced the cluster's credentials, ask them to admit a new SSH key of yours "
+        "(“nasclustergui cluster authorize-key”), and for a new certificate (“nasclustergui certificates add-admin”)."
     )

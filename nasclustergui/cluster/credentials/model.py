@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -12,6 +13,7 @@ from nasclustergui.remote.ssh.host_keys import fingerprint
 from nasclustergui.subsystems.etcd.certificates.model import CertificateFile, CertificateUse, RunningMember
 
 DRIVER = "credentials"
+REVOKED_KEYS_FILE = "/var/lib/nascluster/revoked-ssh-keys"  # A fingerprint on each line
 
 
 class StepAction(StrEnum):
@@ -71,14 +73,36 @@ class AuthorizedKey:
     def fingerprint(self) -> str:
         return fingerprint(self.blob)
 
+    @property
+    def label(self) -> str:
+        return f"{self.fingerprint} {self.comment}".strip()
+
+    @property
+    def key_type(self) -> str:
+        """The type that the key itself names (RFC 4253, section 6.6), or "" if it is malformed."""
+        name = self.blob[4 : 4 + int.from_bytes(self.blob[:4])].decode("ascii", "replace")
+        return name if re.fullmatch(r"(ssh|ecdsa|sk)-[a-z0-9@.-]+", name) else ""
+
+    @property
+    def is_personal(self) -> bool:
+        """Whether it gives one person a shell, unlike the key of an SSH CA or one with a forced command."""
+        return bool(self.key_type) and not re.search(r"(^|,)(command=|cert-authority)", self.options, re.IGNORECASE)
+
 
 @dataclass(frozen=True)
 class NodeLogins:
-    """How one can log in to a node. Other sources of keys are an SSH CA and an AuthorizedKeysCommand."""
+    """How one can log in to a node. Other sources of keys are an SSH CA and an AuthorizedKeysCommand.
+
+    Attributes:
+        active_files: The files that sshd reads. The default ones are listed even if it is configured otherwise.
+        revoked: The fingerprints of the keys that replacements have revoked on this node.
+    """
 
     keys: tuple[AuthorizedKey, ...]
     allows_passwords: bool = False
     has_other_sources: bool = False
+    active_files: frozenset[str] = frozenset()
+    revoked: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)

@@ -107,6 +107,11 @@ def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]
     yield _Comparison("nodes", _("Nodes"), lambda job: tuple(node_settings.read_node_drift(session, job)))
     if session.playback is None:
         yield _Comparison("settings", _("Settings on this workstation"), partial(read_local_settings_drift, session))
+        if online := [node.name for node in state.nodes.nodes if node.online]:
+            from nasclustergui.cluster.administrators.drift import read_key_drift, read_profile_drift  # Slow to import.
+
+            yield _Comparison("settings", _("Node list"), partial(read_profile_drift, session, online))
+            yield _Comparison("nodes", _("SSH keys"), partial(read_key_drift, session, online))
         for node in state.nodes.nodes:
             if node.online:
                 name = _("Units on {node}").format(node=node.name)

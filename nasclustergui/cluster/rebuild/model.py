@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from nasclustergui.cluster.administrators.model import KeyAdmission
 from nasclustergui.cluster.power.ups.model import UpsExtension
 from nasclustergui.cluster.setup.checks.model import MachineSurvey
 from nasclustergui.cluster.setup.model import SystemFacts
@@ -63,6 +64,7 @@ class RebuildFacts:
     ssh_key_steps: tuple[Step, ...] = ()
     workstation_addresses: tuple[str, ...] = ()
     ups: UpsExtension = field(default_factory=UpsExtension)
+    administrator_keys: KeyAdmission = field(default_factory=KeyAdmission)
 
     @property
     def preliminary_parts(self) -> tuple[RebuildSteps, ...]:

@@ -24,6 +24,8 @@ from nasclustergui.keyvalue.nodes.drain import delete_node_keys_step, mark_repla
 from nasclustergui.machines.files import NO_BACKUP, files_deleted_postcondition, replace_file_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.registry import configured_subsystems
+from nasclustergui.session.node_list.model import NodeEvent
+from nasclustergui.session.node_list.steps import record_step
 from nasclustergui.session.profile_driver import profile_step
 
 _PROBE_TIMEOUT = 120.0
@@ -44,7 +46,8 @@ def plan_rebuild(facts: RebuildFacts) -> Plan:
     left_out = [problem for part in parts for problem in part.left_out]
     steps = [step for part in parts for step in part.steps]
     steps += facts.ups.steps
-    if not (steps or facts.ssh_key_steps or target.is_resumed or target.is_replacement):
+    key_steps = (*facts.ssh_key_steps, *facts.administrator_keys.steps)
+    if not (steps or key_steps or target.is_resumed or target.is_replacement):
         if left_out:
             raise InvalidInput(_describe(left_out))
         raise AlreadyInEffect(_("{node} lacks nothing that a rebuild restores.").format(node=target.machine.name))
@@ -52,6 +55,7 @@ def plan_rebuild(facts: RebuildFacts) -> Plan:
         *(Consequence(Severity.CRITICAL, _("Not restored"), _describe([problem])) for problem in left_out),
         *(consequence for part in parts for consequence in part.consequences),
         *facts.ups.consequences,
+        *facts.administrator_keys.consequences,
         *base_consequences(facts),
         *_general_consequences(facts),
     )
@@ -116,6 +120,7 @@ def _opening_steps(facts: RebuildFacts) -> Iterator[Step]:
         title = _("Record that the rebuild has begun")
         yield as_bookkeeping(replace_file_step(node, title, UNFINISHED_FILE, f"{former}\n", backup_suffix=NO_BACKUP))
     yield from facts.ssh_key_steps
+    yield from facts.administrator_keys.steps
 
 
 def _closing_steps(facts: RebuildFacts) -> Iterator[Step]:
@@ -126,6 +131,10 @@ def _closing_steps(facts: RebuildFacts) -> Iterator[Step]:
     if facts.target.is_replacement and (store := cluster_store_kind(facts.profile)):
         yield delete_node_keys_step(former, store)
         yield mark_replaced_step(former, node, store)
+    if facts.target.is_replacement:
+        yield record_step(NodeEvent.REPLACED, former, node)
+    else:
+        yield record_step(NodeEvent.ADDED, node)
     expected = _("No probe fails on {node} or for clients").format(node=node)
     probe = Step(_("Probe the cluster as a client"), "", Command(("nasclustergui", "probe"), needs_root=False), DRIVER)
     serves_clients = NodeServesClients(former, node, ignored_subsystems=incomplete_subsystems(facts.parts))

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 from ipaddress import ip_address
 
+from nasclustergui.cluster.administrators.read import read_key_admission
 from nasclustergui.cluster.power.ups.read_new_nodes import read_ups_extension
 from nasclustergui.cluster.rebuild.base_system import uses_node_names
 from nasclustergui.cluster.rebuild.consul_login import read_consul_login_steps
@@ -67,6 +68,7 @@ def read_rebuild_facts(session: Session, request: RebuildRequest, job: Job) -> R
         parts=parts,
         workstation_addresses=read_workstation_addresses(session.nodes[name], job),
         ups=read_ups_extension(session, [name], job, former=target.former),
+        administrator_keys=read_key_admission(session, [name], job),
     )
 
 

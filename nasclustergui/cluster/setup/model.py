@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from nasclustergui.cluster.administrators.model import KeyAdmission
 from nasclustergui.cluster.power.ups.model import UpsExtension
 from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription, ServicesDescription
@@ -147,6 +148,7 @@ class SetupFacts:
     logs: LogCollectionState | None = None
     smb: SmbSetupFacts | None = None
     ups: UpsExtension = field(default_factory=UpsExtension)
+    administrator_keys: KeyAdmission = field(default_factory=KeyAdmission)
 
     @property
     def storage_machines(self) -> tuple[SetupMachineFacts, ...]:
@@ -160,6 +162,12 @@ class SetupFacts:
     @property
     def cluster_exists(self) -> bool:
         return any(machine.system.completed_entries for machine in self.machines)
+
+    @property
+    def added_nodes(self) -> tuple[str, ...]:
+        """The machines by which an existing cluster is extended."""
+        new = self.machines_needing(SetupPart.BASE) if self.cluster_exists else ()
+        return tuple(machine.name for machine in new)
 
     @property
     def needs_first_volume(self) -> bool:

@@ -39,6 +39,8 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.local.profile_toml import format_profile
 from nasclustergui.machines.block_devices.steps import brick_disk_consequences, brick_disk_steps
 from nasclustergui.machines.scripts import shell
+from nasclustergui.session.node_list.model import NodeEvent
+from nasclustergui.session.node_list.steps import record_step
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapSteps
 from nasclustergui.subsystems.etcd.bootstrap.plans import bootstrap_steps
 
@@ -81,6 +83,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
         *_profile_steps(facts),
         *etcd.ca_steps,
         *facts.ssh_key_steps,
+        *facts.administrator_keys.steps,
         *in_parallel(_("Prepare the machines"), (*ownership_steps(facts.description, facts.report), *preparation)),
         *etcd.steps,
         *pool_steps(facts),
@@ -88,12 +91,14 @@ def plan_setup(facts: SetupFacts) -> Plan:
         *(_with_shown_input(step) for service in services for step in service.steps),
         *facts.ups.steps,
         *_round_trip_steps(facts),
+        *([record_step(NodeEvent.ADDED, *facts.added_nodes)] if facts.added_nodes else ()),
         *completion,
     )
     consequences = (
         *_machine_consequences(facts),
         *access_consequences(facts),
         *facts.ups.consequences,
+        *facts.administrator_keys.consequences,
         *etcd.consequences,
         *(consequence for service in services for consequence in service.consequences),
     )

@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from nasclustergui.cluster.administrators.read import read_key_admission
 from nasclustergui.cluster.power.ups.read_new_nodes import read_ups_extension
 from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import MachineDescription
@@ -62,6 +63,8 @@ def read_setup_facts(
     new_nodes = [machine.name for machine in facts.machines_needing(SetupPart.BASE)]
     if new_nodes and session.existing_profile:
         facts = replace(facts, ups=read_ups_extension(session, new_nodes, job))
+    if facts.added_nodes:
+        facts = replace(facts, administrator_keys=read_key_admission(session, facts.added_nodes, job))
     return _with_services(facts, session, job)
 
 

@@ -48,6 +48,7 @@ class NodeDaemons:
         awaits_start: Whether a cluster shutdown has left records that `cluster start` has not worked through.
         has_nut: Whether Network UPS Tools are installed.
         missing_mounts: Where /etc/fstab mounts a cluster file system at boot, but none is mounted.
+        node_list_revision: That of its copy of the cluster's node list, or 0 if it has none.
     """
 
     daemons: tuple[Daemon, ...] = ()
@@ -59,6 +60,7 @@ class NodeDaemons:
     awaits_start: bool = False
     has_nut: bool = False
     missing_mounts: tuple[str, ...] = ()
+    node_list_revision: int = 0
 
     def daemons_of(self, service: str) -> tuple[Daemon, ...]:
         """Return the daemons of the service with this ID."""

@@ -27,6 +27,7 @@ MISSING_MOUNTS_SCRIPT = load_compact_script("machine", "missing_mounts.sh")
 _SCRIPT = load_script("machine", "daemons.sh").replace("OWN_INTERFACES", NODE_INTERFACES_SCRIPT)
 _PROCESS_LINE = re.compile(r"/proc/(\d+)/(status|cgroup):([^:]*):\s*(.*)")
 _REBUILD_LINE = re.compile(r"@rebuilt-from ([\w.-]+)")
+_NODE_LIST_LINE = re.compile(r"@node-list ([0-9]{1,9})")
 _UNMOUNTED_LINE = re.compile(r"@unmounted (.+)")
 _PORT_LINE = re.compile(r"@port ([0-9A-F]{4})")
 _CONTAINER_BRIDGES = ("docker", "br-", "veth", "cni", "podman", "virbr", "lxcbr", "lxdbr")
@@ -109,6 +110,7 @@ def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = K
         awaits_start="@shutdown" in lines,
         has_nut="@nut" in lines,
         missing_mounts=tuple(match[1] for line in lines if (match := _UNMOUNTED_LINE.fullmatch(line))),
+        node_list_revision=next((int(match[1]) for line in lines if (match := _NODE_LIST_LINE.fullmatch(line))), 0),
     )
 
 

@@ -222,16 +222,20 @@ class HostKeys:
 
     def replace(self, error: HostKeyChanged) -> None:
         """Store a changed key that the user has verified. The host's earlier keys are removed from `writable_file`."""
-        self.accept(
-            HostKeyUnknown(error.node, error.host, error.key_type, error.presented_fingerprint, error.key_base64)
-        )
-        key = base64.b64decode(error.key_base64)
+        self.replace_all(error.host, [f"{error.key_type} {error.key_base64}"])
+
+    def replace_all(self, host: str, keys: Iterable[str]) -> None:
+        """Make these keys, each "TYPE BASE64", the only ones in `writable_file` for a name in known_hosts."""
+        kept = set()
+        for key_type, key_base64 in map(str.split, keys):
+            self.accept(HostKeyUnknown("", host, key_type, fingerprint="", key_base64=key_base64))
+            kept.add(base64.b64decode(key_base64))
         with self._lock:
             text = read_text(self.writable_file)
             lines = text.splitlines(keepends=True)
             for entry in parse_known_hosts(self.writable_file, text):
-                if not entry.marker and entry.key != key and entry.matches(error.host):
-                    others = _patterns_without(entry.patterns, error.host)
+                if not entry.marker and entry.key not in kept and entry.matches(host):
+                    others = _patterns_without(entry.patterns, host)
                     lines[entry.line - 1] = lines[entry.line - 1].replace(entry.patterns, others, 1) if others else ""
             write_text(self.writable_file, "".join(lines))
 

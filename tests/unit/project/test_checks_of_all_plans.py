@@ -37,6 +37,7 @@ DRIVERS = {
         "login": "cluster.setup.login_keys:LoginKeyDriver",
         "maintenance": "cluster.maintenance.driver:MaintenanceDriver",
         "monitoring": "subsystems.monitoring.manager:MonitoringManager",
+        "node-list": "session.node_list.driver:NodeListDriver",
         "power": "cluster.power.driver:PowerDriver",
         "profile": "session.profile_driver:ProfileDriver",
         "profile-merge": "cluster.setup.session:ProfileMergeDriver",

@@ -36,6 +36,7 @@ from nasclustergui.recording.answers import deserialize_error, serialize_error
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.remote.etcd import certs, leases, types, users
 from nasclustergui.session.discovery import DiscoveryState, Dismissal
+from nasclustergui.session.node_list.model import ListedNode
 from nasclustergui.subsystems.backup.model import BackupState
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.ceph.model import CephState
@@ -70,6 +71,7 @@ STORED_TYPES = {
     "gluster": GlusterState,
     "k3s": K3sState,
     "monitoring": MonitoringState,
+    "node-list": ListedNode,
     "probes": ProbesState,
     "scaling": ScalingState,
     "share": ShareState,

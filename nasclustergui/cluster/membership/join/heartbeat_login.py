@@ -37,6 +37,8 @@ from nasclustergui.machines.heartbeat.commands import probe_login_error, require
 from nasclustergui.machines.heartbeat.files import CA_PATH
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.remote.node import Node, run_checked
+from nasclustergui.session.node_list.model import NodeEvent
+from nasclustergui.session.node_list.steps import record_step
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.registration import heartbeat_user
 
@@ -118,13 +120,17 @@ def generate_dedicated_login(facts: JoinFacts) -> HeartbeatLogin:
 
 def check_login_and_plan_join(session: Session, report: JoinReport, login: HeartbeatLogin, job: Job) -> Plan:
     """Test the etcd login and return the join plan. Raises InvalidInput."""
+    from nasclustergui.cluster.administrators.read import read_key_admission  # Slow to import.
+
     issued_certificate = issue_certificate_for(login, report.facts.name, session.profile.etcd, session.credentials)
     can_test_login = not report.blocking_findings_with(login) and not must_open_etcd_first(report.facts)
     if can_test_login and (needs_heartbeat_login(report.facts) or issued_certificate):
         verify_login(session, report.facts, login, job, issued_certificate=issued_certificate)
     if not report.blocking_findings_with(login):
         ups = read_ups_extension(session, [report.facts.name], job)
-        report = replace(report, facts=replace(report.facts, ups=ups))
+        keys = read_key_admission(session, [report.facts.name], job)
+        listing = (record_step(NodeEvent.ADDED, report.facts.name),)
+        report = replace(report, facts=replace(report.facts, ups=ups, administrator_keys=keys, node_list_steps=listing))
     stamp = time.strftime("%Y%m%d-%H%M%S")
     return plan_join(
         report,

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from urllib.parse import urlsplit
 
+from nasclustergui.cluster.administrators.model import KeyAdmission
 from nasclustergui.cluster.membership.join.client_certificate import CertificateAuthority
 from nasclustergui.cluster.power.ups.model import UpsExtension
 from nasclustergui.core.disks import Disk
@@ -170,6 +171,8 @@ class JoinFacts:
     connections_to_open: tuple[BlockedConnection, ...] = ()
     source_addresses: tuple[str, ...] = ()
     ups: UpsExtension = field(default_factory=UpsExtension)
+    administrator_keys: KeyAdmission = field(default_factory=KeyAdmission)
+    node_list_steps: tuple[Step, ...] = ()
 
     @property
     def names_and_addresses(self) -> tuple[str, ...]:

@@ -36,6 +36,8 @@ from nasclustergui.machines.joining import prepare
 from nasclustergui.machines.postconditions import unit_is_disabled
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command, unit_step
+from nasclustergui.session.node_list.model import NodeEvent
+from nasclustergui.session.node_list.steps import record_step
 from nasclustergui.session.plan_scope import membership_resource_paths, system_resource_paths
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.etcd import registration as etcd_registration
@@ -97,6 +99,7 @@ def plan_join(
     discovery = consul_heartbeat.discovery_login_steps(facts, login.token)
     steps = (
         *_preparation_steps(facts, timestamp),
+        *facts.administrator_keys.steps,
         *facts.ups.steps,
         *_heartbeat_steps(facts, login, ca_pem, issued_certificate),
         *discovery.steps,
@@ -109,7 +112,8 @@ def plan_join(
         hint = _("The next step is to promote it to a manager.") if describe_missing_parts(facts) else ""
         text = _("{node} has already joined the cluster.").format(node=facts.name)
         raise AlreadyInEffect(text, field="node", hint=hint)
-    steps = (*facts.firewall_changes.steps(facts.connections_to_open), *steps)
+    # The node list comes first, since a resumed join could not tell that this step is missing.
+    steps = (*facts.node_list_steps, *facts.firewall_changes.steps(facts.connections_to_open), *steps)
     return Plan(
         title=_("Join {node} to the cluster").format(node=facts.name),
         cluster=cluster,
@@ -120,6 +124,7 @@ def plan_join(
                     *_join_consequences(report),
                     *discovery.consequences,
                     *facts.ups.consequences,
+                    *facts.administrator_keys.consequences,
                     *_certificate_consequences(facts, issued_certificate),
                 ),
                 key=lambda consequence: -consequence.severity,
@@ -557,5 +562,7 @@ def _undo_join_steps(facts: JoinFacts, cluster: str) -> Iterator[Step]:
             title = _("Remove the /etc/hosts entries that the join added") if is_leaving_node else title
             step = node_step(node, title, prepare.remove_hosts_command(added_names), _("Undo: join it again"))
             yield step.with_postconditions(postconditions.names_are_removed(node, added_names))
+    if facts.other_machines:
+        yield record_step(NodeEvent.REMOVED, facts.name)
     title = _("Remove {node} from the profile").format(node=facts.name)
     yield profile_step(title, "node", "remove", facts.name, undo_text=_("Undo: add it again"))

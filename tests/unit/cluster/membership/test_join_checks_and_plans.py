@@ -529,9 +529,10 @@ def test_join_is_undone_in_reverse_order() -> None:
         "Remove the /etc/hosts entries that the join added",
         "Remove node5 from /etc/hosts on node1",
         "Remove node5 from /etc/hosts on node2",
+        "Update the node list for other administrators",
         "Remove node5 from the profile",
     ]
-    assert titles(plan_undo_join(look, "lab")) == ["Remove node5 from the profile"]
+    assert titles(plan_undo_join(look, "lab")) == titles(plan)[-2:]
     with pytest.raises(InvalidInput, match="node5 is an etcd member"):
         plan_undo_join(replace(joined, etcd=EtcdState((member("node5"),))), "lab")
 

@@ -1,0 +1,1 @@
+"""What several administrators share: their SSH keys and the node list. See docs/design/administrators.md."""
