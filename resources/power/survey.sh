@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Print the records of a shutdown, the node's MAC addresses, and those stored for all nodes in the file $1.
+# $2 is the configuration of the Alertmanager that the application sets up.
 # Follows machine/missing_mounts.sh.
 PATH=$PATH:/usr/sbin:/sbin
 echo "@system $(systemctl is-system-running 2>/dev/null)"
@@ -12,5 +13,6 @@ for interface in /sys/class/net/*; do
   echo "@mac $(cat "$interface/bonding_slave/perm_hwaddr" 2>/dev/null || cat "$interface/address" 2>/dev/null)"
 done
 sed 's/^/@wake /' "$1" 2>/dev/null
+[ ! -e "$2" ] || echo @alertmanager
 missing_mounts
 echo @end

@@ -26,5 +26,6 @@ def examples() -> Iterator[Plan]:
     yield plan_maintenance(MaintenanceFacts(with_balancers, {"node2": "boot"}), ["node2"], MaintenanceWork(reboot=True))
     for missing in (NAMES, ["node2"], []):
         yield plan_cluster_start(power_facts(STOPPED, *missing))
+    yield plan_cluster_start(power_facts(replace(STOPPED, has_alertmanager=True)))
     yield plan_ups_setup(ups_facts(), AttachedUpsSpec("node1"))
     yield plan_ups_removal(ups_facts(node1=monitoring()))

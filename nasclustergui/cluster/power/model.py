@@ -28,6 +28,7 @@ class NodePower:
     has_systemd: bool = True
     records: frozenset[str] = frozenset()
     has_missing_mounts: bool = False
+    has_alertmanager: bool = False
     mac_addresses: tuple[str, ...] = ()
     stored_mac_addresses: Mapping[str, str] = field(default_factory=dict)
     running: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
@@ -42,6 +43,10 @@ class PowerFacts:
     profile: Profile
     nodes: Mapping[str, NodePower]
     missing: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def alertmanager_nodes(self) -> list[str]:
+        return [name for name, node in self.nodes.items() if node.has_alertmanager]
 
     @property
     def nodes_by_mac_address(self) -> dict[str, str]:

@@ -27,6 +27,7 @@ from nasclustergui.machines.daemons.catalog import CEPH, GLUSTERFS
 from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.registry import subsystems
 from nasclustergui.subsystem.power import PowerStage, PowerTask
+from nasclustergui.subsystems.monitoring.alerts.planned_outages import silence_node_step
 
 ICON = "power-off"
 # The delay lets the command return, and reach all nodes even if one of them is the jump host.
@@ -180,7 +181,13 @@ def plan_node_shutdown(facts: ShutdownFacts, decision: RebootDecision) -> Plan:
     drain = [step for part in parts for step in part.before]
     end_of_drain = [step for part in parts for step in part.after]
     power_off = with_preconditions(_power_off_step(node), MayPowerOff())
+    silences = [silence_node_step(name, node) for name in power.alertmanager_nodes if name != node]
     text = _("It is not drained: the other nodes treat it as failed, and alerts are sent.")
+    if silences:
+        text = _(
+            "It is not drained: the other nodes treat it as failed. Its absence sends no email or webhook "
+            "notification for an hour, or until the cluster is started."
+        )
     consequences = (
         Consequence(Severity.WARN, _("{node} stays off until it is switched on or woken").format(node=node), text),
         *(Consequence(Severity.WARN, effect.title, effect.text) for effect in effects if effect.harm >= Harm.DEGRADED),
@@ -190,7 +197,7 @@ def plan_node_shutdown(facts: ShutdownFacts, decision: RebootDecision) -> Plan:
     return Plan(
         title=_("Shut down {node}").format(node=node),
         cluster=power.profile.name,
-        steps=(*store_mac_addresses_steps(power), *drain, *preparation.steps, power_off, *end_of_drain),
+        steps=(*store_mac_addresses_steps(power), *drain, *preparation.steps, power_off, *silences, *end_of_drain),
         consequences=consequences,
         undo_text=_("Switch it on, or start the cluster to wake it with Wake-on-LAN."),
         confirmation_name=node,

@@ -26,6 +26,7 @@ from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.machines.scripts import shell
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.subsystem.power import PowerTask
+from nasclustergui.subsystems.monitoring.alerts.planned_outages import end_silences_step, silence_start_step
 
 
 def plan_cluster_start(facts: PowerFacts, without: tuple[str, ...] = (), timeout: float = START_TIMEOUT) -> Plan:
@@ -56,7 +57,7 @@ def _plan_first_node(facts: PowerFacts, without: tuple[str, ...], timeout: float
 
 def _plan_other_nodes(facts: PowerFacts, without: tuple[str, ...], timeout: float) -> Plan:
     awaited = _awaited_nodes(facts, without)
-    steps = []
+    steps = _silence_steps(facts, timeout)
     if sleeping := {mac: name for mac, name in facts.nodes_by_mac_address.items() if name in awaited}:
         title = _("Send Wake-on-LAN packets to {nodes}").format(nodes=summarize_names(sorted(set(sleeping.values()))))
         command = Command(("perl", "-e", load_compact_script("power", "wake.pl"), *sleeping))
@@ -73,7 +74,9 @@ def _plan_services(facts: PowerFacts, without: tuple[str, ...], timeout: float) 
         for subsystem in configured_subsystems(facts.profile)
         for condition in subsystem.start_postconditions(facts.profile, left_out)
     ]
-    steps = []
+    ends = {node: end_silences_step(node) for node in facts.alertmanager_nodes}
+    silences = [replace(step, undo_command=ends[step.node].command) for step in _silence_steps(facts, timeout)]
+    steps = list(silences)
     for task, node in _stopped_tasks(facts, without):
         step = Step(
             title=task.start_title or _("Start {service}").format(service=task.name),
@@ -91,7 +94,15 @@ def _plan_services(facts: PowerFacts, without: tuple[str, ...], timeout: float) 
     description = _("All services respond, and the probes pass")
     final_conditions.append(ClientsAreServed(without=left_out).as_postcondition(description, timeout=timeout))
     steps.append(_waiting_step(_("Wait until clients are served"), "probe", *final_conditions))
+    steps += (replace(step, is_cleanup=bool(silences)) for step in ends.values())
     return _part(facts, steps, follow_up=None)
+
+
+def _silence_steps(facts: PowerFacts, timeout: float) -> list[Step]:
+    """Silence the start, but only after a shutdown: other outages are not the plan's doing."""
+    if not any(node.records for node in facts.nodes.values()):
+        return []
+    return [silence_start_step(node, timeout) for node in facts.alertmanager_nodes]
 
 
 def _nodes_to_mount(facts: PowerFacts, without: tuple[str, ...]) -> list[str]:

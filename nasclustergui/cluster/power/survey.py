@@ -19,6 +19,7 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.session.session import CONNECT_TIMEOUT, Session
 from nasclustergui.subsystem.power import PowerTask
+from nasclustergui.subsystems.monitoring.model import ALERTMANAGER_CONFIG_FILE
 
 _MAC_ADDRESS = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}")
 _NOT_RESTORED = "!"
@@ -34,7 +35,8 @@ def survey_nodes(session: Session, job: Job, tasks: Sequence[PowerTask] = ()) ->
 
 
 def _survey(node: Node, tasks: Sequence[PowerTask], job: Job) -> NodePower:
-    command = shell(MISSING_MOUNTS_SCRIPT + load_compact_script("power", "survey.sh"), MAC_ADDRESSES_FILE)
+    script = MISSING_MOUNTS_SCRIPT + load_compact_script("power", "survey.sh")
+    command = shell(script, MAC_ADDRESSES_FILE, ALERTMANAGER_CONFIG_FILE)
     tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     system_states = tags.get("system", [""])
     if "stopping" in system_states:
@@ -53,6 +55,7 @@ def _survey(node: Node, tasks: Sequence[PowerTask], job: Job) -> NodePower:
         has_systemd=system_states[0] not in ("", "offline"),
         records=frozenset(tags.get("record", ())),
         has_missing_mounts="unmounted" in tags,
+        has_alertmanager="alertmanager" in tags,
         mac_addresses=tuple(filter(_MAC_ADDRESS.fullmatch, tags.get("mac", ()))),
         stored_mac_addresses={mac: name for mac, _blank, name in stored if _MAC_ADDRESS.fullmatch(mac)},
         running={key: tuple(line.removeprefix(_NOT_RESTORED) for line in lines) for key, lines in listed.items()},

@@ -1,0 +1,102 @@
+"""The alerts that a start and a node's shutdown silence. The last test runs their commands against Alertmanager."""
+
+import json
+import shutil
+import socket
+import subprocess
+import time
+from dataclasses import replace
+from datetime import datetime
+from urllib.request import urlopen
+
+import pytest
+
+from nasclustergui.cluster.power.model import NodePower
+from nasclustergui.cluster.power.shutdown_plans import plan_node_shutdown
+from nasclustergui.cluster.power.start_plans import plan_cluster_start
+from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
+from nasclustergui.subsystems.monitoring.alerts import planned_outages as outages
+from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
+from tests.recorded.power_states import RUNNING, STOPPED, power_facts, shutdown_facts
+from tests.support.ssh_server import wait_for
+
+END = outages.end_silences_step("node1")
+
+
+def with_alertmanager(facts):
+    return replace(facts, nodes={**facts.nodes, "node1": replace(facts.nodes["node1"], has_alertmanager=True)})
+
+
+def test_rules_exist():
+    assert set(outages.CLUSTER_RULES) - set(prometheus_only_rules()) == {"bricks-unknown"}
+
+
+def test_start_is_silenced_while_it_waits_and_until_it_ends_in_any_way():
+    waiting = plan_cluster_start(with_alertmanager(power_facts(STOPPED, "node2")), timeout=600)
+    assert waiting.steps[0] == outages.silence_start_step("node1", 600)
+    first, *_others, last = plan_cluster_start(with_alertmanager(power_facts(STOPPED)), timeout=600).steps
+    assert (first.command, first.undo_command) == (waiting.steps[0].command, END.command)
+    assert last == replace(END, is_cleanup=True)
+
+
+def test_start_without_a_shutdown_silences_nothing():
+    steps = plan_cluster_start(with_alertmanager(power_facts(NodePower()))).steps
+    assert [step for step in steps if step.is_bookkeeping] == [END]
+
+
+def test_node_is_silenced_once_it_is_off():
+    facts = replace(shutdown_facts(), power=with_alertmanager(power_facts(RUNNING)))
+    plan = plan_node_shutdown(facts, RebootDecision(("node2",), RebootAnswer.GO, title="", reasons=()))
+    titles = [step.title for step in plan.steps]
+    assert plan.steps[titles.index("Power off node2") + 1] == outages.silence_node_step("node1", "node2")
+
+
+@pytest.fixture
+def alertmanager(tmp_path):
+    if not (shutil.which("prometheus-alertmanager") and shutil.which("amtool")):
+        pytest.skip("Alertmanager is not installed")
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        address = f"127.0.0.1:{listener.getsockname()[1]}"
+    (tmp_path / "config.yml").write_text("route: {receiver: none}\nreceivers: [{name: none}]\n")
+    options = ("--config.file=config.yml", "--storage.path=.", f"--web.listen-address={address}")
+    argv = ("prometheus-alertmanager", *options, "--cluster.listen-address=")
+    with subprocess.Popen(argv, cwd=tmp_path, stderr=subprocess.DEVNULL) as process:
+        try:
+            query = ("amtool", f"--alertmanager.url=http://{address}", "silence", "query")
+            wait_for(lambda: subprocess.run(query, capture_output=True, check=False).returncode == 0)
+            yield address
+        finally:
+            process.kill()
+
+
+@pytest.mark.long
+def test_only_the_expected_alerts_are_silenced(alertmanager):
+    def run(step):
+        argv = [word.replace("localhost:9093", alertmanager) for word in step.command.argv]
+        subprocess.run(argv, check=True)
+
+    def get(path):
+        with urlopen(f"http://{alertmanager}/api/v2/{path}") as response:
+            return json.load(response)
+
+    def notifying():
+        return {alert["labels"]["id"] for alert in get("alerts?silenced=false")}
+
+    def seconds_left():
+        active = (silence for silence in get("silences") if silence["status"]["state"] == "active")
+        return [datetime.fromisoformat(silence["endsAt"]).timestamp() - time.time() for silence in active]
+
+    alerts = {"off": "node-silent node=node2", "other": "node-silent node=node3", "clients": "probe-failed"}
+    alerts |= {"data": "brick-suspect node=node2"}
+    for name, labels in alerts.items():
+        add = ("amtool", f"--alertmanager.url=http://{alertmanager}", "alert", "add", *labels.split(), f"id={name}")
+        subprocess.run(add, check=True)
+    run(outages.silence_node_step("node1", "node2"))
+    assert notifying() == {"other", "clients", "data"}
+    for _part in range(2):
+        run(outages.silence_start_step("node1", 900))
+    assert notifying() == {"data"}
+    assert len(seconds_left()) == 2
+    run(END)
+    assert len(left := seconds_left()) == 2
+    assert max(left) <= outages.RESOLVE_SECONDS
