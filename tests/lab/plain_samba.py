@@ -1,4 +1,7 @@
-"""A standalone Samba with default settings on a disk of node 1, with which the cluster's shares are compared."""
+"""A standalone Samba with default settings on a disk of node 1, with which the cluster's shares are compared.
+
+Only `strict rename` is set, which Samba 4.22 has by default and 4.17 does not.
+"""
 
 from collections.abc import Mapping
 
@@ -20,6 +23,7 @@ cache directory = /run/plain
 pid directory = /run/plain
 ncalrpc dir = /run/plain/ncalrpc
 read only = no
+strict rename = yes
 """
 
 

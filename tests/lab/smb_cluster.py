@@ -33,12 +33,16 @@ def run_app(lab: Lab, *words: str, status: int = 0) -> str:
     return output
 
 
-def set_up_team_folder(lab: Lab) -> None:
-    """Set up clustered SMB, the user and the share with the application's defaults."""
+def create_user(lab: Lab, name: str) -> None:
     password_file = lab.paths.root / "smb-password"
     password_file.write_text(SMB_PASSWORD)
+    run_app(lab, "share", "user", "create", name, f"--password-file={password_file}", "--yes")
+
+
+def set_up_team_folder(lab: Lab) -> None:
+    """Set up clustered SMB, the user and the share with the application's defaults."""
     run_app(lab, *SETUP, "--yes")
-    run_app(lab, "share", "user", "create", SMB_USER, f"--password-file={password_file}", "--yes")
+    create_user(lab, SMB_USER)
     run_app(lab, "share", "create", SHARE, VOLUME, "--yes")
 
 

@@ -1,4 +1,4 @@
-"""A team folder passes the tests of smbtorture that a plain Samba passes, except for the known differences."""
+"""Each preset of a share passes the tests of smbtorture that a plain Samba passes, except for the known differences."""
 
 from __future__ import annotations
 
@@ -9,14 +9,21 @@ from tests.lab.cluster import Lab
 from tests.lab.plain_samba import PLAIN_PORT, PLAIN_ROOT, start_plain_samba
 from tests.lab.requirements import require_commands
 from tests.lab.services.shares import MOUNT_POINT, SMB_USER, VOLUME
-from tests.lab.smb_cluster import run_app, set_up_team_folder, smbclient
+from tests.lab.smb_cluster import create_user, run_app, set_up_team_folder, smbclient
 from tests.lab.smbtorture import failed_tests, list_tests, run_test
 from tests.lab.smbtorture_differences import KNOWN_DIFFERENCES
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True}
 PARALLEL_TESTS = 8
-WRITABLE_PRESETS = {SharePurpose.TEAM: ()}  # With the options that each needs
+SUBPARTS = ("windows", "homes", "time-machine")
+ADMINISTRATOR = "admin1"
+WRITABLE_PRESETS = {  # With the options that each needs
+    SharePurpose.TEAM: (),
+    SharePurpose.WINDOWS: (f"--admin={ADMINISTRATOR}", f"--user={SMB_USER}"),
+    SharePurpose.HOMES: (),
+    SharePurpose.TIME_MACHINE: ("--size-limit=500MB",),
+}
 
 
 @pytest.fixture(scope="module")
@@ -24,6 +31,7 @@ def plain_passes(cluster: Lab) -> list[str]:
     """Set up both servers, and return the tests that the plain Samba passes."""
     require_commands(["smbtorture"])
     set_up_team_folder(cluster)
+    create_user(cluster, ADMINISTRATOR)
     directories = {f"plain{number}": f"{PLAIN_ROOT}/{number}" for number in range(2 * PARALLEL_TESTS)}
     start_plain_samba(cluster, directories)
     names = list_tests(cluster)
@@ -47,6 +55,8 @@ def create_shares(lab: Lab, purpose: SharePurpose) -> dict[str, str]:
             f"mkdir {path} && chmod --reference={root} {path} && cat >/run/copy && net conf import /run/copy {copy}"
         )
         lab.exec(1, "sh", "-c", script, text=section.replace(f"[{name}]", f"[{copy}]").replace(root, path))
+        if purpose is SharePurpose.WINDOWS:  # An ordinary user with full control, as over a folder of her own
+            lab.sh(1, f"chmod o+x {root} && chmod 700 {path} && chown {SMB_USER} {path}")
         directories[copy] = f"{path}/{SMB_USER}" if purpose.has_user_directories else path
     return directories
 
@@ -62,9 +72,10 @@ def test_archive_is_left_unchanged(cluster: Lab, plain_passes: list[str]) -> Non
     assert cluster.exec(1, *describe).stdout == before
 
 
-@pytest.mark.parametrize("purpose", WRITABLE_PRESETS)
+@pytest.mark.parametrize("purpose", WRITABLE_PRESETS, ids=str)
 def test_preset_behaves_like_a_plain_samba(cluster: Lab, plain_passes: list[str], purpose: SharePurpose) -> None:
     directories = create_shares(cluster, purpose)
+    assert run_test(cluster, "connect", next(iter(directories))) == ""
     first_failures = failed_tests(cluster, plain_passes, directories)
     # Many tests give the server only a second for a break or a notification, which the parallel run can exceed.
     repeated = [name for name in first_failures if name not in KNOWN_DIFFERENCES]

@@ -28,6 +28,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True}
 MOUNT_WARNING = "can read or overwrite the wrong file"
 PROGRAM_WARNING = "Programs cannot be started"
+RENAME_WARNING = f"The settings of share {SHARE} can corrupt files"
 READ_AND_EXECUTE = "0x21"
 FULL_ACCESS = "0x10000000"
 ACCESS_DENIED = "0xc0000022"
@@ -75,6 +76,21 @@ def test_programs_can_be_opened_after_the_plan(cluster: Lab) -> None:
     assert try_open(cluster, "old.exe", READ_AND_EXECUTE) == "open"
     assert smbclient(cluster, cluster.address(1), "put /bin/true new.exe").returncode == 0
     assert try_open(cluster, "new.exe", FULL_ACCESS) == "open"
+
+
+def test_folder_with_an_open_file_keeps_its_name_after_the_plan(cluster: Lab) -> None:
+    def rename_beside_open_file(folder: str) -> str:
+        assert smbclient(cluster, cluster.address(1), f"mkdir {folder}").returncode == 0
+        with opened(cluster, f"{folder}\\ledger", FULL_ACCESS):
+            return smbclient(cluster, cluster.address(1), f"rename {folder} {folder}.old").stdout
+
+    assert RENAME_WARNING not in run_app(cluster, "share", "list")
+    cluster.exec(1, "net", "conf", "delparm", SHARE, "strict rename")
+    assert rename_beside_open_file("before") == ""
+    assert RENAME_WARNING in run_app(cluster, "share", "list")
+    run_app(cluster, "share", "tune", SHARE, "general", "--no-benchmark", "--yes")
+    assert RENAME_WARNING not in run_app(cluster, "share", "list")
+    assert "ACCESS_DENIED" in rename_beside_open_file("after")
 
 
 def test_reboot_check_and_maintenance_name_a_lock(cluster: Lab) -> None:

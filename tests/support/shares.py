@@ -225,6 +225,12 @@ TROUBLES = {
         OFFICE, *NODES, volumes=(PoolVolume("files", caches_lookups=True),)
     ),
     "SMB clients can read or overwrite the wrong file on volume files": with_caching_mounts(),
+    "Clients can see outdated names in share direct": replace(
+        OFFICE,
+        shares=(
+            SmbShare("direct", {"path": "/", "read only": "no", "vfs objects": "glusterfs"}, NODES, volume="files"),
+        ),
+    ),
     "Programs cannot be started from share team": WITHOUT_PROGRAMS,
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
     "Samba on node2 cannot load its configuration": TYPING_ERROR,

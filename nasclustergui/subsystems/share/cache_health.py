@@ -27,6 +27,7 @@ def cache_problems(state: ShareState) -> Iterator[Problem]:
                 subject=volume,
             )
     yield from _mount_problems(state)
+    yield from _libgfapi_problems(state)
 
 
 def caching_mounts(state: ShareState, node: ShareNode) -> list[VolumeMount]:
@@ -73,6 +74,26 @@ def _mount_problems(state: ShareState) -> Iterator[Problem]:
             action=action,
             subject=volume,
         )
+
+
+def _libgfapi_problems(state: ShareState) -> Iterator[Problem]:
+    for share in state.shares:
+        node_count = sum(node.name in share.nodes for node in state.clustered_nodes)
+        if share.uses_libgfapi and node_count > 1 and not (share.is_read_only_for_all or is_share_disabled(share)):
+            text = _(
+                "Its module “glusterfs” caches names. "
+                "After a rename through one node, saving under the old name through another can fail."
+            )
+            advice = _("Mount the volume on every node, and share the mount with the module “glusterfs_fuse”.")
+            yield Problem(
+                key=f"share/smb/{share.name}/libgfapi",
+                severity=Severity.WARN,
+                title=_("Clients can see outdated names in share {name}").format(name=share.name),
+                text=text,
+                advice=(advice,),
+                action=Action("share.smb", subject=share.name, label=_("Show share")),
+                subject=share.name,
+            )
 
 
 def _repair_actions(state: ShareState) -> dict[str, Action]:

@@ -394,6 +394,7 @@ class SmbShare:
         differing_nodes: The nodes that define it differently from the first one.
         is_on_local_disk: Whether its directory was found only on the nodes' own disks.
         refuses_programs: Whether its files get no execute right, only because an earlier release made it so.
+        lacks_strict_rename: Whether a folder with open files can be renamed, for the same reason.
     """
 
     name: str
@@ -406,6 +407,7 @@ class SmbShare:
     differing_nodes: tuple[str, ...] = ()
     is_on_local_disk: bool = False
     refuses_programs: bool = False
+    lacks_strict_rename: bool = False
 
     def parameter_value(self, parameter: str, default: str = "") -> str:
         """Return the share's own or inherited value."""
@@ -435,6 +437,10 @@ class SmbShare:
     def overlaps(self, directory: str) -> bool:
         """Return whether its directory contains, or is inside, this directory of the same volume."""
         return posixpath.commonpath([self.directory, directory]) in (self.directory, directory)
+
+    @property
+    def is_read_only_for_all(self) -> bool:
+        return parse_smb_bool(self.parameter_value("read only", "yes")) and not self.parameter_value("write list")
 
     @property
     def vfs_modules(self) -> list[str]:

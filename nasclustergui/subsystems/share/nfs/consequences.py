@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, is_edited_by_hand
@@ -70,11 +70,8 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
     if export.read_write:
         title = _("Clients that share files must mount from the same address")
         text = _("At another address, a file that was just replaced can have its old content, or fail to open.")
-        yield Consequence(Severity.WARN, title, text)
-    if export.read_write and 4 in export.versions:
-        title = _("Clients that lock the same files must mount from the same address")
-        text = _("Otherwise two of them can get the same lock. Locks between NFS and SMB are never reliable.")
-        yield Consequence(Severity.WARN, title, text)
+        locks = _("Two clients can also get the same lock. Locks between NFS and SMB are never reliable.")
+        yield Consequence(Severity.WARN, title, join_sentences(text, locks if 4 in export.versions else ""))
     if 3 in export.versions:
         yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock,noacl”"))
 

@@ -23,7 +23,8 @@ from nasclustergui.subsystems.share.model import (
 )
 from nasclustergui.subsystems.share.parse.failure import failure_text
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, is_probe_share
-from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, has_former_file_modes
+from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, has_application_defaults, has_former_file_modes
+from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
 
 Sections = dict[str, dict[str, str]]
 
@@ -227,9 +228,14 @@ def _served_shares(effective: Sections, registry: Sections, settings: Mapping[st
             defaults = {**settings, **{key: value for key, value in parameters.items() if key not in own}}
             inherited = {key: value for key in _INHERITED if (value := find_parameter(defaults, key)) is not None}
             in_registry = name in registry
-            refuses_programs = in_registry and has_former_file_modes(own) and ALLOW_EXECUTE not in {**defaults, **own}
+            explicit = {*defaults, *own}
             yield SmbShare(
-                name, own, in_registry=in_registry, inherited_parameters=inherited, refuses_programs=refuses_programs
+                name,
+                own,
+                in_registry=in_registry,
+                inherited_parameters=inherited,
+                refuses_programs=in_registry and has_former_file_modes(own) and ALLOW_EXECUTE not in explicit,
+                lacks_strict_rename=in_registry and has_application_defaults(own) and STRICT_RENAME not in explicit,
             )
 
 

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.share.model import PURPOSE_PARAMETER, USER_DIRECTO
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
-from nasclustergui.subsystems.share.tuning.profiles import DEFAULT_SHARE_PARAMETERS
+from nasclustergui.subsystems.share.tuning.profiles import ASK_SHARE_MODE, DEFAULT_SHARE_PARAMETERS
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
 SNAPSHOT_DELIMITER = "ly_20"
@@ -122,6 +122,13 @@ def has_standard_recycle_bin(share: SmbShare) -> bool:
 def has_former_file_modes(parameters: Mapping[str, str]) -> bool:
     """Return whether a share has the modes without execute bits that earlier releases set."""
     return _FORMER_FILE_MODES.items() <= parameters.items()
+
+
+def has_application_defaults(parameters: Mapping[str, str]) -> bool:
+    """Return whether some release of the application has created or tuned a share."""
+    return (
+        parameters.get(ASK_SHARE_MODE) == "no" or PURPOSE_PARAMETER in parameters or has_former_file_modes(parameters)
+    )
 
 
 def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:

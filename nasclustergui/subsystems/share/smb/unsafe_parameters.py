@@ -1,4 +1,4 @@
-"""The parameters with which Samba confirms a lock or a flush that it has not carried out."""
+"""The parameters with which Samba confirms a lock or a flush that it has not carried out, or disregards open files."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
 
 _FUSE_MODULE = "glusterfs_fuse"
 # Without one of these, Samba identifies a file by its mount's device number, which can differ between nodes.
@@ -25,8 +26,7 @@ class ParameterCorrection(NamedTuple):
 
 def parameter_corrections(state: ShareState, share: SmbShare) -> Iterator[ParameterCorrection]:
     """Yield the settings that a writable share on a volume needs to keep its files intact."""
-    is_read_only = parse_smb_bool(share.parameter_value("read only", "yes")) and not share.parameter_value("write list")
-    if not share.volume or is_read_only:
+    if not share.volume or share.is_read_only_for_all:
         return
     for name, value, reason in (
         ("strict sync", "yes", _("Data that a client has flushed can be lost in a power failure.")),
@@ -35,6 +35,9 @@ def parameter_corrections(state: ShareState, share: SmbShare) -> Iterator[Parame
     ):
         if parse_smb_bool(share.parameter_value(name, value)) != parse_smb_bool(value):
             yield ParameterCorrection(name, value, reason)
+    if share.lacks_strict_rename:
+        reason = _("A folder can be renamed while someone else has a file in it open, who then cannot save it.")
+        yield ParameterCorrection(STRICT_RENAME, "yes", reason)
     yield from _file_id_corrections(state, share)
 
 

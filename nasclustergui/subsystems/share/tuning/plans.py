@@ -87,11 +87,10 @@ def _share_steps(state: ShareState, spec: TuningSpec) -> Iterator[Step]:
         return
     share = require_registry_share(state, spec.name)
     node = require_admin_node(state).name
-    for name, value in profiles.share_parameters(spec.workload).items():
+    corrections = {correction.name: correction.value for correction in _corrections(state, spec)}
+    for name, value in {**profiles.share_parameters(spec.workload), **corrections}.items():
         if value != share.parameters.get(name):
             yield share_parameter_step(node, share, name, value)
-    for correction in _corrections(state, spec):
-        yield share_parameter_step(node, share, correction.name, correction.value)
 
 
 def _corrections(state: ShareState, spec: TuningSpec) -> list[ParameterCorrection]:

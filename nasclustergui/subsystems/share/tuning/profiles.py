@@ -16,8 +16,10 @@ class WorkloadProfile(StrEnum):
 
 
 EA_SUPPORT = "ea support"
+ASK_SHARE_MODE = "smbd search ask sharemode"
+STRICT_RENAME = "strict rename"  # A single Samba 4.22 has it by default, but a clustered one does not.
 # The parameters of every new SMB share
-DEFAULT_SHARE_PARAMETERS = {"smbd search ask sharemode": "no"}
+DEFAULT_SHARE_PARAMETERS = {ASK_SHARE_MODE: "no", STRICT_RENAME: "yes"}
 _SHARE_PARAMETERS = {WorkloadProfile.OFFICE: {EA_SUPPORT: "no"}}
 _MORE_EVENT_THREADS = {"client.event-threads": "4", "server.event-threads": "4"}
 _VOLUME_OPTIONS = {

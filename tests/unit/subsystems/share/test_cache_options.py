@@ -8,7 +8,8 @@ import pytest
 
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.parse.config import _parse_volume
+from nasclustergui.subsystems.share.parse.config import _parse_volume, _served_shares
+from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.support.nfs import with_servers
@@ -63,3 +64,26 @@ def test_volume_with_only_an_export_is_reported() -> None:
 def test_caches_that_ganesha_reports_count_only_for_exported_volumes() -> None:
     (problem,) = cache_problems(with_servers(MEASURABLE, "node2", caching_volumes=("files", "media")))
     assert "performance.write-behind = off, performance.quick-read = off" in problem.advice[0]
+
+
+@pytest.mark.parametrize(
+    ("parameters", "is_reported"),
+    [
+        ({"smbd search ask sharemode": "no"}, True),
+        ({"force group": "users", "create mask": "0664", "force create mode": "0660"}, True),
+        ({"smbd search ask sharemode": "no", "strict rename": "no"}, False),
+        ({}, False),
+    ],
+    ids=["tuned", "created", "own choice", "made by hand"],
+)
+def test_share_of_an_earlier_release_gets_strict_rename(parameters: dict[str, str], is_reported: bool) -> None:
+    current = MEASURABLE.shares[0]
+    sections = {"team": {"path": current.path, "read only": "no", "vfs objects": "glusterfs_fuse", **parameters}}
+    (parsed,) = _served_shares(sections, sections, {})
+    state = replace(MEASURABLE, shares=(replace(parsed, nodes=current.nodes, volume=current.volume),))
+    assert (
+        any("strict rename = yes" in problem.advice[0] for problem in unsafe_parameter_problems(state)) == is_reported
+    )
+    spec = TuningSpec("team", WorkloadProfile.GENERAL, benchmark=None)
+    steps = plan_tune_share(state, spec, volume_options({}), PROFILE).steps
+    assert [step.command.argv[-2:] for step in steps].count(("strict rename", "yes")) == 1

@@ -18,7 +18,8 @@ from tests.support.shares import NODES, PROFILE
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "share"
 TEAM = "/srv/gluster/files/team"
-FORMER_MODES = "Programs cannot be started from share sales"  # An earlier release made the recorded share.
+# An earlier release made the recorded share.
+FORMER_DEFAULTS = ["The settings of share sales can corrupt files", "Programs cannot be started from share sales"]
 TIMED_OUT = {"status": -1, "stdout": "", "stderr": "timed out"}
 
 
@@ -50,7 +51,7 @@ def read(reader: SambaReader) -> ShareState:
 @pytest.mark.parametrize("scene", scenes("healthy"))
 def test_healthy_cluster_on_a_network_that_the_profile_does_not_use(scene: str) -> None:
     state = read(SambaReader(recorded_nodes(scene)))
-    assert [problem.title for problem in SHARE.problems(state)] == [FORMER_MODES]
+    assert [problem.title for problem in SHARE.problems(state)] == FORMER_DEFAULTS
     assert tuple(member.node for member in state.ctdb.members) == NODES
     assert [(share.volume, share.directory) for share in state.shares] == [("files", "sales"), ("files", "team")]
     assert [
@@ -96,7 +97,7 @@ def test_malformed_output_makes_only_that_node_unreadable(part: str, output: obj
     nodes["node3"].outputs[part] = output
     assert [problem.title for problem in SHARE.problems(read(SambaReader(nodes)))] == [
         "Samba's status cannot be read on node3",
-        FORMER_MODES,
+        *FORMER_DEFAULTS,
     ]
 
 

@@ -1,0 +1,17 @@
+"""The model test of the shares with Samba 4.22, which refuses to replace an open file and so has no differences."""
+
+import pytest
+
+from tests.lab import test_share_model
+from tests.lab.cluster import Lab
+from tests.lab.roots import NodeOS
+from tests.lab.smb_model import model_difference
+from tests.lab.test_share_model import servers, test_first_operation_after_a_change_is_right  # noqa: F401
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {**test_share_model.LAB, "os": NodeOS.DEBIAN13}
+
+
+def test_random_operations_match_one_plain_samba(cluster: Lab) -> None:
+    difference = model_difference(cluster, seed=2, count=2000)
+    assert not difference, difference
