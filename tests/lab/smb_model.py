@@ -10,8 +10,11 @@ from tests.lab.plain_samba import PLAIN_PORT, PLAIN_SHARE
 from tests.lab.services.shares import SHARE, SMB_PASSWORD, SMB_USER
 
 
-def model_difference(lab: Lab, *, seed: int, count: int, known_turns: Collection[int] = ()) -> str:
-    """Return the first result that differs from the plain Samba's with the operations before it, or ""."""
+def model_difference(lab: Lab, *, seed: int, count: int, caseless_turns: Collection[int] = ()) -> str:
+    """Return the first result that differs from the plain Samba's with the operations before it, or "".
+
+    In `caseless_turns`, names may differ in letter case.
+    """
     password_hash = lab.exec(1, "pdbedit", "-w", SMB_USER).stdout.split(":")[3]
     servers = (f"{lab.address(1)}:{PLAIN_PORT}/{PLAIN_SHARE}", *(f"{lab.address(n)}:445/{SHARE}" for n in (1, 2)))
     script = (str(SCRIPTS / "smb_model.py"), str(seed), str(count), SMB_USER, password_hash, *servers)
@@ -20,7 +23,8 @@ def model_difference(lab: Lab, *, seed: int, count: int, known_turns: Collection
     assert sum(": ok " in line for line in plain) > count / 2, "too few operations succeed to prove anything"
     assert ": ok " in plain[-1], "the final tree was not read"
     for turn, line in enumerate(transcripts["cluster"]):
-        if line != plain[turn] and turn not in known_turns:
+        is_equal = line.lower() == plain[turn].lower() if turn in caseless_turns else line == plain[turn]
+        if not is_equal:
             return "\n".join((*plain[: turn + 1][-20:], "but on the cluster:", line))
     return ""
 

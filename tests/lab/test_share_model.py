@@ -9,9 +9,8 @@ from tests.lab.smb_model import failed_coherence_scenarios, model_difference
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True}
-# Turns by seed. Samba 4.17 lets a client replace a file that another has open, and on the cluster, closing that handle
-# can be denied (1234, 1497). If the old file was to be deleted, the plain Samba deletes the new one (1236, 1238).
-KNOWN_DIFFERENCES = {2: (1234, 1236, 1238, 1497)}
+# Turns by seed. In Samba 4.17, a new name can get the letter case of a deleted one from the stat cache (bug 15481).
+CASELESS_TURNS = {2: (1655, 1663, 1679, 2002, 2003)}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -22,7 +21,7 @@ def servers(cluster: Lab) -> None:
 
 @pytest.mark.parametrize(("seed", "count"), [(1, 200), pytest.param(2, 2000, marks=pytest.mark.long)])
 def test_random_operations_match_one_plain_samba(cluster: Lab, seed: int, count: int) -> None:
-    difference = model_difference(cluster, seed=seed, count=count, known_turns=KNOWN_DIFFERENCES.get(seed, ()))
+    difference = model_difference(cluster, seed=seed, count=count, caseless_turns=CASELESS_TURNS.get(seed, ()))
     assert not difference, difference
 
 

@@ -1,4 +1,4 @@
-"""The model test of the shares with Samba 4.22, which refuses to replace an open file and so has no differences."""
+"""The model test of the shares with Samba 4.22, for which no difference is allowed."""
 
 import pytest
 
