@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time
@@ -35,6 +36,7 @@ START_POLL_INTERVAL = 1.0  # seconds between polls while waiting for the brick t
 VERIFY_INTERVAL = 3.0  # seconds between two file counts
 VERIFY_STALL_TIMEOUT = 60.0  # seconds without a growing file count after which verification fails
 COUNT_TIMEOUT = 3600.0  # seconds allowed for counting the entries of one brick
+RETRIGGER_INTERVAL = 30.0  # seconds without progress after which the heal is triggered again
 OFFLINE_TIMEOUT = 10.0  # seconds that the brick may be offline before the heal counts as interrupted
 
 
@@ -64,6 +66,7 @@ def follow_disk_heal(pool: Pool, step: Step, job: Job) -> None:
     brick = step.driver_args["brick"]
     follower = _BrickHealFollower(pool=pool, volume=name, brick=brick, full=bool(step.driver_args.get("full")), job=job)
     while not follower.poll():
+        follower.retrigger_if_idle(step.node)
         job.sleep(HEAL_POLL_INTERVAL)
     job.write_output("", _("The set of {brick} has no pending heals.").format(brick=brick))
 
@@ -80,6 +83,7 @@ class _BrickHealFollower:
         self._started_at = wall_time()
         self._clean_polls = 0
         self._progressed_at = time.monotonic()
+        self._triggered_at = time.monotonic()
         self._last_progress: tuple[float, int] | None = None
         self._down_since: float | None = None
 
@@ -103,6 +107,18 @@ class _BrickHealFollower:
         return self._is_healed(
             replace(volume, bricks=tuple(newer.get(brick.name, brick) for brick in volume.bricks)), counted
         )
+
+    def retrigger_if_idle(self, node: str) -> None:
+        """Trigger an index heal if nothing is being healed.
+
+        A heal does nothing if it starts before the self-heal daemons have connected to the new brick, and their next
+        crawl is up to ten minutes away.
+        """
+        if time.monotonic() - max(self._progressed_at, self._triggered_at) < RETRIGGER_INTERVAL:
+            return
+        with suppress(NasError):  # A lasting failure is reported as a stalled heal.
+            self._pool.client.run_change(node, commands.volume_heal(self._volume), self._job)
+        self._triggered_at = time.monotonic()
 
     def _is_healed(self, volume: Volume, brick_set: tuple[Brick, ...]) -> bool:
         known = [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]

@@ -128,6 +128,24 @@ def test_a_heal_ends_when_the_disks_list_nothing() -> None:
 
 
 @pytest.mark.usefixtures("quick")
+def test_idle_heal_is_triggered_again_even_after_a_failure(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(driver, "RETRIGGER_INTERVAL", 0.0)
+    monkeypatch.setattr(driver, "HEAL_STALL_TIMEOUT", 30.0)
+    client = FakeClient({"node1": 7, "node2": 7, "node3": 0, "statistics": ()})
+    sent: list[tuple[str, ...]] = []
+
+    def run_change(node: str, command: Command, job: Job) -> None:
+        sent.append(command.argv[-3:])
+        if len(sent) == 1:
+            raise CommandTimeout(node, "it hangs")
+        client.answers.update(node1=0, node2=0)
+
+    monkeypatch.setattr(client, "run_change", run_change, raising=False)
+    driver.follow_disk_heal(replace(fake_pool(newer_state(DATA), {}), client=client), STEP, Job(""))
+    assert sent[:2] == [("volume", "heal", "data")] * 2
+
+
+@pytest.mark.usefixtures("quick")
 def test_a_brick_that_dies_ends_the_heal(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(driver, "OFFLINE_TIMEOUT", 0.0)
     with pytest.raises(NasError, match="went offline during the heal") as caught:
