@@ -16,6 +16,8 @@ from typing import Any
 from tests.lab import cleanup, disks, freezing, inside, locking, network, node, profile, reinstall, roots, services
 from tests.lab.guests.image import ensure_image
 from tests.lab.guests.machine import Guest
+from tests.lab.guests.server import Server
+from tests.lab.guests.server_image import ensure_server_image
 from tests.lab.paths import LabError, LabPaths, default_name, node_address, node_name
 from tests.lab.procs import Process, wait_until
 from tests.lab.program import PROGRAM, Program
@@ -49,7 +51,8 @@ class Lab:
     def __init__(self, spec: Spec) -> None:
         self.spec = spec
         self.timings: dict[str, float] = {}
-        self.guests = {n: Guest(spec, n) for n in spec.guest_numbers}
+        guest_type = Server if spec.whole_machine else Guest
+        self.guests = {n: guest_type(spec, n) for n in spec.guest_numbers}
         self._program = Program(spec.paths)
 
     @classmethod
@@ -66,7 +69,9 @@ class Lab:
         _check_root()
         services.check_installed(lab.spec)
         roots.ensure_root(lab.spec.system)
-        if lab.guests:
+        if lab.spec.whole_machine:
+            ensure_server_image()
+        elif lab.guests:
             ensure_image()
         with locking.locked(lab.paths):
             left = cleanup.leftovers(lab.paths)

@@ -58,6 +58,13 @@ class VolumeClient:
             done"""
         self._run(server, script)
 
+    def add_folder(self, server: int, name: str) -> None:
+        """Create a folder with files, and change nothing else."""
+        script = f"""mkdir /root/{self._volume}/{name}
+            for i in 1 2 3; do head -c ${{i}}00k /dev/urandom >/root/{self._volume}/{name}/$i; done
+            cp -r /root/{self._volume}/{name} /mnt"""
+        self._run(server, script)
+
     def verify(self, server: int) -> None:
         self._run(server, f"diff -r -x '.*' /root/{self._volume} /mnt >&2")
 

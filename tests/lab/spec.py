@@ -59,6 +59,7 @@ class Spec:
         storage_network: Connect the nodes by a second network.
         guests: Number of further nodes that are QEMU guests, with DRBD, LVM and rbd. With guests, `nodes` may be 0.
         guest_gluster: Run glusterd on the guests, outside the pool.
+        whole_machine: In a bare lab, make the only guest a Debian 13 machine that boots from its own disk.
     """
 
     name: str
@@ -97,6 +98,7 @@ class Spec:
     storage_network: bool = False
     guests: int = 0
     guest_gluster: bool = False
+    whole_machine: bool = False
 
     def __post_init__(self) -> None:
         parse_os(self.os)
@@ -105,6 +107,10 @@ class Spec:
                 raise LabError("--bare cannot be combined with options that set up a service")
             for name, value in {"disks": 0, "etcd": False, "agent": False, "peer": False}.items():
                 object.__setattr__(self, name, value)
+        if self.whole_machine:
+            if not self.bare or self.guests > 1 or self.guest_gluster:
+                raise LabError("--whole-machine requires --bare, and cannot be combined with other guests")
+            object.__setattr__(self, "guests", 1)
         _check_range("blank-disks", self.blank_disks, 0, MAX_DISKS)
         _check_range("guests", self.guests, 0, MAX_GUESTS)
         _check_range("nodes", self.nodes, 0 if self.guests else 1, MAX_NODES)

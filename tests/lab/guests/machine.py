@@ -20,6 +20,7 @@ from tests.lab.spec import Spec
 ROOT_DISK = "vda"
 BLANK_DISKS_MB = {"vdb": 64, "vdc": 64, "vdd": 2048}
 MEMORY_MB = 768
+CPU_MODEL = "qemu64,+rdrand,+arat"  # without +arat, the timer tick of an idle guest costs 5 % of a core
 READY_SECONDS = 600
 # All processes of a guest share one thread of the host. This gives a pair about the CPU weight of a lab with Docker.
 NICENESS = -6
@@ -148,7 +149,7 @@ class Guest:
             "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-daemonize",
             "-machine", "microvm,pit=on,pic=on,rtc=on",
             "-accel", "tcg,tb-size=256",
-            "-cpu", "qemu64,+rdrand,+arat",  # without +arat, the timer tick of an idle guest costs 5 % of a core
+            "-cpu", CPU_MODEL,
             "-m", str(MEMORY_MB),
             "-display", "none",
             "-serial", f"file:{self._paths.console}",
