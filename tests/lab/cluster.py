@@ -21,7 +21,7 @@ from tests.lab.guests.server_image import ensure_server_image
 from tests.lab.paths import LabError, LabPaths, default_name, node_address, node_name
 from tests.lab.procs import Process, wait_until
 from tests.lab.program import PROGRAM, Program
-from tests.lab.services.ssh import host_key_fingerprint
+from tests.lab.services.ssh import host_key_fingerprint, replace_host_key
 from tests.lab.shell import Completed, clean_environment, failure, run
 from tests.lab.spec import Spec
 
@@ -229,10 +229,15 @@ class Lab:
 
     def reinstall(self, n: int) -> None:
         """Boot node `n` with a fresh system and a new host key. Its data disks are intact, but not mounted."""
-        if n in self.guests:
+        guest = self.guests.get(n)
+        if guest and not isinstance(guest, Server):
             raise LabError("a guest cannot be reinstalled")
         self.poweroff(n)
-        reinstall.replace_system(self.spec, n)
+        if guest:
+            replace_host_key(self.paths, n)
+            guest.install_system()
+        else:
+            reinstall.replace_system(self.spec, n)
         self.poweron(n)
         self.exec(n, "udevadm", "settle")
 

@@ -12,10 +12,12 @@ import pytest
 from nasclustergui.subsystems.gluster.guard.model import MARK_DIRECTORY
 from tests.lab import mixed_cluster
 from tests.lab.cluster import Lab
+from tests.lab.guests.server_image import KERNEL_UPDATE_SOURCE
 from tests.lab.mixed_cluster import MACHINE, VOLUME, MixedCluster, wait_for
+from tests.lab.rebuilding import trust
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
-SUBPARTS = ("missing_disk", "disk_replacement", "power_cut")
+SUBPARTS = ("missing_disk", "disk_replacement", "power_cut", "kernel_update", "rebuild")
 LAB = mixed_cluster.LAB
 FAILED_DISK = ("gluster", "volume", "failed-disk", VOLUME)
 
@@ -96,7 +98,30 @@ def power_cut(nas: MixedCluster) -> None:
         lab.poweron(n)
 
 
-@pytest.mark.parametrize("scenario", [missing_disk, disk_replacement, power_cut])
+def kernel_update(nas: MixedCluster) -> None:
+    old_kernel = nas.on_machine("uname -r")
+    nas.on_machine(f"echo '{KERNEL_UPDATE_SOURCE}' >/etc/apt/sources.list.d/kernel.list")
+
+    nas.change("node", "maintain", "nas4", "--upgrade", "--reboot")
+
+    nas.machine.close_ssh()
+    nas.wait_until_booted()
+    new_kernel = nas.on_machine("uname -r")
+    assert new_kernel != old_kernel
+    assert f"vmlinuz-{new_kernel}" in nas.on_machine("cat /boot/grub/grub.cfg")
+
+
+def rebuild(nas: MixedCluster) -> None:
+    nas.lab.reinstall(MACHINE)
+    nas.write_files()
+
+    nas.change("node", "rebuild", "nas4", trust(nas.lab, MACHINE))
+
+    assert not nas.differing_bricks()
+    nas.reboot()
+
+
+@pytest.mark.parametrize("scenario", [missing_disk, disk_replacement, power_cut, kernel_update, rebuild])
 def test_files_survive(nas: MixedCluster, scenario: Callable[[MixedCluster], None]) -> None:
     assert nas.mounted_snapshots()
     scenario(nas)
