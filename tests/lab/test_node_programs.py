@@ -53,6 +53,6 @@ def test_life_of_a_program(cluster: Lab, session: Session) -> None:
     assert statuses()["verify"] == "newer"
 
     cluster.sh(1, f"sed -i 2d {main_file}")
-    CommandLine(cluster)("node program remove node1 verify --yes")
+    CommandLine(cluster)("node program uninstall node1 verify --yes")
     assert statuses() == {"recycle": "current"}
     assert not cluster.sh(1, "systemctl list-units --no-legend --state=active 'nascluster-verify*'").stdout

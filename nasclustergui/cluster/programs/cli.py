@@ -1,4 +1,4 @@
-"""The commands `node program list`, `node program update` and `node program remove`."""
+"""The commands `node program list`, `node program upgrade` and `node program uninstall`."""
 
 from __future__ import annotations
 

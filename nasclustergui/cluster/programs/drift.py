@@ -42,7 +42,7 @@ def _drift(installed: InstalledProgram) -> Drift:
         node=installed.node,
         desired_value=version_text.format(number=program.version),
         file_value=version_text.format(number=installed.version) if is_earlier else _("other files"),
-        explanation=command_advice(program.setup_command or "node program update"),
+        explanation=command_advice(program.setup_command or "node program upgrade"),
         severity=Severity.INFO,
         enforce_plan_factory=None if program.setup_command else update,
     )

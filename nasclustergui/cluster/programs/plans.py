@@ -43,7 +43,7 @@ def plan_update_programs(inventory: ProgramInventory, monitoring: MonitoringStat
         if warnings:
             raise InvalidInput(join_sentences(warnings[0].title), hint=warnings[0].text)
         raise AlreadyInEffect(_("No program on the nodes is outdated."))
-    setup = Plan("", cluster, steps=())
+    setup = Plan("", cluster, steps=(), locked_resources=())
     if monitoring and central and any(map(needs_monitoring_setup, updated)):
         with suppress(AlreadyInEffect):
             setup = setup_planner(monitoring, central)(cluster)

@@ -109,9 +109,9 @@ def _add_program_commands(commands: CommandGroup) -> None:
         "list", _("show the installed programs and their versions"), "cluster.programs.cli:list_programs"
     )
     listing.add_argument("names", nargs="*", metavar="NAME", help=_("nodes of the profile (default: all)"))
-    programs.add_command("update", _("update all outdated programs"), "cluster.programs.cli:update", runs_plan=True)
+    programs.add_command("upgrade", _("update all outdated programs"), "cluster.programs.cli:update", runs_plan=True)
     remove = programs.add_command(
-        "remove", _("remove a program that the node no longer uses"), "cluster.programs.cli:remove", runs_plan=True
+        "uninstall", _("remove a program that the node no longer uses"), "cluster.programs.cli:remove", runs_plan=True
     )
     _with_node_argument(remove).add_argument("program", metavar="PROGRAM", help=_("the program's name in the list"))
 
