@@ -51,6 +51,7 @@ from tests.gui.demo_window import DrivenWindow, demo_window
 from tests.gui.subsystems.gluster.disk_replacement.test_wizard import EMPTY, FAILED, make_diagnosis
 from tests.gui.walk import visible_widgets
 from tests.gui.whole_window import open_window, settle
+from tests.recorded import examples
 from tests.recorded.docker_troubles import TROUBLES
 from tests.recorded.states import having
 from tests.support import cluster_scenes, storage_scenes
@@ -231,7 +232,8 @@ def test_find_the_smb_setup_under_add_service(live: DrivenWindow) -> None:
     live.shown(SmbSetupDialog)
 
 
-def test_replace_a_failed_disk(live: DrivenWindow) -> None:
+def test_replace_a_failed_disk(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(examples.FIXED_VALUES, "VolumeDiagnosis.volume", examples.SPREAD)  # It has the diagnosed brick.
     data = storage_scenes.data()
     fault = DiskFault(BrickFault.DISK_ERRORS, "The disk returns errors.")
     bricks = tuple(replace(brick, disk_fault=fault) if brick.name == FAILED else brick for brick in data.bricks)
