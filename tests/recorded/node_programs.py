@@ -13,8 +13,6 @@ from nasclustergui.machines.programs.catalog import NODE_PROGRAMS
 from nasclustergui.machines.programs.model import NodeProgram
 
 DIGESTS_FILE = Path(__file__).with_suffix(".json")
-UNRELEASED = {"boot-guard", "brick-guard", "verify"}  # Remove a name with the first release that has the program.
-RELEASED_PROGRAMS = [program for program in NODE_PROGRAMS if program.name not in UNRELEASED]
 
 
 def files_digest(program: NodeProgram) -> str:
@@ -28,7 +26,7 @@ def known_digests() -> dict[str, dict[str, str]]:
 
 def main() -> None:
     digests = known_digests()
-    for program in RELEASED_PROGRAMS:
+    for program in NODE_PROGRAMS:
         digests.setdefault(program.name, {}).setdefault(str(program.version), files_digest(program))
     DIGESTS_FILE.write_text(json.dumps(digests, indent=1) + "\n", "utf-8")
 

@@ -39,7 +39,7 @@ from nasclustergui.machines.programs.read import read_programs
 from nasclustergui.machines.programs.steps import update_steps
 from nasclustergui.registry import subsystems
 from nasclustergui.subsystems.backup.steps import runner_steps
-from tests.recorded.node_programs import RELEASED_PROGRAMS, files_digest, known_digests
+from tests.recorded.node_programs import files_digest, known_digests
 from tests.support.monitoring_states import healthy_monitoring
 from tests.support.platforms import needs_linux
 
@@ -61,7 +61,7 @@ def inventory_of(*installed: InstalledProgram) -> ProgramInventory:
     return ProgramInventory(installed, errors={})
 
 
-@pytest.mark.parametrize("program", RELEASED_PROGRAMS, ids=lambda program: program.name)
+@pytest.mark.parametrize("program", NODE_PROGRAMS, ids=lambda program: program.name)
 def test_files_change_only_with_a_new_version(program: NodeProgram) -> None:
     known = known_digests().get(program.name, {})
     advice = "raise the version in the catalog and the main file, and run python -m tests.recorded.node_programs"
