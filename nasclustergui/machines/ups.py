@@ -10,6 +10,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.programs.catalog import UPS_SHUTDOWN
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 
@@ -18,7 +19,10 @@ FILE_MARKER = "# Written by NAS Cluster GUI. The next UPS setup overwrites this 
 
 @dataclass(frozen=True)
 class UpsReading:
-    """A UPS as one node sees it. `address` is NAME@HOST, and `flags` are the words of ups.status, if it has data."""
+    """A UPS as one node sees it. `address` is NAME@HOST, and `flags` are the words of ups.status, if it has data.
+
+    The UPS reports a low battery at `low_runtime_seconds` or `low_charge_percent`, whichever comes first.
+    """
 
     address: str
     flags: tuple[str, ...] = ()
@@ -27,6 +31,18 @@ class UpsReading:
     runtime_seconds: int | None = None
     load_percent: int | None = None
     error: str = ""
+    alarm: str = ""
+    test_result: str = ""
+    low_runtime_seconds: int | None = None
+    low_charge_percent: int | None = None
+
+    @property
+    def seconds_after_low_battery(self) -> int | None:
+        """Estimate how long the battery lasts once it is reported as low, at the present load."""
+        estimates = [self.low_runtime_seconds] if self.low_runtime_seconds else []
+        if self.low_charge_percent and self.runtime_seconds and self.charge_percent:
+            estimates.append(self.runtime_seconds * self.low_charge_percent // self.charge_percent)
+        return max((seconds for seconds in estimates if seconds > 0), default=None)
 
     @property
     def has_data(self) -> bool:
@@ -44,6 +60,7 @@ class NutState:
         managed_files: The names of the configuration files that the application wrote.
         foreign_files: The paths of those that somebody else has filled in.
         error: Why the node could not be read.
+        stage_seconds: How long the stages of the application's shutdown script take in all, or 0 without it.
     """
 
     devices: tuple[UpsReading, ...] = ()
@@ -52,6 +69,7 @@ class NutState:
     managed_files: tuple[str, ...] = ()
     foreign_files: tuple[str, ...] = ()
     error: str = ""
+    stage_seconds: int = 0
 
     @property
     def is_managed(self) -> bool:
@@ -64,7 +82,7 @@ class NutState:
 
 def read_nut(node: Node, job: Job) -> NutState:
     """Read one node. Raises NasError."""
-    command = shell(load_compact_script("power", "ups_read.sh"), FILE_MARKER)
+    command = shell(load_compact_script("power", "ups_read.sh"), FILE_MARKER, UPS_SHUTDOWN.main_file)
     result = node.run(replace(command, include_in_recording=False, read_only=True), job)
     return parse_nut(require_tagged_lines(node.name, result))
 
@@ -86,6 +104,7 @@ def parse_nut(tags: Mapping[str, Sequence[str]]) -> NutState:
         is_logged_in=not clients.isdisjoint(tags.get("address", ())),
         managed_files=tuple(tags.get("managed", ())),
         foreign_files=tuple(tags.get("foreign", ())),
+        stage_seconds=int(tags.get("stages", ["0"])[0]),
     )
 
 
@@ -107,4 +126,8 @@ def _parse_device(address: str, lines: Sequence[str]) -> UpsReading:
         runtime_seconds=number("battery.runtime"),
         load_percent=number("ups.load"),
         error=values.get("Error", ""),
+        alarm=values.get("ups.alarm", "").strip(),
+        test_result=values.get("ups.test.result", "").strip(),
+        low_runtime_seconds=number("battery.runtime.low"),
+        low_charge_percent=number("battery.charge.low"),
     )

@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from nasclustergui.cluster.power.ups.report import battery_text, distinct_devices, unprotected_reason
+from nasclustergui.cluster.power.ups.timetable import shutdown_seconds
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.text import printable
+from nasclustergui.core.units import format_duration
 from nasclustergui.machines.ups import NutState, UpsReading
 from nasclustergui.session.state import ClusterState
+
+# Each driver has its own words for ups.test.result. apcsmart reports "BT" for a weak battery and "NG" for an overload.
+_FAILED_TEST = re.compile(r"fail|error|warning|bad|^(BT|NG)$", re.IGNORECASE)
 
 
 def power_problems(state: ClusterState) -> Iterator[Problem]:
@@ -47,8 +54,11 @@ def missing_mount_problems(state: ClusterState) -> Iterator[Problem]:
 def ups_problems(state: ClusterState) -> Iterator[Problem]:
     nodes = state.discovery.ups
     devices = distinct_devices(nodes)
+    stage_seconds = max((nut.stage_seconds for nut in nodes.values() if nut.is_managed), default=0)
     for device in devices:
         yield from _device_problems(device)
+        if stage_seconds and "OL" in device.flags and "LB" not in device.flags:
+            yield from _runtime_problems(device, shutdown_seconds(stage_seconds))
     is_in_use = bool(devices) or any(nut.managed_files for nut in nodes.values())
     stale = {device.address for device in devices if not device.has_data}
     for node in state.nodes.nodes if nodes else ():
@@ -97,6 +107,31 @@ def _device_problems(device: UpsReading) -> Iterator[Problem]:
         yield problem("replace", Severity.WARN, _("The battery of UPS {ups} must be replaced"), text)
     if flags & {"OVER", "BYPASS", "OFF"}:
         yield problem("output", Severity.WARN, _("UPS {ups} is overloaded, bypassed or off"), text)
+    if "ALARM" in flags or device.alarm:
+        yield problem("alarm", Severity.WARN, _("UPS {ups} reports an alarm"), printable(device.alarm))
+    if _FAILED_TEST.search(device.test_result):
+        yield problem("test", Severity.WARN, _("UPS {ups} did not pass its self-test"), printable(device.test_result))
+
+
+def _runtime_problems(device: UpsReading, needed_seconds: int) -> Iterator[Problem]:
+    """Some models report a runtime of 0 while they are on mains power, which says nothing."""
+    if (seconds := device.runtime_seconds) and seconds < needed_seconds:
+        kind = "runtime"
+        title = _("The battery of UPS {ups} would not last for a shutdown")
+        advice = _("Reduce the load, or charge or replace the battery.")
+    elif (seconds := device.seconds_after_low_battery) and seconds < needed_seconds:
+        kind = "threshold"
+        title = _("UPS {ups} would report a low battery too late")
+        options = f"ignorelb override.battery.runtime.low={2 * needed_seconds}"
+        advice = _("Raise the threshold on the UPS, or give its driver the options “{options}”.").format(
+            options=options
+        )
+    else:
+        return
+    text = _("The shutdown takes up to {needed}, and would have about {available}.")
+    text = text.format(needed=format_duration(needed_seconds), available=format_duration(seconds))
+    title = title.format(ups=device.address)
+    yield _ups_problem(f"{device.address}/{kind}", Severity.WARN, title, join_sentences(text, advice))
 
 
 def _ups_problem(key: str, severity: Severity, title: str, text: str) -> Problem:

@@ -137,3 +137,28 @@ def test_values_belong_to_their_ups():
     values = ["a ups.status: OL", "a battery.charge: 99.6", "a ups.load: nan", "b Error: Data stale"]
     devices = parse_nut({"ups": ["a", "b"], "value": values}).devices
     assert devices == (UpsReading("a", ("OL",), charge_percent=100), UpsReading("b", error="Data stale"))
+
+
+@pytest.mark.parametrize(
+    ("values", "kinds"),
+    [
+        ({}, []),
+        ({"ups.status": "ALARM OL"}, ["alarm"]),
+        ({"ups.alarm": "Fan failure!"}, ["alarm"]),
+        ({"ups.test.result": "Done and error"}, ["test"]),
+        ({"ups.test.result": "Done and passed"}, []),
+        ({"ups.test.result": "No test initiated"}, []),
+        ({"battery.runtime": 90}, ["runtime"]),
+        ({"battery.runtime": 0}, []),
+        ({"battery.runtime.low": 120}, ["threshold"]),
+        ({"battery.runtime.low": 120, "battery.charge.low": 10}, ["threshold"]),
+        ({"battery.runtime.low": 120, "battery.charge.low": 30}, []),
+        ({"battery.runtime.low": 300, "battery.charge.low": -1}, []),
+    ],
+)
+def test_ups_that_cannot_protect_the_cluster(values, kinds):
+    values = {"ups.status": "OL", "battery.charge": 100, "battery.runtime": 900, **values}
+    tags = {"ups": ["a@nut"], "value": [f"a@nut {name}: {value}" for name, value in values.items()]}
+    nut = parse_nut({**tags, "stages": ["100"], "managed": ["upsmon.conf"], "monitoring": [""]})
+    state = with_ups(**dict.fromkeys(NAMES, replace(nut, is_logged_in=True)))
+    assert [problem.key.rpartition("/")[2] for problem in power_problems(state)] == kinds

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from nasclustergui.cluster.power.ups.checks import node_is_protected
 from nasclustergui.cluster.power.ups.files import SCRIPT_DIRECTORY
-from nasclustergui.cluster.power.ups.steps import NUT_PORT, driver_unit_step
+from nasclustergui.cluster.power.ups.steps import NUT_PORT, driver_steps
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -42,7 +42,7 @@ def ups_backup_service() -> BackupService:
 def _restore_steps(_cluster: Cluster, target: RestoreTarget, _job: Job) -> RestoreSteps:
     nodes = target.saved.items()
     return RestoreSteps(
-        before_start=tuple(driver_unit_step(node) for node, saved in nodes if "driver" in saved.facts),
+        before_start=tuple(step for node, saved in nodes if "driver" in saved.facts for step in driver_steps(node)),
         after_start=tuple(_wait_step(node) for node, saved in nodes if "nut-monitor.service" in saved.active_units),
     )
 

@@ -10,6 +10,7 @@ from itertools import pairwise
 from nasclustergui.cluster.power.model import PowerFacts
 from nasclustergui.cluster.power.tasks import power_tasks, task_arguments, task_script
 from nasclustergui.cluster.power.ups.model import AttachedUpsSpec, UpsLogin, UpsSettings
+from nasclustergui.cluster.power.ups.timetable import PRIMARY_DELAY
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.resources import resource_text
@@ -25,8 +26,6 @@ _SHUTDOWN_SCRIPT = f"{SCRIPT_DIRECTORY}/shutdown.sh"
 _MONITOR_FILE = "/etc/nut/upsmon.conf"
 _USERS_FILE = "/etc/nut/upsd.users"
 SETTINGS_FILES = (_MONITOR_FILE, _USERS_FILE, _SHUTDOWN_SCRIPT, DRIVER_COPY)
-# The primary tells the UPS to cut the power when it halts, so the other nodes get this many seconds more.
-PRIMARY_DELAY = 20
 _STAGE_SECONDS = {
     PowerStage.AUTOMATION: 10,
     PowerStage.CLIENT_ACCESS: 20,

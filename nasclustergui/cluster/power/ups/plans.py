@@ -19,6 +19,7 @@ from nasclustergui.cluster.power.ups.steps import (
     server_configuration_steps,
     server_host,
 )
+from nasclustergui.cluster.power.ups.timetable import shutdown_seconds
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
@@ -40,7 +41,6 @@ _SERVER_UNITS = (DRIVER_UNIT, SERVER_UNIT)
 _IS_ON_MAINS = (
     'status=$(timeout 5 upsc "$1" ups.status) && echo "$status" && echo "$status" | grep -w OL | grep -qvw FSD'
 )
-_HALT_SECONDS = 30  # An allowance for the operating system's own shutdown
 
 
 @rebuildable_from_fresh_state
@@ -124,7 +124,7 @@ def _script_step(facts: UpsFacts, spec: AttachedUpsSpec | UpsLogin, node: str, l
 
 
 def _consequences(facts: UpsFacts, *, has_own_server: bool) -> Iterator[Consequence]:
-    seconds = sum(files.stage_seconds(facts.cluster.power).values()) + files.PRIMARY_DELAY + _HALT_SECONDS
+    seconds = shutdown_seconds(sum(files.stage_seconds(facts.cluster.power).values()))
     title = _("The UPS must supply power for {time} after it reports a low battery")
     if has_own_server:
         text = _("Raise its threshold if necessary. It is told to cut the power when the last node halts.")

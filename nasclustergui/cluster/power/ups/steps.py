@@ -13,6 +13,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.secret import Secret
 from nasclustergui.machines.files import replace_file_step
 from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command, unit_step
 from nasclustergui.machines.ups import FILE_MARKER
 
@@ -20,6 +21,11 @@ NUT_PORT = 3493
 MONITOR_UNIT = "nut-monitor.service"
 DRIVER_UNIT = f"nut-driver@{files.UPS_NAME}.service"
 SERVER_UNIT = "nut-server.service"
+# Debian 13's package does not apply its rules to a UPS that is already plugged in (Debian bug 1128488).
+_APPLY_UDEV_RULES = (
+    "[ -S /run/udev/control ] || exit 0; "
+    "udevadm control --reload && udevadm trigger --settle --subsystem-match=usb --action=change"
+)
 _DRIVER_PACKAGES = {"snmp-ups": ("nut-snmp",), "netxml-ups": ("nut-xml",)}
 
 
@@ -45,12 +51,13 @@ def server_configuration_steps(spec: AttachedUpsSpec, host: str) -> Iterator[Ste
     yield config_step(node, "ups.conf", files.driver_settings(spec))
     yield config_step(node, "upsd.conf", [f"LISTEN {listen_address} {NUT_PORT}"])
     yield config_step(node, "upsd.users", [], files.server_users(spec))
-    yield driver_unit_step(node)
+    yield from driver_steps(node)
 
 
-def driver_unit_step(node: str) -> Step:
+def driver_steps(node: str) -> Iterator[Step]:
+    yield Step(_("Give NUT access to connected USB devices"), node, shell(_APPLY_UDEV_RULES), driver="nodes")
     create_unit = unit_command(UnitVerb.START, "nut-driver-enumerator.service")
-    return Step(_("Create the unit of the UPS driver"), node, create_unit, driver="nodes")
+    yield Step(_("Create the unit of the UPS driver"), node, create_unit, driver="nodes")
 
 
 def monitor_steps(node: str, login: UpsLogin, *postconditions: Postcondition) -> Iterator[Step]:
