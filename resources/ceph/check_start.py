@@ -1,17 +1,20 @@
 """Check whether Ceph's daemons on this node could start again. Changes nothing, and prints no key.
 
 Usage: check_start.py FSID BOOT_UNITS DAEMON…, with names such as osd.1, mon.a or rgw.a.
-BOOT_UNITS are the units that a boot starts, separated by spaces.
+BOOT_UNITS are the units that a boot starts, separated by spaces. Standard input is a JSON object with the pools that
+each daemon must be able to read and write.
 Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
 The entry of a gateway that could be logged in as also has "zone", the zone that it would join. If the query for it has
 failed, that is empty, and "zone_error" is "timeout" or the error message.
 It also has "missing_tls_files", the certificate and key files that its next start would lack, or null if unknown.
+"unchecked" names the pools and certificates about which Ceph gave no clear answer.
 """
 
 import errno
 import json
 import os
 import re
+import ssl
 import subprocess
 import sys
 import time
@@ -21,6 +24,8 @@ LOGIN_TIMEOUT = 6  # Seconds
 # In Ceph 18, radosgw gives its main thread the name of a worker.
 GATEWAY_NAMES = ("radosgw", "notif-worker0")
 ZONE_TIMEOUT = 20  # For all queries about one gateway
+ABSENT_OBJECT = "nascluster-absent-object"
+STORED_PREFIX = "config://"
 ROOT_POOL = ".rgw.root"
 ID_OFFSET = 10  # In an object that holds only an ID: two versions, the length of the record and that of the ID
 DEFAULT_MIN_FREE_PERCENT = 5
@@ -300,57 +305,129 @@ def next_frontends(login_options, process_id):
     return query(["ceph", *login_options, "config", "get", entity, "rgw_frontends"], time.monotonic() + ZONE_TIMEOUT)
 
 
-def missing_tls_files(login_options, process_id):
-    """A gateway reads these files as root. Without a key file, it takes the key from the certificate's file."""
-    try:
-        frontends = next_frontends(login_options, process_id)
-    except (OSError, subprocess.SubprocessError):
-        return None
-    missing = []
+def tls_sources(frontends):
+    """Yield the certificate and the key of each frontend with TLS."""
     for frontend in frontends.split(","):
         options = dict(word.partition("=")[::2] for word in frontend.split())
-        if "ssl_port" not in options and "ssl_endpoint" not in options:
-            continue
-        paths = [options.get("ssl_certificate", "")]
-        if "PRIVATE KEY" not in read_text(paths[0]):
-            paths.append(options.get("ssl_private_key", ""))
+        if "ssl_port" in options or "ssl_endpoint" in options:
+            yield options.get("ssl_certificate", ""), options.get("ssl_private_key", "")
+
+
+def missing_tls_files(frontends):
+    """A gateway reads these files as root. Without a key file, it takes the key from the certificate's file."""
+    missing = []
+    for certificate, key in tls_sources(frontends):
+        paths = [certificate] if "PRIVATE KEY" in read_text(certificate) else [certificate, key]
         missing += [path for path in paths if path.startswith("/") and "$" not in path and not read_text(path)]
     return missing
 
 
-def main(fsid, at_boot, daemons):
+def is_usable_pem(text):
+    """Let OpenSSL load a certificate with its key, which stays in memory."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    with open(os.memfd_create("pem"), "w", errors="replace") as file:
+        file.write(text)
+        file.flush()
+        try:
+            context.load_cert_chain(f"/proc/self/fd/{file.fileno()}", password="")
+        except ssl.SSLError:
+            return False
+    return True
+
+
+def read_pem(login_options, source, ends_at):
+    """Read a file, or an entry of the config-key store with the gateway's key. Raises OSError or SubprocessError."""
+    if source.startswith(STORED_PREFIX):
+        return query(["ceph", *login_options, "config-key", "get", source[len(STORED_PREFIX) :]], ends_at)
+    return read_text(source)
+
+
+def check_tls(report, login_options, process_id):
+    ends_at = time.monotonic() + ZONE_TIMEOUT
+    try:
+        frontends = next_frontends(login_options, process_id)
+    except (OSError, subprocess.SubprocessError):
+        report["missing_tls_files"] = None
+        return
+    report["missing_tls_files"] = missing_tls_files(frontends)
+    for certificate, key in () if report["missing_tls_files"] else tls_sources(frontends):
+        if certificate.startswith(("/", STORED_PREFIX)) and "$" not in certificate + key:
+            check_certificate(report, login_options, certificate, key, ends_at)
+
+
+def check_certificate(report, login_options, certificate, key, ends_at):
+    name = certificate.removeprefix(STORED_PREFIX)
+    try:
+        text = read_pem(login_options, certificate, ends_at)
+        if "PRIVATE KEY" not in text:
+            if not key and "-----END CERTIFICATE" in text:
+                return  # The key has a default place, whose name depends on the realm.
+            text += "\n" + read_pem(login_options, key, ends_at)
+    except (OSError, subprocess.SubprocessError) as error:
+        status = getattr(error, "returncode", None)
+        if status in KEY_ERRORS:
+            report["faults"].append(("capability", name))
+        elif status == errno.ENOENT:
+            report["faults"].append(("certificate", name))
+        else:
+            report["unchecked"].append(name)
+        return
+    if not is_usable_pem(text):
+        report["faults"].append(("unusable-certificate", name))
+
+
+def check_pool(report, login_options, pool, ends_at):
+    """Read and delete an object that does not exist. The OSD checks the key's capabilities first."""
+    for operation in (["stat"], ["rm", "--force-full"]):
+        try:
+            query(["rados", *login_options, f"--pool={pool}", *operation, ABSENT_OBJECT], ends_at)
+        except (OSError, subprocess.SubprocessError) as error:
+            message = last_error(error) if isinstance(error, subprocess.CalledProcessError) else ""
+            if any(os.strerror(code) in message for code in KEY_ERRORS):
+                report["faults"].append(("capability", pool))
+                return
+            if os.strerror(errno.ENOENT) not in message:
+                report["unchecked"].append(pool)
+                return
+
+
+def main(fsid, at_boot, daemons, pools):
+    ends_at = time.monotonic() + ZONE_TIMEOUT
     reports = []
     logins = []
     gateways = []
     for daemon in daemons:
         kind, _dot, name = daemon.partition(".")
-        report = {"daemon": daemon, "logged_in": False, "faults": []}
+        report = {"daemon": daemon, "logged_in": False, "faults": [], "unchecked": []}
         reports.append(report)
         if os.path.isdir(f"/var/lib/ceph/{fsid}/{daemon}"):
             report["faults"] = check_cephadm(kind, f"/var/lib/ceph/{fsid}/{daemon}")
         elif found := packaged_process(kind, name):
             report["faults"], command = check_packaged(kind, *found)
             if command:
-                logins.append((report, start_login(command)))
+                logins.append((report, command[1:], start_login(command)))
             if command and kind == "rgw":
                 gateways.append((report, command[1:], found[0]))
     threads = ThreadPoolExecutor()  # Only now, since `can_access` forks.
     zone_queries = [(report, threads.submit(zone_report, *login)) for report, *login in gateways]
-    tls_queries = [(report, threads.submit(missing_tls_files, *login)) for report, *login in gateways]
+    checks = [threads.submit(check_tls, *gateway) for gateway in gateways]
     for daemon, unit in autostart_faults(fsid, at_boot):
         if daemon not in daemons:
             reports.append({"daemon": daemon, "logged_in": False, "faults": []})
         report = next(report for report in reports if report["daemon"] == daemon)
         report["faults"].append(("autostart", unit))
-    for report, process in logins:
+    for report, login_options, process in logins:
         report["logged_in"] = True
-        report["faults"] += login_faults(process)
+        faults = login_faults(process)
+        report["faults"] += faults
+        needed = () if faults else pools.get(report["daemon"], ())
+        checks += [threads.submit(check_pool, report, login_options, pool, ends_at) for pool in needed]
     for report, zone_query in zone_queries:
         report.update(zone_query.result())
-    for report, tls_query in tls_queries:
-        report["missing_tls_files"] = tls_query.result()
+    for check in checks:
+        check.result()
     sys.stdout.write(json.dumps(reports) + "\n")
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], sys.argv[2].split(), sys.argv[3:])
+    main(sys.argv[1], sys.argv[2].split(), sys.argv[3:], json.load(sys.stdin))

@@ -9,6 +9,7 @@ import hashlib
 import hmac
 import http.client
 import json
+import os
 import socket
 import ssl
 import subprocess
@@ -19,6 +20,7 @@ from xml.etree import ElementTree
 
 REGION = "us-east-1"  # The gateway accepts a signature for any region.
 TIMEOUT = 20  # Seconds for each request
+ABANDONED_SECONDS = 60  # After this, a command hangs rather than being slow.
 INCONCLUSIVE = 3  # The exit status of a failure that says nothing about the object store
 CONNECTION_ERRORS = (OSError, http.client.HTTPException)
 
@@ -29,14 +31,30 @@ def split_arguments():
     return sys.argv[1:separator], sys.argv[separator + 1 :]
 
 
+def run_admin_command(command, time_limit):
+    """Return the output. A late command is left to finish by itself.
+
+    radosgw-admin watches the gateways' control objects. If it is killed, every change of a bucket or user waits for its
+    answer until the watches expire.
+    """
+    if time_limit is None:
+        return subprocess.check_output(command, stdin=subprocess.DEVNULL)
+    argv = ["timeout", "--signal=KILL", str(ABANDONED_SECONDS), *command]
+    with open(os.memfd_create("user"), "rb") as output:
+        process = subprocess.Popen(
+            argv, stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.DEVNULL, start_new_session=True
+        )
+        if process.wait(time_limit):
+            raise subprocess.CalledProcessError(process.returncode, command)
+        output.seek(0)
+        return output.read()
+
+
 def read_key(user_info_command, time_limit=None):
     try:
-        result = subprocess.run(
-            user_info_command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, timeout=time_limit, check=True
-        )
+        output = run_admin_command(user_info_command, time_limit).decode("utf-8", "replace")
     except (OSError, subprocess.SubprocessError):
         exit_inconclusive("The key of the bucket's owner cannot be read.")
-    output = result.stdout.decode("utf-8", "replace")
     user, _end = json.JSONDecoder().raw_decode(output, output.index("{"))
     for key in user["keys"]:
         if ":" not in key["user"] and key.get("active", True):  # A subuser may lack the permission.

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import errno
-from collections.abc import Iterator, Sequence
+import json
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any
 
 from nasclustergui.core.command import Command
@@ -13,14 +13,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.text import printable
 from nasclustergui.machines.boot_units import read_boot_units
-from nasclustergui.remote.node import Nodes, run_checked
+from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.client import CephClient
 from nasclustergui.subsystems.ceph.client_keys import parse_capabilities
-from nasclustergui.subsystems.ceph.gateways.daemons import managed_gateways
 from nasclustergui.subsystems.ceph.gateways.options import read_gateway_option
-from nasclustergui.subsystems.ceph.gateways.record import PRIVATE_KEY
-from nasclustergui.subsystems.ceph.model import CephState, DaemonKind
+from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, ServiceDaemon
 from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
 from nasclustergui.subsystems.ceph.s3.texts import zone_setting_advice
 
@@ -34,10 +33,7 @@ def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str,
     daemons += [osd.name for osd in state.osds if osd.node == node and osd.is_up]
     if not daemons:
         return []
-    boot_units = " ".join(read_boot_units(nodes[node], job))
-    argv = ("python3", "-ISc", resource_text("ceph", "check_start.py"), state.fsid, boot_units, *daemons)
-    result = run_checked(nodes[node], Command(argv, timeout=CHECK_TIMEOUT, include_in_recording=False), job)
-    reports = parse_document(result.stdout)
+    reports = _read_reports(state, nodes[node], daemons, read_boot_units(nodes[node], job), job)
     with translate_parse_errors():
         # A daemon in a container cannot be logged in as, but its key can be looked up. Monitors share theirs.
         with_own_key = {daemon for daemon in daemons if not daemon.startswith("mon.")}
@@ -47,8 +43,60 @@ def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str,
                 if known.isdisjoint(_entity_names(report["daemon"])):
                     report["faults"].append(("key", ""))
         _add_configured_zones(state, client, reports, job)
-        faults = fault_effects(node, [*reports, *_certificate_reports(state, nodes, node, job)])
+        faults = fault_effects(node, reports)
         return [*faults, *zone_change_effects(state, node, reports), *tls_effects(reports)]
+
+
+def restart_effects(state: CephState, nodes: Nodes, node: str, daemon: str, job: Job) -> list[FailureEffect]:
+    """Like `start_effects` for one daemon, without what only a boot needs. Raises NasError."""
+    reports = _read_reports(state, nodes[node], [daemon], boot_units=(), job=job)
+    with translate_parse_errors():
+        return [*fault_effects(node, reports), *tls_effects(reports)]
+
+
+def takeover_effects(state: CephState, nodes: Nodes, stopping: Collection[str], job: Job) -> list[FailureEffect]:
+    """Find the standbys whose key could not serve a rank of the stopping nodes. Ceph may choose any of them."""
+    servers = state.daemons_of(DaemonKind.METADATA_SERVER)
+    names = {server.file_system_or_zone for server in servers if server.node in stopping and not server.is_standby}
+    pools = {pool.name for each in state.file_systems if each.name in names for pool in state.pools_of(each)}
+    remaining = set(nodes.online_names()).difference(stopping) if pools else ()
+    effects: list[FailureEffect] = []
+    text, advice = _fault_texts("capability")
+    for standby in (server for server in servers if server.is_standby and server.node in remaining):
+        reports = _read_reports(state, nodes[standby.node], [standby.full_name], boot_units=(), job=job)
+        with translate_parse_errors():
+            denied = {evidence for kind, evidence in reports[0]["faults"] if kind == "capability"} & pools
+            effects += _unchecked_effects(reports)
+        if denied:
+            title = _("{name} could not take over").format(name=standby.full_name)
+            effects.append(FailureEffect(Harm.OUTAGE, title, text.format(evidence=", ".join(sorted(denied))), advice))
+    return effects
+
+
+def _read_reports(state: CephState, node: Node, daemons: Sequence[str], boot_units: Iterable[str], job: Job) -> Any:
+    pools = {daemon.full_name: _needed_pools(state, daemon) for daemon in state.daemons if daemon.full_name in daemons}
+    argv = ("python3", "-ISc", resource_text("ceph", "check_start.py"), state.fsid, " ".join(boot_units), *daemons)
+    command = Command(argv, stdin=json.dumps(pools).encode(), timeout=CHECK_TIMEOUT, include_in_recording=False)
+    return parse_document(run_checked(node, command, job).stdout)
+
+
+def _needed_pools(state: CephState, daemon: ServiceDaemon) -> list[str]:
+    """Leave out the pools that would not answer, which are reported by themselves."""
+    served = daemon.file_system_or_zone
+    pools = []
+    if daemon.kind is DaemonKind.METADATA_SERVER:
+        pools = [pool for each in state.file_systems if served in ("", each.name) for pool in state.pools_of(each)]
+    elif daemon.kind is DaemonKind.GATEWAY:
+        pools = [pool for pool in state.pools if "rgw" in pool.applications and pool.name.startswith(f"{served}.rgw.")]
+    return [pool.name for pool in pools if not is_blocked(state, pool) and pool.name not in state.unresponsive_pools]
+
+
+def _unchecked_effects(reports: Sequence[Any]) -> Iterator[FailureEffect]:
+    for report in reports:
+        if report.get("unchecked"):
+            title = _("It is unknown whether {name} has access to {targets}")
+            targets = printable(summarize_names(sorted(report["unchecked"])))
+            yield FailureEffect(Harm.UNKNOWN, title.format(name=report["daemon"], targets=targets), temporary=True)
 
 
 def _add_configured_zones(state: CephState, client: CephClient, reports: Sequence[Any], job: Job) -> None:
@@ -103,15 +151,6 @@ def tls_effects(reports: Sequence[Any]) -> Iterator[FailureEffect]:
             yield FailureEffect(Harm.OUTAGE, title, text.format(evidence=printable(path)), advice)
 
 
-def _certificate_reports(state: CephState, nodes: Nodes, node: str, job: Job) -> Iterator[dict[str, Any]]:
-    """A gateway of the S3 setup loads its certificate from Ceph's config-key store when it starts."""
-    for gateway in managed_gateways(state):
-        if gateway.node == node and gateway.is_listed:
-            exists = commands.ceph(state.profile, "config-key", "exists", PRIVATE_KEY, timeout=CHECK_TIMEOUT)
-            if nodes[state.admin_node].run(exists.as_side_effect_free(), job).status == errno.ENOENT:
-                yield {"daemon": gateway.full_name, "faults": [("certificate", PRIVATE_KEY)]}
-
-
 def fault_effects(node: str, reports: Sequence[Any]) -> Iterator[FailureEffect]:
     """Turn the reports of `check_start.py` into reasons. Daemons with the same fault share one."""
     daemons_by_fault: dict[tuple[str, str], list[str]] = {}
@@ -122,6 +161,7 @@ def fault_effects(node: str, reports: Sequence[Any]) -> Iterator[FailureEffect]:
         text, advice = _fault_texts(kind)
         title = _("{daemons} would not start again on {node}").format(daemons=summarize_names(daemons), node=node)
         yield FailureEffect(Harm.OUTAGE, title, join_sentences(text.format(evidence=evidence)), advice)
+    yield from _unchecked_effects(reports)
 
 
 def _fault_texts(kind: str) -> tuple[str, str]:
@@ -144,6 +184,14 @@ def _fault_texts(kind: str) -> tuple[str, str]:
         "certificate": (
             _("Ceph's config-key store lacks {evidence}."),
             _("Set up S3 again with a new certificate."),
+        ),
+        "unusable-certificate": (
+            _("{evidence} is not a valid certificate with a matching key."),
+            _("Replace the certificate."),
+        ),
+        "capability": (
+            _("The daemon's key lacks a capability for {evidence}."),
+            _("Compare it with that of another daemon in “ceph auth ls”, and correct it with “ceph auth caps”."),
         ),
         "no-monitor": (
             _("No monitor responds at the addresses in the node's ceph.conf."),

@@ -17,12 +17,13 @@ from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.availability import is_clean, osd_ids_on
-from nasclustergui.subsystems.ceph.boot_readiness import start_effects
+from nasclustergui.subsystems.ceph.boot_readiness import start_effects, takeover_effects
 from nasclustergui.subsystems.ceph.diagnosis import CONTACT_TIMEOUT
+from nasclustergui.subsystems.ceph.gateways.liveness import gateway_liveness_effects
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.messenger import messenger_probes
 from nasclustergui.subsystems.ceph.model import CephState, Listener
-from nasclustergui.subsystems.ceph.service_maintenance import gateway_liveness_effects, pending_services
+from nasclustergui.subsystems.ceph.service_maintenance import pending_services
 
 LIVENESS_TIMEOUT = 15.0  # Seconds
 _ANSWERING_OSD = re.compile(r"^(osd\.\d+): \{", re.MULTILINE)
@@ -38,6 +39,7 @@ def check_reboot(
         for node in sorted(nodes.intersection(cluster.nodes.online_names()))
     }
     tasks["liveness"] = partial(_liveness_effects, state, cluster, nodes)
+    tasks["standbys"] = partial(takeover_effects, state, cluster.nodes, nodes)
     tasks["gateways"] = partial(gateway_liveness_effects, state, cluster.nodes, nodes)
     results = gather_outcomes(tasks, job).values()
     yield from (effect for result in results if not isinstance(result, NasError) for effect in result)

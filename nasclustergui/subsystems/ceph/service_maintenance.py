@@ -1,61 +1,26 @@
-"""The part of the metadata servers and the object gateways in the reboot check and in a rolling maintenance."""
+"""The part of the metadata servers and the object gateways in a rolling maintenance."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
-from nasclustergui.core.ip_addresses import is_loopback
+from nasclustergui.core.i18n import _
+from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Risk
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
-from nasclustergui.core.probes import Probe
 from nasclustergui.machines.scripts import shell
-from nasclustergui.remote.node import Nodes
-from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.cephfs.server_plans import TAKEOVER_TIMEOUT, is_available
 from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways, has_setup_name
-from nasclustergui.subsystems.ceph.gateways.read import PROBE_TIMEOUT
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, ServiceDaemon
-from nasclustergui.subsystems.ceph.service_impact import file_system_effects, zone_outage
+from nasclustergui.subsystems.ceph.service_impact import file_system_effects
 from nasclustergui.subsystems.ceph.steps import ceph_step
 
 _REPORTS_STANDBY = """timeout 20 "$@" | grep -q '"state": *"up:standby'"""
-
-
-def gateway_liveness_effects(
-    state: CephState, nodes: Nodes, rebooting: frozenset[str], job: Job
-) -> list[FailureEffect]:
-    """Find zones in which no remaining gateway answers.
-
-    The probes of the S3 endpoint and of the file systems do this for the setup's gateways and for metadata servers.
-    """
-    gateways = state.daemons_of(DaemonKind.GATEWAY)
-    stopping = (gateway for gateway in gateways if gateway.node in rebooting and not has_setup_name(gateway.name))
-    effects = []
-    for zone in sorted({gateway.file_system_or_zone for gateway in stopping if gateway.listeners}):
-        remaining = [each for each in gateways if each.file_system_or_zone == zone and each.node not in rebooting]
-        if remaining and not any(_gateway_answers(state, nodes, gateway, job) for gateway in remaining):
-            names = summarize_names(gateway.full_name for gateway in remaining)
-            effects.append(zone_outage(zone, _("These gateways do not answer: {names}.").format(names=names)))
-    return effects
-
-
-def _gateway_answers(state: CephState, nodes: Nodes, gateway: ServiceDaemon, job: Job) -> bool:
-    """Ask from its own node if possible, since behind a reverse proxy it listens on a loopback address."""
-    is_local = gateway.node in nodes.online_names()
-    probes = [
-        Probe("ceph.gateway", gateway.full_name, {"host": each.host, "port": each.port, "tls": each.uses_tls})
-        for each in gateway.listeners
-        if is_local or not is_loopback(each.host)
-    ]
-    node = nodes[gateway.node if is_local else state.admin_node]
-    return bool(probes) and any(seen.succeeded for seen in probe_from_node(node, probes, PROBE_TIMEOUT, job))
 
 
 def switchover_steps(state: CephState, node: str) -> LifecycleSteps:

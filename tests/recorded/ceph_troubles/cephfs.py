@@ -102,6 +102,7 @@ TROUBLES = {
     "a CephFS directory is at its quota": with_quota("/team", 380 * GIB),
     "a CephFS directory is near its quota": with_quota("/team", 400 * GIB),
     "a file system is not joinable": with_file_system(is_joinable=False),
+    "all metadata servers share a node": with_file_system(ACTIVE, replace(STANDBY, node="node1")),
     "a data pool lacks its tag": with_data_pool_tag(""),
     "a key's directory is missing": with_contents(directories=CONTENTS.directories[:2]),
     "a file system cannot be listed": with_contents(directories_error="The client on node1 got no answer."),

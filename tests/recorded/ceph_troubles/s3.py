@@ -102,6 +102,7 @@ TROUBLES = {
     "the S3 data pool cannot be created": with_missing_pool(pg_num=4096),
     "a second S3 zone is served": with_second_zone(),
     "S3 listing fails": with_store(error="The command timed out."),
+    "a bucket's index is damaged": with_bucket("staging", usage=None),
     "S3 usage is unknown": with_store(usage_error="The command timed out."),
     "a bucket is at its quota": with_bucket("downloads", usage=usage(20, 900)),
     "an S3 user is near its quota": with_bucket("archive", usage=usage(850, 50_000)),

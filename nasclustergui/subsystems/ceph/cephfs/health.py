@@ -26,6 +26,8 @@ def problems(state: CephState) -> Iterator[Problem]:
             yield _read_only_problem(file_system.name)
         elif not file_system.is_joinable:
             yield _no_failover_problem(file_system.name)
+        else:
+            yield from _single_node_problems(state, file_system.name)
         yield from _data_access_problems(state, file_system)
         if contents := state.cephfs.contents_of(file_system.name):
             yield from _quota_problems(contents)
@@ -115,6 +117,22 @@ def _no_failover_problem(name: str) -> Problem:
         action=_details_action("cephfs", name),
         subject=name,
     )
+
+
+def _single_node_problems(state: CephState, name: str) -> Iterator[Problem]:
+    """Ceph warns if there is no standby, but not if it would fail together with the active server."""
+    servers = [*state.metadata_servers_of(name), *state.metadata_servers_of("")]
+    nodes = {server.node for server in servers}
+    if len(servers) > 1 and len(nodes) == 1 and all(nodes) and any(osd.node not in nodes for osd in state.osds):
+        yield Problem(
+            key=problem_key(name, "single-node"),
+            severity=Severity.WARN,
+            title=_("All metadata servers of CephFS {name} run on {node}").format(name=name, node=servers[0].node),
+            text=_("If that node fails or reboots, clients hang until it is back."),
+            advice=(_("Add a metadata server on another node."),),
+            action=_details_action("cephfs", name),
+            subject=name,
+        )
 
 
 def _data_access_problems(state: CephState, file_system: CephFileSystem) -> Iterator[Problem]:

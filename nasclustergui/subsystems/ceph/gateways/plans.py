@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.ceph.availability import is_blocked
+from nasclustergui.subsystems.ceph.checks import DaemonWouldStart, NotLastAnsweringGateway
 from nasclustergui.subsystems.ceph.gateways.daemons import (
     all_gateways,
     has_setup_name,
@@ -16,7 +20,7 @@ from nasclustergui.subsystems.ceph.gateways.daemons import (
     unmanaged_gateway_error,
 )
 from nasclustergui.subsystems.ceph.gateways.steps import restart_step
-from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.model import DRIVER, CephState
 
 LOCKED_RESOURCE = "ceph/gateways"
 
@@ -27,11 +31,15 @@ def plan_restart_gateway(state: CephState, name: str, cluster: str) -> Plan:
     require_available_pools(state)
     settings = state.gateway_service.settings
     has_other = any(other.is_listed and other != gateway for other in managed_gateways(state))
+    has_fallback = has_other and bool(settings and settings.has_balancer)
+    step = with_preconditions(replace(restart_step(gateway), driver=DRIVER), DaemonWouldStart(gateway.full_name))
+    if has_fallback:
+        step = with_preconditions(step, NotLastAnsweringGateway(gateway.full_name))
     return Plan(
         title=_("Restart {name}").format(name=gateway.full_name),
         cluster=cluster,
-        steps=(restart_step(gateway),),
-        consequences=(restart_consequence(has_fallback=has_other and bool(settings and settings.has_balancer)),),
+        steps=(step,),
+        consequences=(restart_consequence(has_fallback=has_fallback),),
         locked_resources=(LOCKED_RESOURCE,),
         icon="rotate-cw",
     )
@@ -52,6 +60,8 @@ def require_available_pools(state: CephState) -> None:
     for pool in state.pools:
         if "rgw" in pool.applications and is_blocked(state, pool):
             raise InvalidInput(_("The pool {pool} is unavailable.").format(pool=pool.name), hint=hint)
+        if "rgw" in pool.applications and pool.is_full and ".rgw.buckets." not in pool.name:
+            raise InvalidInput(_("The pool {pool} is full.").format(pool=pool.name), hint=hint)
 
 
 def setup_refusal(state: CephState) -> InvalidInput | None:

@@ -74,6 +74,17 @@ def _listing_problems(store: ObjectStore) -> Iterator[Problem]:
     elif store.usage_error and _has_quotas(store):
         title = _("The S3 quotas cannot be checked")
         yield _problem("usage", Severity.WARN, title, (), text=store.usage_error, advice=advice)
+    elif not store.usage_error and (
+        unmeasured := [bucket for bucket in store.buckets if bucket.usage is None and not bucket.is_unreadable]
+    ):
+        yield _problem(
+            "index",
+            Severity.WARN,
+            _("The index of these buckets cannot be read: {names}"),
+            unmeasured,
+            text=_("Clients may be unable to list them, and the quotas of their owners are not fully checked."),
+            advice=_("Run “radosgw-admin bucket stats --bucket=NAME” for the cause."),
+        )
     items: tuple[Bucket | S3User, ...] = (*store.buckets, *store.users)
     if unreadable := [item for item in items if item.is_unreadable]:
         yield _problem(

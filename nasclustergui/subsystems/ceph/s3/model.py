@@ -255,12 +255,15 @@ class ObjectStore:
         return (owner.bucket_quota if owner else None) or self.bucket_quota
 
     def quota_fraction(self, item: S3User | Bucket) -> float | None:
-        """Return how much of its quota is used, or None if it has none or its usage is unknown."""
+        """Return how much of its quota is used, or None without a quota, or if unknown usage leaves that open."""
         if isinstance(item, Bucket):
             quota = self.quota_of_bucket(item)
             return quota.used_fraction(item.usage) if quota else None
         quota = self.quota_of_user(item)
-        return quota.used_fraction(self.usage_of(item)) if quota else None
+        known_usage = sum((bucket.usage for bucket in self.buckets_of(item.id) if bucket.usage is not None), Usage())
+        fraction = quota.used_fraction(known_usage) if quota else None
+        is_reached = fraction is not None and fraction >= 1
+        return fraction if is_reached or self.usage_of(item) is not None else None
 
     @cached_property
     def _users_by_id(self) -> dict[str, S3User]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.errors import NasError, NotFound, ServiceDown
@@ -71,10 +71,20 @@ class ObjectStoreReader:
             return store
         try:
             usages = self.usages(store.zone)
+            store = self._without_deleted_buckets(store, store.zone, measured_ids=usages.keys())
         except NasError as error:
             usages = {bucket.id: bucket.usage for bucket in previous.buckets if bucket.usage is not None}
             store = replace(store, usage_error=str(error))
         return replace(store, buckets=tuple(replace(bucket, usage=usages.get(bucket.id)) for bucket in store.buckets))
+
+    def _without_deleted_buckets(self, store: ObjectStore, zone: Zone, measured_ids: Collection[str]) -> ObjectStore:
+        """Tell a bucket that was deleted since the listing from one whose index cannot be read."""
+        unmeasured = {bucket.name for bucket in store.buckets if bucket.id not in measured_ids}
+        if not unmeasured:
+            return store
+        remaining = self.metadata([zone.name], users=(), buckets=sorted(unmeasured)).buckets
+        deleted = unmeasured.difference(bucket.name for bucket in remaining)
+        return replace(store, buckets=tuple(bucket for bucket in store.buckets if bucket.name not in deleted))
 
 
 def _set_probe_account_aside(store: ObjectStore) -> ObjectStore:

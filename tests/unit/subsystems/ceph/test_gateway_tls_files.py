@@ -1,5 +1,6 @@
 """A gateway keeps its certificate in memory, so a lost file shows only after its next start."""
 
+import errno
 import subprocess
 import sys
 from pathlib import Path
@@ -10,14 +11,20 @@ import pytest
 
 from nasclustergui.core.impact import Harm
 from nasclustergui.core.resources import resource_text
-from nasclustergui.subsystems.ceph.boot_readiness import tls_effects
+from nasclustergui.subsystems.ceph.boot_readiness import fault_effects, tls_effects
+
+
+def check_tls(query: Mock, *, in_file: str = "", **replacements: Mock) -> dict[str, Any]:
+    script: dict[str, Any] = {"__name__": "check_start"}
+    exec(resource_text("ceph", "check_start.py"), script)
+    script.update(run=Mock(return_value=Mock(stdout=in_file)), query=query, **replacements)
+    report = {"daemon": "rgw.a", "faults": [], "unchecked": []}
+    script["check_tls"](report, ["--name", "client.rgw.a"], "0")
+    return report
 
 
 def find_missing_files(query: Mock, *, in_file: str = "") -> Any:
-    script: dict[str, Any] = {"__name__": "check_start"}
-    exec(resource_text("ceph", "check_start.py"), script)
-    script.update(run=Mock(return_value=Mock(stdout=in_file)), query=query)
-    return script["missing_tls_files"](["--name", "client.rgw.a"], "0")
+    return check_tls(query, in_file=in_file, check_certificate=Mock())["missing_tls_files"]
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="The script takes POSIX paths")
@@ -49,3 +56,21 @@ def test_failed_query_is_unknown() -> None:
     missing = find_missing_files(Mock(side_effect=subprocess.TimeoutExpired("ceph", 20)))
     [effect] = tls_effects([{"daemon": "rgw.a", "missing_tls_files": missing}])
     assert effect.harm is Harm.UNKNOWN
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="The script keeps the key in a memfd")
+@pytest.mark.parametrize(
+    ("answer", "harm", "text"),
+    [
+        ("-----BEGIN PRIVATE KEY-----\ncut off", Harm.OUTAGE, "not a valid certificate"),
+        ("", Harm.OUTAGE, "not a valid certificate"),
+        (subprocess.CalledProcessError(errno.EACCES, "ceph"), Harm.OUTAGE, "lacks a capability for rgw/cert/a"),
+        (subprocess.CalledProcessError(errno.ENOENT, "ceph"), Harm.OUTAGE, "store lacks rgw/cert/a"),
+        (subprocess.TimeoutExpired("ceph", 20), Harm.UNKNOWN, "unknown whether rgw.a has access"),
+    ],
+)
+def test_stored_certificate_must_load(answer: str | Exception, harm: Harm, text: str) -> None:
+    report = check_tls(Mock(side_effect=[answer]), in_file="beast ssl_port=443 ssl_certificate=config://rgw/cert/a")
+    [effect] = fault_effects("node1", [report])
+    assert effect.harm is harm
+    assert text in effect.title + effect.text

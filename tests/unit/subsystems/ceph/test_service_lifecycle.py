@@ -10,8 +10,9 @@ import pytest
 from nasclustergui.cluster.reboot.decision import RebootAnswer, answer_for_effect
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.subsystem import LifecycleEvent
-from nasclustergui.subsystems.ceph import lifecycle, service_maintenance
+from nasclustergui.subsystems.ceph import lifecycle
 from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
+from nasclustergui.subsystems.ceph.gateways import liveness
 from nasclustergui.subsystems.ceph.gateways.model import GatewayService
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState, DaemonKind, Listener, ServiceDaemon
 from nasclustergui.subsystems.ceph.rebuild.plans import ceph_rebuild_steps
@@ -88,6 +89,12 @@ def test_active_server_needs_a_standby_for_its_rank(other, file_system, can_take
     assert commands == (["ceph mds fail node1"] if can_take_over else [])
 
 
+@pytest.mark.parametrize(("node", "is_reported"), [("node1", True), ("node2", False)])
+def test_standby_must_be_on_another_node(node, is_reported):
+    state = with_servers(server("node1"), replace(server(node, "standby"), name="spare"))
+    assert ("ceph/cephfs/files/single-node" in {problem.key for problem in CEPH.problems(state, ())}) == is_reported
+
+
 class FakeNodes(dict):
     def online_names(self):
         return list(self)
@@ -98,10 +105,10 @@ def test_hand_made_gateway_needs_another_that_answers(monkeypatch, answering, ha
     def probe_from_node(node, probes, _timeout, _job):
         return [SimpleNamespace(succeeded=node in answering) for _probe in probes]
 
-    monkeypatch.setattr(service_maintenance, "probe_from_node", probe_from_node)
+    monkeypatch.setattr(liveness, "probe_from_node", probe_from_node)
     nodes = FakeNodes({name: name for name in ("node1", "node2", "node3")})
     state = replace(healthy(), daemons=tuple(map(hand_made_gateway, nodes)))
-    effects = service_maintenance.gateway_liveness_effects(state, nodes, frozenset({"node1"}), None)
+    effects = liveness.gateway_liveness_effects(state, nodes, frozenset({"node1"}), None)
     assert [effect.harm for effect in effects] == harms
 
 
