@@ -21,6 +21,9 @@ check_ctdb_files() {
   if running=$(timeout 10 ctdb -X status); then
     running=$(echo "$running" | sed 1d | cut -d'|' -f2,3)
     [ "$(ctdb -X listnodes | cut -d'|' -f2,3)" = "$running" ] || echo "@nodes-differ"
+    if ! grep -qsvE '^\s*(#|$)' /etc/ctdb/public_addresses && timeout 10 ctdb -X ip | sed 1d | grep -q .; then
+      echo @no-addresses
+    fi
   fi
 }
 

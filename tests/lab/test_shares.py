@@ -443,6 +443,14 @@ def test_reboot_check_reads_the_files_of_the_next_start(cluster: Lab) -> None:
 
 
 @pytest.mark.long
+def test_reboot_check_needs_the_file_of_the_floating_addresses(cluster: Lab) -> None:
+    with fault(cluster, 3, "mv /etc/ctdb/public_addresses /root", undo="mv /root/public_addresses /etc/ctdb"):
+        status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node3")
+    assert status != Exit.OK
+    assert "node3 could not hold a floating address" in answer
+
+
+@pytest.mark.long
 def test_share_settings_survive_a_restart_of_samba_and_can_still_be_lifted(cluster: Lab, run: CommandLine) -> None:
     """smbd loads the registry when it starts, and its children inherit what it has loaded."""
     run("share create whole files --directory / --network 192.168.7.0/24 --yes")

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from functools import partial
 
-from nasclustergui.core.errors import InvalidInput, PlanOutdated
+from nasclustergui.core.errors import InvalidInput, NotRecorded, PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
@@ -14,7 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.boot_addresses import addresses_command, lost_address_effect, parse_addresses
-from nasclustergui.machines.scripts import require_tagged_lines
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.drbd.checks.preconditions import preview_adjust
 from nasclustergui.subsystems.drbd.health import main_finding
@@ -23,6 +23,10 @@ from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import ClusterManager, DrbdNode, DrbdState, Resource, slowest_progress
 from nasclustergui.subsystems.drbd.quorum.forecast import QuorumForecast, ResourceChange
 from nasclustergui.subsystems.drbd.roles.plans import plan_switch_over
+
+_CHANGED_HOST_NAME = """name=$(awk '/^[ \\t]*[^# \\t]/ { print $1; exit }' /etc/hostname 2>/dev/null)
+[ -z "$name" ] || [ "$name" = "$(uname -n)" ] || echo "@hostname $name"
+echo @end"""
 
 
 def check_reboot(
@@ -36,6 +40,7 @@ def check_reboot(
     yield from _new_outages(state, polled, nodes)
     for node in sorted(nodes):
         yield from _address_effects(state, node, manager, job)
+        yield from _host_name_effects(state, node, manager, job)
         for resource in state.resources_on(node):
             if resource.replica(node).is_up:
                 yield from _boot_effects(resource, state.node(node), manager, job)
@@ -77,6 +82,26 @@ def _address_effects(state: DrbdState, node: str, manager: DrbdManager, job: Job
             title = _("It was not checked whether {node} gets the replication address {address} at boot")
             text = _("None of the node's addresses is in a network configuration that the application knows.")
             yield FailureEffect(Harm.NONE, title.format(node=node, address=address), text)
+
+
+def _host_name_effects(state: DrbdState, node: str, manager: DrbdManager, job: Job) -> Iterator[FailureEffect]:
+    """Yield the resources whose `on` section would not match the host name of the next boot."""
+    hosts = {
+        resource.name: host.names
+        for resource in state.resources_on(node)
+        if resource.replica(node).is_up and (host := resource.replica(node).host_config) and host.names
+    }
+    if not hosts:
+        return
+    try:
+        tags = require_tagged_lines(node, manager.run(node, shell(_CHANGED_HOST_NAME).as_side_effect_free(), job))
+    except NotRecorded:  # An earlier release made the recording.
+        return
+    for next_name in tags.get("hostname", ()):
+        text = _("/etc/hostname names it {name}, which is not in its “on” section.").format(name=next_name)
+        for resource_name in (name for name, names in hosts.items() if next_name not in names):
+            title = _("{name} would not start again on {node}").format(name=f"DRBD {resource_name}", node=node)
+            yield FailureEffect(Harm.OUTAGE, title, text, _("Correct the configuration files first."))
 
 
 def _verification_effects(resource: Resource, node: str) -> Iterator[FailureEffect]:

@@ -204,6 +204,10 @@ def _diagnose_cron_job(cron_job: Workload, pods: Sequence[Pod], jobs: Sequence[W
     diagnosis = Diagnosis(Severity.OK, "scheduled", _("Scheduled"))
     if latest is not None and not latest.completed:
         diagnosis = _diagnose_job(latest, [pod for pod in pods if pod.owner == latest.ref])
+    elif cron_job.lacks_success and (latest is None or latest.created_at < cron_job.last_scheduled_at):
+        text = _("Its job of {time} has been deleted, and Kubernetes has recorded no success for it.")
+        text = text.format(time=format_day_and_time(cron_job.last_scheduled_at))
+        diagnosis = Diagnosis(Severity.WARN, "failed", _("Failed"), text)
     if diagnosis.is_fault or not cron_job.is_overdue:
         return diagnosis
     text = _("It has not started a job since {time}, although its schedule is “{schedule}”.")

@@ -309,6 +309,7 @@ class Workload(KubeObject):
         changed_at: When its spec or metadata last changed; 0 if unknown.
         last_scheduled_at: When a cron job last started a job.
         is_overdue: Whether a cron job has missed its schedule.
+        lacks_success: Whether a cron job has no active job, and none has succeeded since it last started one.
     """
 
     desired_count: int = 0
@@ -330,6 +331,7 @@ class Workload(KubeObject):
     changed_at: float = 0.0
     last_scheduled_at: float = 0.0
     is_overdue: bool = False
+    lacks_success: bool = False
 
     @property
     def is_batch(self) -> bool:

@@ -240,6 +240,7 @@ def _parse_workload(kind: Kind, raw: ApiObject) -> Workload:
     )
     revision = metadata.get("annotations", {}).get("deployment.kubernetes.io/revision", "")
     retention = spec.get("persistentVolumeClaimRetentionPolicy", {})
+    scheduled_at = parse_time(status.get("lastScheduleTime"))
     return Workload(
         **_common_fields(kind, raw),
         **_replica_counts(kind, spec, status),
@@ -257,7 +258,8 @@ def _parse_workload(kind: Kind, raw: ApiObject) -> Workload:
         deletes_claims_when_deleted=retention.get("whenDeleted") == "Delete",
         template_labels=template.get("metadata", {}).get("labels", {}),
         changed_at=_changed_at(metadata),
-        last_scheduled_at=parse_time(status.get("lastScheduleTime")),
+        last_scheduled_at=scheduled_at,
+        lacks_success=not status.get("active") and parse_time(status.get("lastSuccessfulTime")) < scheduled_at,
     )
 
 

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.availability import is_share_disabled
 from nasclustergui.subsystems.share.manager import ShareManager
@@ -17,6 +17,8 @@ from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_unit
 from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
 from nasclustergui.subsystems.share.smb.access import nobody_admitted_reason, reached_connection_limit
+
+_EARLIER_SCRIPT_DIGESTS = ("2e4d40b1b95ff959",)
 
 
 def check_reboot(
@@ -26,7 +28,9 @@ def check_reboot(
     yield from _admission_effects(state, nodes)
     for node in state.nodes:
         if node.name in nodes and (node.ctdb_running or node.smbd_running):
-            result = manager.nodes[node.name].run(_check_command(state, node), job)
+            result = run_revised_script(
+                manager.nodes[node.name], _check_command(state, node), job, earlier_digests=_EARLIER_SCRIPT_DIGESTS
+            )
             yield from _boot_effects(node.name, require_tagged_lines(node.name, result))
 
 
@@ -67,6 +71,10 @@ def _boot_effects(node: str, tags: Mapping[str, Sequence[str]]) -> Iterator[Fail
         faults.append(_("CTDB's nodes file does not match the running cluster."))
     if faults:
         yield outage("CTDB", join_sentences(*faults), _("Correct the files in /etc/ctdb."))
+    if "no-addresses" in tags:
+        title = _("{node} could not hold a floating address after the reboot").format(node=node)
+        text = _("{evidence} is missing or empty.").format(evidence="/etc/ctdb/public_addresses")
+        yield FailureEffect(Harm.OUTAGE, title, text, _("Restore it before the reboot."))
 
 
 def _needed_mounts(state: ShareState, node: ShareNode) -> list[str]:

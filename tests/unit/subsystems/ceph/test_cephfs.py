@@ -97,7 +97,7 @@ def test_healthy_file_system_has_no_problem() -> None:
 @pytest.mark.parametrize("trouble", [trouble for trouble in TROUBLES if "missing" not in trouble])
 def test_trouble_reaches_the_status(trouble: str) -> None:
     state = TROUBLES[trouble]
-    is_critical = not any(word in trouble for word in ("directory", "listed", "joinable"))
+    is_critical = not any(word in trouble for word in ("directory", "listed", "joinable", "share a node"))
     assert CEPH.problems(state, ())[0].severity is (Severity.CRITICAL if is_critical else Severity.WARN)
     is_outage = is_critical and "tag" not in trouble
     assert (file_system_badge(state, state.file_systems[0]).state is DisplayState.CRITICAL) == is_outage

@@ -247,3 +247,7 @@ def test_replication_address_must_be_configured():
 def test_resource_that_cannot_start_says_why(tags, cause):
     (problem,) = DRBD.problems(state_of(node1=tags, node2=recorded_tags("disconnected-manually")["node2"]), ())
     assert cause in problem.text
+
+
+def test_next_host_name_must_match_the_on_section():
+    assert reboot_answer(recorded("mounted"), "node2", "accepted\n@hostname renamed") == "NO"

@@ -9,6 +9,7 @@ import pytest
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.k3s.diagnosis import diagnose
 from nasclustergui.subsystems.k3s.model import K3sState, Kind, KubeEvent, NodeStatus, ObjectRef, PodPhase, Workload
+from nasclustergui.subsystems.k3s.parse import parse_object
 from nasclustergui.subsystems.k3s.read import STALL_SECONDS
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from tests.support.k3s import CRASHING, NOW, RUNNING, cluster, deployment, node, office, pod
@@ -88,6 +89,25 @@ def test_cron_job_is_judged_by_its_latest_job() -> None:
     completed = Workload(ObjectRef(Kind.JOB, "shop", "b"), owner=cron_job.ref, created_at=2, completed=True)
     assert code_of(cluster(cron_job, failed), cron_job.ref.key) == "failed"
     assert K3S.problems(cluster(cron_job, failed, completed), ()) == ()
+
+
+@pytest.mark.parametrize(
+    ("status", "has_failed"),
+    [
+        ({}, True),
+        ({"lastSuccessfulTime": "2026-05-01T02:00:09Z"}, True),
+        ({"lastSuccessfulTime": "2026-05-02T02:00:09Z"}, False),
+        ({"active": [{"name": "backup-1"}]}, False),
+    ],
+)
+def test_cron_job_whose_job_was_deleted_needs_a_success(status: dict[str, object], has_failed: bool) -> None:
+    raw = {
+        "metadata": {"name": "backup", "namespace": "shop"},
+        "spec": {"jobTemplate": {"spec": {"template": {"spec": {"containers": []}}}}},
+        "status": {"lastScheduleTime": "2026-05-02T02:00:00Z", **status},
+    }
+    titles = [problem.title for problem in K3S.problems(cluster(parse_object(Kind.CRON_JOB, raw)), ())]
+    assert titles == ["CronJob shop/backup: Failed"] * has_failed
 
 
 def test_changes_become_events() -> None:
