@@ -1,10 +1,11 @@
+# nascluster-boot-guard 2
 """Lets glusterd start without a disk or a snapshot, and starts the bricks of a disk that appears late.
 
 Installed by NAS Cluster GUI. The argument is one of:
 
     before-start  Move damaged snapshot records aside, and mount the snapshots or put placeholders at their paths.
     after-start   Remove the placeholders.
-    late-disks    Wait for the disks that are missing now.
+    late-disks    Wait for the disks that are missing now, and for the peers' copies of the damaged records.
     inspect       Print the damaged records and the state of the snapshots' bricks as JSON. Changes nothing.
 
 glusterd exits if it cannot load a snapshot's record. Release 11 also exits if it cannot mount an activated snapshot, a
@@ -30,6 +31,8 @@ from typing import NamedTuple
 STORE = Path("/var/lib/glusterd")
 DEVICES = Path("/dev")
 RESTART_SCRIPT = Path("/usr/local/lib/nascluster-boot-guard/restart_glusterd_only.sh")
+MOVED_RECORDS_FLAG = Path("/run/nascluster-moved-snapshot-records")
+IMPORT_SECONDS = 900  # How long the peers may take to boot and send their records
 # A placeholder is a dangling link. “volume start force” would turn a directory into an empty brick in memory.
 PLACEHOLDER_TARGET = "disk-is-missing"
 SNAPSHOT_MOUNT = re.compile(r"(?:/var)?/run/gluster/snaps/(?P<id>[^/]+)/brick(?P<number>\d+)(?=/|$)")
@@ -156,6 +159,7 @@ def before_start() -> None:
         folder = tempfile.mkdtemp(prefix="damaged-snapshot-", dir=STORE)
         snapshot.rename(Path(folder, snapshot.name))
         log(f"Moved the damaged record {snapshot} to {folder}")
+        MOVED_RECORDS_FLAG.touch()
     remove_placeholders()
     for brick in unmounted_snapshot_bricks():
         if not mount_snapshot(brick):
@@ -219,8 +223,12 @@ def wait_for_late_disks() -> None:
     needs_restart = False
     for source, target in mounts:
         log(f"Waiting for {source}, to mount it at {target}")
-    while mounts or snapshots or needs_restart:
+    imports_end_at = time.monotonic() + IMPORT_SECONDS if MOVED_RECORDS_FLAG.exists() else 0.0
+    while mounts or snapshots or needs_restart or time.monotonic() < imports_end_at:
         time.sleep(POLL_SECONDS)
+        if time.monotonic() < imports_end_at and lists_a_snapshot_twice():
+            imports_end_at = 0.0
+            restart_glusterd("A snapshot was imported twice. Restarting glusterd, which reads the records again")
         if mounts:
             mounts &= missing_mounts()
         arrived = {(source, target) for source, target in mounts if source_exists(source)}
@@ -231,19 +239,25 @@ def wait_for_late_disks() -> None:
         if mounted or readable:
             needs_restart = True  # in the next round, since LVM activates a disk's volumes one by one
         elif needs_restart:
-            restart_glusterd()
+            restart_glusterd("A disk has appeared. Restarting glusterd, which starts its bricks")
             needs_restart = False
+
+
+def lists_a_snapshot_twice() -> bool:
+    """glusterd can import a missing record from two peers at once. A deletion then removes only one of the two."""
+    names = output_of("gluster", "--mode=script", "snapshot", "list").splitlines()
+    return len(set(names)) < len(names)
 
 
 def is_still_listed(brick: SnapshotBrick) -> bool:
     return (STORE / "snaps" / brick.snapshot if brick.snapshot else STORE / "vols" / brick.volume).exists()
 
 
-def restart_glusterd() -> None:
+def restart_glusterd(reason: str) -> None:
     """Have glusterd start this node's bricks. “volume start force” would also start those stopped on other nodes."""
     if output_of("systemctl", "is-active", "glusterd") not in ("active", "activating", "failed"):
         return
-    log("A disk has appeared. Restarting glusterd, which starts its bricks")
+    log(reason)
     for verb in ("stop", "start"):
         subprocess.run(("sh", str(RESTART_SCRIPT), verb), check=True)
 

@@ -115,6 +115,7 @@ def test_damaged_records_are_moved_aside_and_fetched_again(cluster: Lab) -> None
     reboot(cluster)
     wait_on_node3(cluster, "grep first /run/gluster/snaps/*/brick3/data/report")
     cluster.sh(3, "cd /var/lib/glusterd && ls -d damaged-snapshot-*/invalid damaged-snapshot-*/before")
+    wait_on_node3(cluster, f"test $({GLUSTER} snapshot list | grep -cx before) = 1")
 
 
 def test_glusterd_restarts_with_the_mount_of_a_failed_snapshot(cluster: Lab) -> None:

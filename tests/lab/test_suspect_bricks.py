@@ -113,3 +113,19 @@ def test_nodes_recover_from_a_power_cut_by_themselves(cluster: Lab, nodes: tuple
 
     await_recovery(cluster)
     assert cluster.sh(1, f"cat {BRICK}/zeroed {BRICK}/other").stdout == "right\nright\n"
+
+
+def test_node_that_has_lost_renames_and_deletions_recovers_by_itself(cluster: Lab) -> None:
+    """Shutting XFS down without a flush drops what its log does not have yet, as a power cut does."""
+    create = "mkdir -p old/deep gone && for name in a b old/c old/deep/d gone/e; do echo $name >$name; done"
+    cluster.sh(2, f"(mountpoint /mnt || {MOUNT}) && cd /mnt && {create} && sleep 3")
+    cluster.sh(1, f"sync -f {BRICK}")
+    cluster.sh(2, "cd /mnt && mv a renamed && mv old new && rm -r b gone")
+    cluster.sh(1, "xfs_io -x -c shutdown /bricks/d1")
+    cluster.poweroff(1)
+    cluster.poweron(1)
+
+    await_recovery(cluster)
+    listing = f"cd {BRICK} && find * | sort && cat renamed new/c new/deep/d"
+    expected = "new new/c new/deep new/deep/d other renamed zeroed a old/c old/deep/d"
+    assert {" ".join(cluster.sh(node, listing).stdout.split()) for node in NODES} == {expected}

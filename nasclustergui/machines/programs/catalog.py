@@ -100,7 +100,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=1,
+    version=2,
     files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(f"{_VERIFY}/nascluster_backup", "backup/nascluster_backup", "__init__.py", "isolation.py"),
@@ -116,7 +116,7 @@ REPLICA_VERIFICATION = NodeProgram(
 BOOT_GUARD = NodeProgram(
     name="boot-guard",
     title=N_("Boot guard"),
-    version=1,
+    version=2,
     files=lambda: {
         **_copies(_BOOT_GUARD, "gluster", "boot_guard.py", "restart_glusterd_only.sh"),
         **_copies(UNITS_DIR, "gluster", "nascluster-late-disks.service"),

@@ -42,6 +42,7 @@ class Copy(NamedTuple):
         target: That of a symbolic link, or the type and number of a special file.
         attributes: A checksum of the extended attributes, which include POSIX and Windows ACLs.
         checksum: The SHA-256 of the content, or "" if it was not read.
+        changed: Its ctime or, if it is missing, that of the nearest entry above it.
         is_blank: The content is empty or all zeros, which is what lost writes leave.
         is_damaged: The content is unreadable, or contradicts its bitrot signature.
         is_healing: GlusterFS has recorded a pending heal for it.

@@ -132,7 +132,8 @@ class BrickReader:
         except OSError as error:
             if error.errno not in VANISHED:
                 raise
-            return Copy()
+        parent = Copy() if path == "/" else self.describe(os.path.dirname(path), False)
+        return Copy(changed=parent.changed, is_parent_healing=parent.is_healing or parent.is_parent_healing)
 
     def read_ranges(self, path: str, ranges: list[list[int]]) -> list[str]:
         """Return the checksum from each start to each end, or empty strings if the file is gone."""

@@ -14,7 +14,7 @@ Values = Mapping[int, object]  # By the position of the brick
 def judge(brick_set: BrickSet, copies: list[Copy], marks: list[Mark], source: int | None = None) -> Verdict:
     """Return the right bricks for each aspect that differs. `source` is the administrator's choice."""
     suspects = {position for position, mark in enumerate(marks) if mark}
-    is_recent = max(copy.changed for copy in copies) >= suspect_since(marks)
+    is_recent = any(copy.exists and copy.changed >= suspect_since(marks) for copy in copies)
     verdict: Verdict = {}
 
     def decide(aspect: str, values: Values, blank: Collection[int] = (), damaged: Collection[int] = ()) -> None:
@@ -28,6 +28,8 @@ def judge(brick_set: BrickSet, copies: list[Copy], marks: list[Mark], source: in
     everyone = dict(enumerate(copies))
     absent = [position for position, copy in everyone.items() if not copy.exists]
     decide(NAME, {position: copy.identity for position, copy in everyone.items()}, blank=absent)
+    if NAME in verdict and source is None and _has_lost_removal(copies, marks):
+        verdict[NAME] = absent
     holders = {position: copies[position] for position in verdict.get(NAME, everyone)}
     decide(METADATA, {position: copy.metadata for position, copy in holders.items()})
     if any(copy.kind == FILE for copy in holders.values()):
@@ -43,6 +45,14 @@ def judge(brick_set: BrickSet, copies: list[Copy], marks: list[Mark], source: in
     if NAME in verdict and any(copy.exists and not copy.gfid for copy in holders.values()):
         verdict[NAME] = []  # GlusterFS cannot heal from an entry that it does not know.
     return {aspect: [] for aspect in verdict} if brick_set.is_dispersed else verdict
+
+
+def _has_lost_removal(copies: list[Copy], marks: list[Mark]) -> bool:
+    """Return whether only suspect bricks have a name, and a trusted majority changed its directory since the marks."""
+    trusted = [copy for position, copy in enumerate(copies) if not marks[position]]
+    return 2 * len(trusted) > len(copies) and all(
+        not copy.exists and copy.changed >= suspect_since(marks) for copy in trusted
+    )
 
 
 def wrong_positions(brick_set: BrickSet, verdict: Verdict, aspect: str) -> set[int]:

@@ -38,6 +38,7 @@ def guard(tmp_path: Path) -> Program:
         (tmp_path / name).write_text(text)
     program = runpy.run_path(str(bundled_path("gluster", "boot_guard.py")))["inspect"].__globals__
     program.update(STORE=tmp_path, DEVICES=tmp_path / "dev", POLL_SECONDS=0, subprocess=None)
+    program["MOVED_RECORDS_FLAG"] = tmp_path / "moved"
     return program
 
 
@@ -98,3 +99,13 @@ def test_plan_changes_only_nodes_that_are_known_to_lack_the_guard() -> None:
         plan_boot_guard((guarded,), state(DATA), "lab")
     with pytest.raises(InvalidInput, match="Timed out"):
         plan_boot_guard((guarded, SnapshotStore("node2", error="Timed out.")), state(DATA), "lab")
+
+
+def test_glusterd_is_restarted_once_if_it_has_imported_a_record_twice(guard: Program) -> None:
+    listings = iter(["No snapshots present", "other\nbefore", "other\nbefore\nbefore"])
+    reasons: list[str] = []
+    guard["MOVED_RECORDS_FLAG"].touch()
+    guard.update(missing_mounts=set, unmounted_snapshot_bricks=list, restart_glusterd=reasons.append)
+    guard["output_of"] = lambda *_argv: next(listings)
+    guard["wait_for_late_disks"]()
+    assert (len(reasons), list(listings)) == (1, [])

@@ -135,6 +135,28 @@ def test_trusted_brick_is_not_repaired_automatically(folders: FolderReplicas) ->
     assert not list(folders.folder.glob("brick*/.glusterfs/indices/xattrop/*"))
 
 
+def test_suspect_brick_that_has_lost_a_deletion_is_repaired_and_the_files_are_kept(folders: FolderReplicas) -> None:
+    mark = folders.mark(2)
+    for brick in folders.bricks[:2]:
+        damage(brick, "/d2", "tree")
+    assert (folders.verify(None).differences, mark.exists()) == ({}, False)
+    assert not Path(folders.bricks[2], "d2").exists()
+    (kept,) = Path(folders.bricks[2], program.KEPT_DIRECTORY).glob("*/files/d2/f2")
+    assert kept.read_bytes() == content_of("/d2/f2")
+
+
+@pytest.mark.parametrize(
+    ("suspects", "directory_changed"), [((2,), 1000), ((), 9000), ((0,), 9000), ((1, 2), 9000), ((0, 1, 2), 9000)]
+)
+def test_only_copy_is_not_removed_unless_a_lost_deletion_explains_it(
+    folders: FolderReplicas, suspects: tuple[int, ...], directory_changed: int
+) -> None:
+    missing = node.model.Copy(changed=directory_changed)
+    copies = [missing, missing, node.model.Copy(node.model.FILE, gfid="1", size=1)]
+    marks = [{"since": 8000} if position in suspects else {} for position in range(3)]
+    assert node.verdict.judge(folders.brick_set, copies, marks)["name"] in ([], [2])
+
+
 def test_renewed_mark_is_not_cleared_by_an_earlier_scan(folders: FolderReplicas) -> None:
     folders.mark(0)
     with folders.locked() as replicas:
