@@ -295,6 +295,7 @@ nav:
           - design/scaling.md
           - design/setup.md
           - design/rebuild.md
+          - design/desired-state.md
           - design/share-coherence.md
           - design/share-speed.md
           - design/shares.md

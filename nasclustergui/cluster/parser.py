@@ -14,10 +14,12 @@ from nasclustergui.cluster.administrators.parser import add_administrator_comman
 from nasclustergui.cluster.backup.parser import add_backup_commands
 from nasclustergui.cluster.credentials.parser import add_credentials_commands
 from nasclustergui.cluster.power.parser import add_power_commands
+from nasclustergui.cluster.update.parser import add_update_command
 from nasclustergui.console.commands import CommandGroup, add_common_options
 
 # In the order of the help text.
 _FEATURES: list[Callable[[CommandGroup], None]] = [
+    add_update_command,
     add_power_commands,
     add_backup_commands,
     add_credentials_commands,

@@ -60,6 +60,7 @@ def run_plan_command(
     plan = plan.with_author(session.user)
     if options.ensure:
         reject_noop_plan(plan)
+    plan = executor.announce_closing(plan, Job(plan.title))
     if options.script:
         script = to_script(plan, executor.profile)
         if options.json:

@@ -262,6 +262,7 @@ class Plan:
         follow_up_recipe: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
             its turn comes; others may change the cluster in between. See `recipe.with_steps_of_chained_plans`.
         accepts_cluster_name: Whether `--confirm` also takes the cluster's name, which earlier releases asked for.
+        has_closing_steps: False if it only stops or starts the cluster, whose probes must stay as they are.
     """
 
     title: str
@@ -281,6 +282,7 @@ class Plan:
     rebuild_recipe: Recipe | None = field(default=None, compare=False, repr=False)
     follow_up_recipe: Recipe | None = field(default=None, compare=False, repr=False)
     accepts_cluster_name: bool = field(default=False, compare=False)
+    has_closing_steps: bool = field(default=True, compare=False)
 
     @property
     def risk(self) -> Risk:

@@ -6,6 +6,7 @@ from typing import Protocol, runtime_checkable
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
+from nasclustergui.core.outcome import StepOutcome
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import Postcondition
 
@@ -58,3 +59,13 @@ class ResultDescriber(Protocol):
 
     def describe_result(self, command: Command, result: Result) -> tuple[str, ...]:
         """Return readable lines for the result of a successful command. Must not raise."""
+
+
+class PlanCloser(Protocol):
+    """Ends plans with the steps that depend on their result. See docs/design/desired-state.md."""
+
+    def announce(self, plan: Plan, job: Job) -> Plan:
+        """Return the plan with a consequence that announces such steps, if it may have any."""
+
+    def close(self, plan: Plan, job: Job, outcomes: list[StepOutcome]) -> None:
+        """Plan them and pass them to `Executor.run_closing_steps`."""

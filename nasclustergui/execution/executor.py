@@ -15,16 +15,18 @@ from nasclustergui.core.errors import AuditFailed, InvalidInput, NasError, NotCo
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, aborted_plan_summary
-from nasclustergui.core.plan import Plan, Recipe, is_confirmed, required_confirmation
+from nasclustergui.core.plan import Plan, Recipe, Risk, is_confirmed, required_confirmation
 from nasclustergui.core.plan_changes import PlanChanged, describe_changes
 from nasclustergui.core.plan_json import plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.text import elide_scripts
-from nasclustergui.execution.driver import Driver, PlanChecker
+from nasclustergui.execution.driver import Driver, PlanChecker, PlanCloser
 from nasclustergui.execution.guard import ClusterLockGuard, NullLockHandle
 from nasclustergui.execution.plan_run import PlanRun, PlanRunRecorder, initial_outcomes
 from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
+
+CLOSING_LOCK_TIMEOUT = 120.0  # seconds
 
 
 class Executor:
@@ -41,6 +43,7 @@ class Executor:
         cluster_lock_guard: ClusterLockGuard | None = None,
         replan: Callable[[Plan, Job], Plan] | None = None,
         preflight: Callable[[Plan, Job], None] | None = None,
+        closer: PlanCloser | None = None,
     ) -> None:
         """Create an executor.
 
@@ -48,10 +51,12 @@ class Executor:
             cluster_lock_guard: Provides the cluster lock. Without it, plans run unlocked.
             replan: Rebuilds a plan from fresh state. Without it, plans run as they were shown.
             preflight: Raises NasError if a plan could not finish. It is called before the first step.
+            closer: Adds the closing steps.
         """
         self.profile = profile
         self._replan = replan
         self._preflight = preflight
+        self._closer = closer
         self._guard = cluster_lock_guard
         self._drivers = drivers
         self._audit = audit
@@ -116,6 +121,7 @@ class Executor:
         all_outcomes = [] if outcomes is None else outcomes
         all_outcomes[:] = initial_outcomes(plan)
         self._check_with_drivers(plan, job)
+        confirmed_plan = plan
         follow_up = self._run_locked(
             plan, job, all_outcomes, typed_confirmation, wait_lock=lock_timeout, refresh=self._check_unchanged
         )
@@ -132,10 +138,25 @@ class Executor:
                 _mention_earlier_steps(error, all_outcomes)
                 raise
             finally:
-                all_outcomes += [
-                    replace(outcome, number=n) for n, outcome in enumerate(follow_up_outcomes, len(all_outcomes) + 1)
-                ]
+                _append_outcomes(all_outcomes, follow_up_outcomes)
+        if self._closer is not None:
+            self._closer.close(confirmed_plan, job, all_outcomes)
         return tuple(all_outcomes)
+
+    def announce_closing(self, plan: Plan, job: Job) -> Plan:
+        """Return the plan with a notice of its closing steps. Call it in a worker thread, before the plan is shown."""
+        return plan if self._closer is None else self._closer.announce(plan, job)
+
+    def run_closing_steps(self, plan: Plan, job: Job, outcomes: list[StepOutcome]) -> None:
+        """Run what a confirmed plan has announced, and append to that plan's outcomes."""
+        if plan.risk is Risk.DESTRUCTIVE:
+            raise NotConfirmed(required_confirmation(plan, self.profile))
+        confirmed = required_confirmation(plan, self.profile)
+        own_outcomes: list[StepOutcome] = []
+        try:
+            self._run_locked(plan, job, own_outcomes, confirmed, wait_lock=CLOSING_LOCK_TIMEOUT, refresh=self._rebuild)
+        finally:
+            _append_outcomes(outcomes, own_outcomes)
 
     def _run_locked(
         self,
@@ -217,6 +238,10 @@ class Executor:
     def begin_shutdown(self) -> None:
         """From now on, leave cancelled work running on the cluster instead of rolling it back."""
         self._shutting_down.set()
+
+
+def _append_outcomes(earlier: list[StepOutcome], later: list[StepOutcome]) -> None:
+    earlier += [replace(outcome, number=number) for number, outcome in enumerate(later, len(earlier) + 1)]
 
 
 def _mention_earlier_steps(error: NasError, earlier: list[StepOutcome]) -> None:

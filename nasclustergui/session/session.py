@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -16,6 +17,7 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.outcome import StepOutcome
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.probes import Endpoint
@@ -94,8 +96,12 @@ class Session:
         *,
         nodes: SshNodes | None = None,
         sampler: Sampler | None = None,
+        cluster_lock: ClusterLockGuard | None = None,
     ) -> None:
-        """Pass `nodes` to use connections that were started during startup, or stand-ins for them."""
+        """Pass `nodes` to use connections that were started during startup, or stand-ins for them.
+
+        `cluster_lock` is that of another session, whose window would otherwise report someone else's change.
+        """
         self.profile = profile
         self.credentials = credentials
         self.user = local_user_name()
@@ -113,7 +119,7 @@ class Session:
         self._managers: dict[str, Manager[Any]] = {}
         self._lock = threading.RLock()
         self.audit = AuditLog(audit_file())
-        self.cluster_lock = self._create_guard()
+        self.cluster_lock = cluster_lock or self._create_guard()
         self.drivers = SessionDrivers(self)
         self.plan_input_readers: dict[type, PlanInputReader] = {
             DiskSurvey: lambda old, replanner: self.nodes_manager.survey_disks(old.node, replanner.job)
@@ -125,6 +131,7 @@ class Session:
             cluster_lock_guard=self.cluster_lock,
             replan=self.replan,
             preflight=self._check_before_first_step,
+            closer=_SessionCloser(self),
         )
 
     def _check_before_first_step(self, plan: Plan, job: Job) -> None:
@@ -356,6 +363,7 @@ class Session:
     def add_probe_results(self, state: ClusterState, job: Job, time_limit: float = MAX_ROUND_SECONDS) -> ClusterState:
         """Probe the endpoints of a state that was read once, and return it with the results."""
         probes = self.prober.probe_once(state, job, time_limit=time_limit)
+        self.prober.note_endpoints(state)
         managers = self.managers()
         states = {
             name: managers[name].add_probe_findings(reading) if name in managers else reading
@@ -376,6 +384,22 @@ class Session:
         self.nodes.close()
         if self.recorder is not None:
             self.recorder.close_in_background()
+
+
+class _SessionCloser:
+    """The session's `PlanCloser`. Its module builds on this one, and is imported with the first plan."""
+
+    _MODULE = "nasclustergui.session.desired.closing"
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+
+    def announce(self, plan: Plan, job: Job) -> Plan:
+        announced: Plan = import_module(self._MODULE).announce_closing(self._session, plan, job)
+        return announced
+
+    def close(self, plan: Plan, job: Job, outcomes: list[StepOutcome]) -> None:
+        import_module(self._MODULE).close_plan(self._session, plan, job, outcomes)
 
 
 class SessionDrivers(Mapping[str, Driver]):

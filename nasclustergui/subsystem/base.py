@@ -20,6 +20,7 @@ from nasclustergui.core.search import SearchItem, SearchSource
 from nasclustergui.subsystem.addresses import AddressHooks
 from nasclustergui.subsystem.backup import BackupHooks
 from nasclustergui.subsystem.binding import overrides
+from nasclustergui.subsystem.desired import DesiredStateHooks
 from nasclustergui.subsystem.health import HealthHooks, ProbeHooks
 from nasclustergui.subsystem.lifecycle import ImpactHooks, LifecycleHooks
 from nasclustergui.subsystem.manager import Cluster, M, S
@@ -80,6 +81,7 @@ class Subsystem(
     NodeHooks[S],
     LifecycleHooks[S],
     RebuildHooks,
+    DesiredStateHooks[S, M],
     PlanHooks[S],
     PowerHooks[S],
     BackupHooks[S],

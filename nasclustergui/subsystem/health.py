@@ -69,6 +69,10 @@ class ProbeHooks(Generic[S, M]):
         """Return what clients use, each with its probes of all levels. Does no I/O."""
         return ()
 
+    def lasting_endpoints(self, state: S, profile: Profile) -> Iterable[Endpoint] | None:
+        """Return the endpoints whose lasting probes the nodes run, or None while a fault hides some of them."""
+        return self.endpoints(state, profile)
+
     def diagnose(
         self, state: S, manager: M, cluster: Cluster, endpoints: Sequence[EndpointStatus], job: Job
     ) -> Iterable[Problem]:

@@ -61,7 +61,7 @@ class Cluster(Protocol):
         """Request an early refresh of the subsystem's state. Thread-safe."""
 
     def known_endpoints(self) -> tuple[Endpoint, ...] | None:
-        """Return the endpoints of all subsystems, or None unless all have been read lately. Does no I/O."""
+        """Return the `lasting_endpoints` of all subsystems, or None unless all of them are known. Does no I/O."""
 
     def read_port_redirects(self, job: Job) -> tuple[PortRedirect, ...]:
         """Read the `port_redirects` of all subsystems. Raises NasError."""

@@ -99,7 +99,7 @@ def _distance(first: str, second: str) -> int:
 class RebuildStage(IntEnum):
     """The order of the subsystems' steps. Names, firewalls, packages and the time service come before all of them."""
 
-    STORE = 1  # etcd, Consul
+    STORE = 1  # etcd, Consul, and then the node that sends the alerts
     STORAGE = 2  # GlusterFS, Ceph, DRBD
     SERVICES = 3  # What needs the storage: shares, containers
     FRONTEND = 4  # What sends clients to the services: load balancers

@@ -225,6 +225,7 @@ def _cluster_menu(window: MainWindow) -> CommandGroups:
         live(N_("Add node…"), action("nodes.add"), icon="plus", keywords="new host join"),
         live(N_("Add service…"), window.add_service_requested.emit, keywords="install docker etcd haproxy keepalived"),
         live(N_("Discover services…"), window.discovery_requested.emit, icon="scan-search", keywords="scan detect"),
+        live(N_("Update cluster…"), action("cluster.update"), icon="download", keywords="release corrections drift"),
     ]
     power = [
         live(N_("Shut down cluster…"), action("power.shutdown"), icon="power-off", keywords="shutdown power off halt"),

@@ -5,6 +5,7 @@ from __future__ import annotations
 _LIVE_ACTION_PREFIXES = (
     "cluster.backup",
     "cluster.replace_credentials",
+    "cluster.update",
     "consul.login",
     "consul.recover",
     "consul.restore",

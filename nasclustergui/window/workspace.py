@@ -56,6 +56,7 @@ from nasclustergui.core.store_kind import cluster_store_kind
 from nasclustergui.core.units import exact_time, format_percent
 from nasclustergui.local.files import write_private
 from nasclustergui.registry import page_modules, subsystems
+from nasclustergui.session.desired.scope import with_closing_notice
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.submission import SubmittedForm, claim_form
@@ -485,6 +486,8 @@ class Workspace(QObject):
             ),
         )
         plan = replace(plan, consequences=(*extra_consequences, *plan.consequences))
+        states = self.controller.state.subsystem_states
+        plan = with_closing_notice(plan, runs_probes=any(each.watches_endpoints(state) for each, state in states))
         dialog = PlanDialog(
             plan=plan.with_author(author),
             profile=profile,

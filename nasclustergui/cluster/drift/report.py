@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from nasclustergui.cluster.drift import node_settings
 from nasclustergui.cluster.drift.local_settings import read_local_settings_drift
+from nasclustergui.cluster.drift.needs import read_need_drifts
 from nasclustergui.cluster.drift.node_settings import not_compared_drift
 from nasclustergui.cluster.drift.recording import RecordedDrift, record_drift, replay_drift
 from nasclustergui.cluster.programs.drift import program_drifts
@@ -29,11 +30,10 @@ from nasclustergui.local.paths import data_dir
 from nasclustergui.recording.retention import cluster_recordings_dir
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session import shared_settings
+from nasclustergui.session.desired.needs import DRIFT_PREFIX, require_current_state
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Subsystem
-
-KEY_PREFIX = "/cluster/drift/"  # ignored entries are stored under ignored/KEY
 
 
 class DriftReport(NamedTuple):
@@ -123,9 +123,9 @@ def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]
 def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     tasks: dict[str, Callable[[Job], Any]] = {item.name: item.run for item in _comparisons(session, state)}
     results = gather_outcomes(
-        {**tasks, KEY_PREFIX: lambda inner: shared_settings.read(session, KEY_PREFIX, inner)}, job
+        {**tasks, DRIFT_PREFIX: lambda inner: shared_settings.read(session, DRIFT_PREFIX, inner)}, job
     )
-    stored_settings = results.pop(KEY_PREFIX)
+    stored_settings = results.pop(DRIFT_PREFIX)
     ignored = (
         {}
         if isinstance(stored_settings, NasError)
@@ -134,6 +134,8 @@ def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     drifts: list[Drift] = []
     for name, answer in results.items():
         drifts += (not_compared_drift(name, answer),) if isinstance(answer, NasError) else answer
+    if session.playback is None:
+        drifts += read_need_drifts(session, state, drifts, job)
     since = _first_seen(session, drifts)
     annotated = [
         item._replace(first_seen_at=since.get(item.key), ignore_entry=_ignore_entry(item, ignored)) for item in drifts
@@ -143,9 +145,7 @@ def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
 
 
 def _subsystem_drift(session: Session, state: ClusterState, subsystem: Subsystem[Any, Any], job: Job) -> list[Drift]:
-    subsystem_state = state.state_of(subsystem)
-    if subsystem.has_state and (subsystem_state is None or subsystem.id in state.read_errors):
-        raise state.read_errors.get(subsystem.id) or NasError(_("No data has been read yet."))
+    subsystem_state = require_current_state(state, subsystem)
     drifts: list[Drift] = []
     try:
         drifts.extend(subsystem.drifts(subsystem_state, session.manager(subsystem), session, job))
@@ -244,7 +244,7 @@ def _ignore_plan(
     consequence: Consequence,
     cluster: str,
 ) -> Plan:
-    key = f"{KEY_PREFIX}ignored/{drift.key}"
+    key = f"{DRIFT_PREFIX}ignored/{drift.key}"
     step = shared_settings.put_step(title, key, value, before=drift.ignore_entry, store=report.store, cluster=cluster)
     undo = _("The previous value is restored.")
     return Plan(

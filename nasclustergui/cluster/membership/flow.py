@@ -25,6 +25,7 @@ from nasclustergui.cluster.membership.leave.plans import plan_undrain
 from nasclustergui.cluster.membership.leave.read import current_user, read_drain_facts, read_removal_facts
 from nasclustergui.cluster.reboot.boot_readiness import plan_prepare_reboot
 from nasclustergui.cluster.reboot.checks import check_reboot_live
+from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan
@@ -49,6 +50,7 @@ class NodeFlow(Flow):
         self._reader = BackgroundReader(jobs, lambda: session)
         self._joins: dict[str, str] = {}  # the joining node, by plan title
         self._actions: dict[str, Callable[[str], None]] = {
+            "cluster.update": lambda _node: self._update_cluster(),
             "node.join": self._join,
             "node.heartbeat": self._heartbeat,
             "node.undo_join": self._undo_join,
@@ -113,6 +115,19 @@ class NodeFlow(Flow):
                 parent=self._window,
             )
         )
+
+    def _update_cluster(self) -> None:
+        from nasclustergui.cluster.update.read import read_and_plan_update
+
+        def on_refused(error: Exception) -> None:
+            if isinstance(error, AlreadyInEffect):
+                self.toast_requested.emit(DisplayState.OK, str(error))
+            else:
+                show_error(self._window, error)
+
+        job = Job(_("Checking the nodes…"), unlisted=True)
+        self.toast_requested.emit(DisplayState.BUSY, job.title)
+        self._jobs.submit(self, job, partial(read_and_plan_update, self._session), self.plan_ready.emit, on_refused)
 
     def _change_address(self, node: str) -> None:
         from nasclustergui.cluster.addresses.dialogs import ChangeAddressDialog

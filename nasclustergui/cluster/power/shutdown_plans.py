@@ -76,6 +76,7 @@ def _plan_power_off(profile: Profile, nodes: Mapping[str, NodePower]) -> Plan:
         steps=(*_stop_steps(tasks, nodes), *in_parallel(_("Power off"), map(_power_off_step, nodes))),
         undo_text=_("Switch on the nodes and start the cluster."),
         cancel_effect_text=_("Stopped services stay stopped. Repeat the shutdown to finish it, or start the cluster."),
+        has_closing_steps=False,
         locked_resources=all_resources(),
         takes_cluster_lock=False,
         icon=ICON,

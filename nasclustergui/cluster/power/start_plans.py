@@ -157,6 +157,7 @@ def _part(facts: PowerFacts, steps: list[Step], follow_up: Recipe | None) -> Pla
         title=_("Start the cluster"),
         cluster=facts.profile.name,
         steps=tuple(steps),
+        has_closing_steps=False,
         locked_resources=all_resources(),
         cancel_effect_text=_("Started services keep running. Start the cluster again to continue."),
         takes_cluster_lock=follow_up is None,

@@ -31,13 +31,17 @@ def program_drifts(node: Node, job: Job) -> list[Drift]:
     return [_drift(each) for each in read_programs(node, job, programs) if each.status is ProgramStatus.OUTDATED]
 
 
+def program_drift_key(installed: InstalledProgram) -> str:
+    return f"nodes/program/{installed.node}/{installed.program.name}"
+
+
 def _drift(installed: InstalledProgram) -> Drift:
     program = installed.program
     version_text = _("version {number}")
     is_earlier = installed.version < program.version
     update = partial(plan_update_programs, ProgramInventory((installed,), errors={}), None)
     return Drift(
-        key=f"nodes/program/{installed.node}/{program.name}",
+        key=program_drift_key(installed),
         setting=program.label,
         node=installed.node,
         desired_value=version_text.format(number=program.version),

@@ -39,12 +39,10 @@ class RebuildSession(Session):
         request: RebuildRequest,
         cluster_lock: ClusterLockGuard | None = None,
     ) -> None:
-        """`cluster_lock` is that of a window, which would otherwise report the rebuild as someone else's change."""
-        self._shared_lock = cluster_lock
         self.request = request
         self.is_plan_preliminary = False  # Whether `read_and_plan` must be called again once its plan has run.
         self.login_credentials = SetupCredentials(credentials)
-        super().__init__(profile_with_machine(profile, request), self.login_credentials)
+        super().__init__(profile_with_machine(profile, request), self.login_credentials, cluster_lock=cluster_lock)
         self.file = file
         self.machine_locks = MachineLocks(self.user)
         self.drivers.builtin[DRIVER] = RebuildDriver(self)
@@ -88,9 +86,6 @@ class RebuildSession(Session):
         require_available_packages(self.nodes, plan, job)
         self.is_plan_preliminary = bool(facts.preliminary_parts)
         return plan
-
-    def _create_guard(self) -> ClusterLockGuard:
-        return self._shared_lock or super()._create_guard()
 
     def _preflight(self, plan: Plan, job: Job) -> None:
         self.machine_locks.require_held()

@@ -103,7 +103,7 @@ class SetupWorkflow:
         except AlreadyInEffect:
             return proposal
         require_available_packages(session.nodes, plan, job)
-        return replace(proposal, plan=plan.with_author(session.user))
+        return replace(proposal, plan=session.executor.announce_closing(plan.with_author(session.user), job))
 
     def _check(self, session: SetupSession, job: Job, *, lock_machines: bool = False) -> CheckReport:
         job.report_progress(_("Logging in…"))

@@ -18,9 +18,11 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 
 
-def read_inventory(nodes: Nodes, names: Iterable[str], job: Job) -> ProgramInventory:
+def read_inventory(
+    nodes: Nodes, names: Iterable[str], job: Job, programs: Sequence[NodeProgram] = NODE_PROGRAMS
+) -> ProgramInventory:
     """Raises Cancelled."""
-    results = gather_outcomes({name: partial(read_programs, nodes[name]) for name in names}, job)
+    results = gather_outcomes({name: partial(read_programs, nodes[name], programs=programs) for name in names}, job)
     return ProgramInventory(
         installed=tuple(each for result in results.values() if isinstance(result, list) for each in result),
         errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},

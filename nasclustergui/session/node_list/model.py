@@ -26,6 +26,9 @@ class NodeStatus(StrEnum):
     REPLACED = "replaced"
 
 
+STEP_COMMAND = ("nasclustergui", "cluster", "node-list-step")
+
+
 class NodeEvent(StrEnum):
     """What a plan records in the list. The comments give the arguments."""
 

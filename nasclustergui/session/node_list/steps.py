@@ -9,7 +9,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step, as_bookkeeping
 from nasclustergui.session.node_list.driver import TRUST, EventIsListed, HostKeysAreKnown
-from nasclustergui.session.node_list.model import NodeEvent
+from nasclustergui.session.node_list.model import STEP_COMMAND, NodeEvent
 from nasclustergui.session.session import NODE_LIST_DRIVER
 
 
@@ -30,4 +30,4 @@ def trust_step(host: str, keys: Sequence[str]) -> Step:
 
 
 def _command(words: Sequence[str]) -> Command:
-    return Command(("nasclustergui", "cluster", "node-list-step", *words, "--yes"), needs_root=False)
+    return Command((*STEP_COMMAND, *words, "--yes"), needs_root=False)

@@ -12,15 +12,30 @@ from nasclustergui.session.state import ClusterState
 def find_endpoints(state: ClusterState, *, with_standby: bool = False) -> tuple[Endpoint, ...]:
     """Return the endpoints, each with the probes that may run. A stale state still names what clients use."""
     may_write = state.profile.round_trips and not state.profile.read_only
-
-    def may_run(probe: Probe) -> bool:
-        return (may_write or probe.level is not ProbeLevel.ROUND_TRIP) and (with_standby or not probe.is_standby)
-
     return tuple(
-        replace(endpoint, probes=tuple(filter(may_run, endpoint.probes)))
+        _with_allowed_probes(endpoint, may_write=may_write, with_standby=with_standby)
         for subsystem, subsystem_state in state.subsystem_states
         for endpoint in subsystem.endpoints(subsystem_state, state.profile)
     )
+
+
+def _with_allowed_probes(endpoint: Endpoint, *, may_write: bool, with_standby: bool = False) -> Endpoint:
+    def may_run(probe: Probe) -> bool:
+        return (may_write or probe.level is not ProbeLevel.ROUND_TRIP) and (with_standby or not probe.is_standby)
+
+    return replace(endpoint, probes=tuple(filter(may_run, endpoint.probes)))
+
+
+def find_lasting_endpoints(state: ClusterState) -> tuple[Endpoint, ...] | None:
+    """Return the endpoints for the nodes to probe, or None unless all are known. A failover does not change them."""
+    if state.read_errors or state.never_read_subsystems:
+        return None
+    found: list[Endpoint] = []
+    for subsystem, subsystem_state in state.subsystem_states:
+        if (endpoints := subsystem.lasting_endpoints(subsystem_state, state.profile)) is None:
+            return None
+        found += (_with_allowed_probes(endpoint, may_write=state.profile.round_trips) for endpoint in endpoints)
+    return tuple(found)
 
 
 def subsystems_by_probe(endpoints: Iterable[Endpoint]) -> dict[str, tuple[Probe, str]]:

@@ -26,7 +26,7 @@ from nasclustergui.core.probes import (
 )
 from nasclustergui.recording.states import StateRecorder
 from nasclustergui.remote.probes import observation
-from nasclustergui.session.probes.endpoints import find_endpoints, subsystems_by_probe
+from nasclustergui.session.probes.endpoints import find_endpoints, find_lasting_endpoints, subsystems_by_probe
 from nasclustergui.session.probes.findings import NETWORK_CAUSES, ProbeFindings
 from nasclustergui.session.probes.round import ProbedCluster, ProbeRound
 from nasclustergui.session.probes.vantage_points import VantagePoints
@@ -47,7 +47,7 @@ class Prober:
     """Probes the endpoints of one cluster. Thread-safe.
 
     Attributes:
-        known_endpoints: The endpoints as of the latest state, or None if part of the cluster could not be read.
+        known_endpoints: The lasting endpoints as of the latest state, or None unless all of them are known.
     """
 
     def __init__(self, cluster: ProbedCluster) -> None:
@@ -102,7 +102,8 @@ class Prober:
         settled = self._settled
         if settled and settled[0] == revision and not state.read_errors and not self._is_round_due():
             return self._record(settled[1])  # Collecting the endpoints of a large cluster takes milliseconds.
-        endpoints = self.note_endpoints(state)
+        self.note_endpoints(state)
+        endpoints = find_endpoints(state)
         probes = [probe for probe, _id in subsystems_by_probe(endpoints).values()]
         self._findings.keep_only(probes)
         due = self._claim_due_probes(probes)
@@ -122,15 +123,13 @@ class Prober:
         with self._lock:
             is_idle = not self._running and len(self._started_at) == len(probes)
             has_misses = bool(results.failed_results or results.overdue_nodes)
-            is_served = results.is_complete and self.known_endpoints is not None and not has_misses
+            is_read = not (state.read_errors or state.never_read_subsystems)
+            is_served = results.is_complete and is_read and not has_misses
             self._settled = (revision, results) if is_idle and is_served else None
         return self._record(results)
 
-    def note_endpoints(self, state: ClusterState) -> tuple[Endpoint, ...]:
-        """Return the state's endpoints, and keep them as `known_endpoints` if the state is complete."""
-        endpoints = find_endpoints(state)
-        self.known_endpoints = None if state.read_errors or state.never_read_subsystems else endpoints
-        return endpoints
+    def note_endpoints(self, state: ClusterState) -> None:
+        self.known_endpoints = find_lasting_endpoints(state)
 
     def probe_soon(self) -> None:
         """Make all probes due, such as after a change."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
@@ -28,12 +28,20 @@ def join_steps(state: BackupState, joining: str) -> LifecycleSteps:
     if state.node(joining) is None:  # It is checked before it is in the profile.
         state = replace(state, nodes=(*state.nodes, BackupNode(joining)))
     notes = (step for status in state.jobs for step in steps.note_steps(state, status.job))
-    return LifecycleSteps(tuple(step for step in notes if step.node == joining))
+    title = _("{node} does not run backup job {name}")
+    advice = _("To let it take over from the other nodes, edit the job and select it.")
+    consequences = (
+        Consequence(Severity.INFO, title.format(node=joining, name=status.name), advice)
+        for status in state.jobs
+        if joining not in status.job.node_names
+    )
+    return LifecycleSteps(tuple(step for step in notes if step.node == joining), tuple(consequences))
 
 
 def leave_steps(state: BackupState, leaving: str) -> LifecycleSteps:
     changes: list[Step] = []
     consequences = []
+    blockers = []
     rest = replace(state, nodes=tuple(node for node in state.nodes if node.name != leaving))
     departing = replace(state, nodes=tuple(node for node in state.nodes if node.name == leaving))
     for status in state.jobs:
@@ -44,7 +52,10 @@ def leave_steps(state: BackupState, leaving: str) -> LifecycleSteps:
         remaining = [node for node in rest.nodes if node.name in status.ready_nodes]
         if not remaining:  # It keeps the job, because it may have the only copy of the password.
             title = _("Backup job {name} cannot run without {node}").format(name=status.name, node=leaving)
-            consequences.append(Consequence(Severity.WARN, title, _("Edit the job, and select another node.")))
+            advice = _("Edit the job, and select another node.")
+            if leaving in status.ready_nodes:  # Only now can its credentials still be copied.
+                blockers.append(Problem(f"backup/leave/{status.name}", Severity.CRITICAL, title, advice))
+            consequences.append(Consequence(Severity.WARN, title, advice))
             changes += steps.note_steps(rest, status.job)
             continue
         members = tuple(member for member in status.job.nodes if member.name != leaving)
@@ -54,4 +65,4 @@ def leave_steps(state: BackupState, leaving: str) -> LifecycleSteps:
         if departing.readable_nodes:
             changes.append(steps.removal_step(leaving, job.name))
         consequences.append(Consequence(Severity.INFO, new_nodes_text(job)))
-    return LifecycleSteps(tuple(changes), tuple(consequences))
+    return LifecycleSteps(tuple(changes), tuple(consequences), tuple(blockers))

@@ -11,8 +11,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, RebuildTarget, rebuild_obstacle
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystem.rebuild import NodeIdentity, RebuildStage, RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystems.backup import steps
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.health import matches_job
@@ -26,6 +28,25 @@ def read_rebuild_steps(cluster: Cluster, target: RebuildTarget, job: Job) -> Reb
     state = BackupState(tuple(nodes.values()))
     own = (status for status in state.jobs if _is_own_job(status.job, target))
     return rebuild_steps(state, target, {status.name: read_credentials(cluster.nodes, status, job) for status in own})
+
+
+def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    """Yield the rebuild's steps for each node that lacks one of its jobs."""
+    for node in state.readable_nodes:
+        own = [status for status in state.jobs if node.name in status.job.node_names]
+        if all(node.stored_job(status.name) for status in own):
+            continue
+        identity = NodeIdentity(node.name, addresses=())
+        credentials = {status.name: read_credentials(cluster.nodes, status, job) for status in own}
+        missing = rebuild_steps(state, RebuildTarget(identity, identity, survivors=()), credentials)
+        installation = [install_step(node.name, sorted(set(missing.packages)))] if missing.packages else []
+        yield NodeNeed(
+            key=f"backup/jobs/{node.name}",
+            title=_("Backup jobs"),
+            node=node.name,
+            cause=NeedCause.NEW_NODE,
+            steps=(*installation, *missing.steps),
+        )
 
 
 def rebuild_steps(state: BackupState, target: RebuildTarget, credentials: Mapping[str, JobCredentials]) -> RebuildSteps:

@@ -25,6 +25,7 @@ class BackupSubsystem(Subsystem[BackupState, "BackupManager"]):
     backup_items = lazy_hook("backup")
     read_address_steps = lazy_hook("address_change")
     read_rename_steps = lazy_hook("address_change")
+    read_node_needs = lazy_hook("rebuild")
     read_rebuild_steps = lazy_hook("rebuild")
     read_lifecycle_steps = lazy_hook("lifecycle")
     next_action = lazy_hook("actions")

@@ -41,6 +41,7 @@ class BalancerSubsystem(Subsystem["BalancerState", "BalancerManager"]):
     drifts = lazy_hook("drift")
     check_reboot = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
+    endpoint_resources = ("balancer/config", "balancer/address")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("lifecycle")
     drain_renewal_steps = lazy_hook("lifecycle")

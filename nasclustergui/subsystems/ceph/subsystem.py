@@ -33,6 +33,7 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     pending_recovery = lazy_hook("reboot")
     lifecycle_steps = lazy_hook("lifecycle")
     read_lifecycle_steps = lazy_hook("lifecycle")
+    endpoint_resources = ("ceph/gateways",)
     read_rebuild_steps = lazy_hook("rebuild.read")
     node_components = lazy_hook("node_components")
     topology_rows = lazy_hook("topology")

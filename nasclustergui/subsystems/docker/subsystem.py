@@ -37,6 +37,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     topology_rows = lazy_hook("topology")
     cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
+    endpoint_resources = ("docker/service", "docker/swarm")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("lifecycle")
     status_json = lazy_hook("status_text")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import closing
+from itertools import pairwise
 from math import nan
 from typing import TYPE_CHECKING
 
@@ -19,6 +20,7 @@ from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
+from nasclustergui.subsystem.desired import NeedCause
 from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget
 from nasclustergui.subsystems.gluster import health
 from nasclustergui.subsystems.gluster.endpoints import endpoints
@@ -40,6 +42,8 @@ from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
 from nasclustergui.subsystems.gluster.safety import outage_node_combinations
 from nasclustergui.subsystems.gluster.space import combined_space, health_cache_key
+
+_ENDPOINT_VERBS = ("start", "stop", "add-brick", "remove-brick", "replace-brick", "reset-brick")
 
 
 def _inaccessible_volumes(state: GlusterState) -> Iterator[str]:
@@ -71,6 +75,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     capacities = lazy_hook("topology")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
+    read_corrections = lazy_hook("corrections")
+    read_node_needs = lazy_hook("desired")
+    read_lifecycle_steps = lazy_hook("desired")
     drifts = lazy_hook("drift")
     cluster_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
@@ -102,6 +109,15 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
 
     def endpoints(self, state: GlusterState, profile: Profile) -> tuple[Endpoint, ...]:
         return _cached_endpoints(state, profile)
+
+    def lasting_endpoints(self, state: GlusterState, profile: Profile) -> tuple[Endpoint, ...] | None:
+        hosts = {brick.host_uuid for volume in state.volumes for brick in volume.bricks}
+        return self.endpoints(state, profile) if hosts.isdisjoint(state.disconnected_uuids) else None
+
+    def need_causes(self, plan: Plan) -> Iterator[NeedCause]:
+        words = (pair for step in plan.steps for pair in pairwise(step.command.argv))
+        if any(noun == "volume" and verb in _ENDPOINT_VERBS for noun, verb in words):
+            yield NeedCause.ENDPOINTS
 
     def impact(self, state: GlusterState, scenario: FailureScenario) -> tuple[FailureEffect, ...]:
         return _cached_effects(state, scenario)

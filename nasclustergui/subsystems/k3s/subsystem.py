@@ -25,6 +25,7 @@ class K3sSubsystem(Subsystem["K3sState", "K3sManager"]):
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     lifecycle_steps = lazy_hook("lifecycle")
+    endpoint_resources = ("k3s/@servers",)  # Only a plan that locks all of K3s changes its API servers.
     read_rebuild_steps = lazy_hook("rebuild.read")
     endpoints = lazy_hook("endpoints")
     port_redirects = lazy_hook("redirects")

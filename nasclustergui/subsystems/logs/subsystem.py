@@ -22,7 +22,8 @@ class LogsSubsystem(Subsystem[Any, Any]):
     read_rename_steps = lazy_hook("address_change")
     check_server = lazy_hook("external")
     read_rebuild_steps = lazy_hook("rebuild")
-    read_lifecycle_steps = lazy_hook("loki_setup.lifecycle")
+    read_lifecycle_steps = lazy_hook("desired")
+    read_node_needs = lazy_hook("desired")
     stateless_search_items = lazy_hook("actions")
     drifts = lazy_hook("drift")  # `drift.drifts`, imported on first use
 

@@ -180,6 +180,10 @@ def configure_command(component: MonitoringComponent, settings: ComponentSetting
     return Command(("bash", "-c", script, "configure", *args, str(len(stdin))), timeout=120.0, stdin=stdin)
 
 
+def is_configure_command(command: Command) -> bool:
+    return any(command.argv[3:5] == ("configure", package) for package in PACKAGES.values())
+
+
 def removal_command(names: Iterable[str]) -> Command:
     """Build the command that undoes `install_command` and `configure_command`.
 

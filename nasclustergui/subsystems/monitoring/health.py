@@ -99,11 +99,12 @@ def _outdated_probes_problem(state: MonitoringState) -> Iterator[Problem]:
     if any(lacks_probes(node_state, probes) for node_state in managed):
         yield Problem(
             key="monitoring/old-probes",
-            severity=Severity.INFO,
-            title=_("The probes that Prometheus runs are outdated"),
+            severity=Severity.WARN if probes.is_overdue else Severity.INFO,
+            title=_("The probes that Prometheus runs are missing or outdated"),
             text=_(
-                "Until Prometheus is set up again, new endpoints raise no alerts, and removed ones raise false ones."
+                "While the application is closed, new endpoints raise no alerts, and removed ones raise false ones."
             ),
+            advice=(_("Set up Prometheus again, or use “cluster update”."),),
             action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
             subject="monitoring",
         )

@@ -53,6 +53,7 @@ from nasclustergui.subsystems.monitoring.model import (
     DEFAULT_RECEIVER,
     KEY_PREFIX,
     NO_RECEIVERS,
+    NODE_EXPORTER,
     PORTS,
     PROMETHEUS_SERVER,
     Acknowledgement,
@@ -79,6 +80,7 @@ IDLE_POLL_INTERVAL = 60.0  # The same, for a node on which no monitoring compone
 MAX_POINTS = 10_000  # Per series and query; Prometheus rejects more than 11,000
 MAX_PREVIEW_VALUES = 400_000  # Summed over all nodes
 MAX_READING_GAP = 300.0  # After this many seconds without a reading, it is unknown whether a condition held throughout
+PROBES_GRACE = 120.0  # Seconds in which a running plan may still update the probes
 QUERY_TIMEOUT = 30.0  # Seconds allowed for a query that the user started
 _RUNTIME_INFO = "/api/v1/status/runtimeinfo"
 
@@ -115,6 +117,7 @@ class MonitoringManager(Manager[MonitoringState]):
         self._notifications: dict[str, DeliveryTracker] = {}
         self._state = MonitoringState()
         self._monitored_probes = LastResultCache[MonitoredProbes]()
+        self._probes_matched_at = time.monotonic()
 
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
@@ -221,13 +224,24 @@ class MonitoringManager(Manager[MonitoringState]):
         self._state = state
         return state
 
+    def add_probe_findings(self, state: MonitoringState) -> MonitoringState:
+        """Add the pending probes, since the endpoints are known only now."""
+        if self._cluster.playback is not None or not state.has_managed_exporter:
+            return state
+        return replace(state, pending_probes=self._pending_probes(state.nodes))
+
     def _pending_probes(self, node_states: Sequence[MonitoringNode]) -> MonitoredProbes | None:
         endpoints = self._cluster.known_endpoints()
         if endpoints is None:
+            self._probes_matched_at = time.monotonic()
             return None
         names = [node_state.node for node_state in node_states]
         probes = self._monitored_probes.get_or_compute((endpoints, names), lambda: monitored_probes(endpoints, names))
-        return probes if any(lacks_probes(node_state, probes) for node_state in node_states) else None
+        lacking = [node_state for node_state in node_states if lacks_probes(node_state, probes)]
+        if not any(node_state.component(NODE_EXPORTER).is_managed_by_app for node_state in lacking):
+            self._probes_matched_at = time.monotonic()
+        is_overdue = not self._cluster.is_polling or time.monotonic() - self._probes_matched_at > PROBES_GRACE
+        return probes._replace(is_overdue=is_overdue) if lacking else None
 
     def _track_rule_errors(self, snapshots: Iterable[MonitoringSnapshot]) -> tuple[tuple[str, str], ...]:
         """Remember which rules have failed, and return the errors of those that also failed in the previous reading."""
@@ -404,13 +418,14 @@ class MonitoringManager(Manager[MonitoringState]):
         )
 
     def run(self, node: str, command: Command, job: Job) -> Result:
-        """Run a step that copies the receivers' secrets (`COPY_COMMAND SOURCE TARGET --yes`), or a Grafana step."""
-        if command.argv[:-3] != secret_files.COPY_COMMAND:
+        """Run a step that copies the receivers' secrets (see `copy_secrets_step`), or a Grafana step."""
+        if command.argv[: len(secret_files.COPY_COMMAND)] != secret_files.COPY_COMMAND:
             from nasclustergui.subsystems.monitoring.grafana.driver import GrafanaDriver
 
             return GrafanaDriver(self._cluster, node, command).run(job)
-        source, target, _yes = command.argv[-3:]
-        secret_files.copy_secrets(self._cluster.nodes[source], self._cluster.nodes[target], job)
+        source, target, *options, _yes = command.argv[len(secret_files.COPY_COMMAND) :]
+        spare = options[-1] if options else ""
+        secret_files.copy_secrets(self._cluster.nodes[source], self._cluster.nodes[target], job, spare)
         return Result(0, stdout="")
 
     def check_source(self) -> Cluster:

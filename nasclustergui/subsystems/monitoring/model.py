@@ -83,6 +83,7 @@ class MonitoredProbes(NamedTuple):
     checksum: str
     modules: tuple[str, ...]
     entries: str
+    is_overdue: bool = False  # Nodes have lacked them for longer than a plan takes to install them.
 
 
 @stored_as(
@@ -399,6 +400,11 @@ class MonitoringState:
     @property
     def retention_days_or_default(self) -> int:
         return round(self.retention_days) or DEFAULT_RETENTION_DAYS
+
+    @property
+    def has_managed_exporter(self) -> bool:
+        """Whether some node can run the probes."""
+        return any(node_state.component(NODE_EXPORTER).is_managed_by_app for node_state in self.nodes)
 
     @property
     def has_prometheus(self) -> bool:

@@ -10,8 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from functools import partial
-from itertools import chain
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
@@ -195,48 +193,76 @@ def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
     )
 
 
+def member_steps(
+    state: MonitoringState, node_state: MonitoringNode, alerting_nodes: Sequence[str] = ()
+) -> Iterator[Step]:
+    """Yield what the node lacks of the current setup, or of one with these `alerting_nodes`."""
+    if not node_state.unreachable and not _is_unmanaged(node_state.component(PROMETHEUS_SERVER)):
+        yield from _setup_steps(
+            state,
+            node_state,
+            alerting_nodes or _alerting_node_names(state),
+            days=state.retention_days_or_default,
+            retention_size=state.retention_size,
+            allows_other_hosts=bool(current_allowed_sources(state)),
+        )
+
+
+def member_list_steps(state: MonitoringState, joining: Collection[str] = ()) -> Iterator[Step]:
+    """Yield the steps that put the current nodes into the IP filters and the federation targets."""
+    members = _managed_nodes(state).union(joining)
+    yield from allowlist_steps(state, members, current_allowed_sources(state))
+    unread = (node_state for node_state in state.nodes if node_state.error and not node_state.components)
+    if joining or not any(unread):  # A node that is down must stay a target.
+        yield from _federation_steps(state, _alerting_node_names(state), members)
+
+
 def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Return the steps for a node that joins or leaves the cluster; none unless the application manages Prometheus."""
+    state = replace(state, pending_probes=None)  # They depend on the result, and are among the closing steps.
     alerting_nodes = _alerting_node_names(state)
     node_state = next((other for other in state.nodes if other.node == node), None)
-    if not alerting_nodes or node_state is None:
+    if node_state is None:
         return LifecycleSteps()
-    sources = current_allowed_sources(state)
-    days = state.retention_days_or_default
-    setup_steps = partial(
-        _setup_steps, state, days=days, retention_size=state.retention_size, allows_other_hosts=bool(sources)
-    )
-    if (
-        event == LifecycleEvent.JOIN
-        and not node_state.unreachable
-        and not _is_unmanaged(node_state.component(PROMETHEUS_SERVER))
-    ):
-        steps = setup_steps(node_state, alerting_nodes)
-        access = allowlist_steps(state, _managed_nodes(state) | {node}, sources)
-        federation = _federation_steps(state, alerting_nodes, _managed_nodes(state) | {node})
+    if event == LifecycleEvent.LEAVE and (alerting_nodes or unreachable_central_nodes(state) == [node]):
+        return _leave_steps(state, node_state, alerting_nodes or [node])
+    is_usable = not node_state.unreachable and not _is_unmanaged(node_state.component(PROMETHEUS_SERVER))
+    if event == LifecycleEvent.JOIN and alerting_nodes and is_usable:
         return LifecycleSteps(
-            (*steps, *access, *_demotion_steps(node_state, alerting_nodes), *federation),
+            (
+                *member_steps(state, node_state),
+                *_demotion_steps(node_state, alerting_nodes),
+                *member_list_steps(state, joining=[node]),
+            ),
             joined_services=(ServiceNodes(PROMETHEUS, (node, *sorted(_managed_nodes(state)))),),
         )
-    if event == LifecycleEvent.LEAVE:
-        # The central node keeps the metrics
-        steps = iter(()) if node_state.unreachable else _removal_steps(node_state, Risk.CAUTION)
-        steps = chain(steps, allowlist_steps(state, _managed_nodes(state), sources, leaving_node=node))
-        members = _managed_nodes(state) - {node}
-        if node not in alerting_nodes:
-            return LifecycleSteps((*_federation_steps(state, alerting_nodes, members), *steps))
-        for peer in find_alerting_nodes(state):
-            if peer.node != node and not peer.unreachable:
-                alone = (peer.node,)
-                takeover = list(setup_steps(peer, alone))
-                takeover += [step for step in _federation_steps(state, alone, members) if step.node != node]
-                warning = replace(standby.standby_consequence(alone), severity=WARN)
-                return LifecycleSteps((*takeover, *steps), (warning,))
-        text = _("Afterwards, set up Prometheus again with another central node.")
-        return LifecycleSteps(
-            tuple(steps), (Consequence(WARN, _("{node} runs the central Prometheus server").format(node=node), text),)
-        )
     return LifecycleSteps()
+
+
+def _leave_steps(state: MonitoringState, leaving: MonitoringNode, alerting_nodes: Sequence[str]) -> LifecycleSteps:
+    """If the node sends the alerts, its standby or else the first other node takes over."""
+    node = leaving.node
+    steps = [] if leaving.unreachable else list(_removal_steps(leaving, Risk.CAUTION))
+    steps += allowlist_steps(state, _managed_nodes(state), current_allowed_sources(state), leaving_node=node)
+    members = _managed_nodes(state) - {node}
+    if node not in alerting_nodes:
+        return LifecycleSteps((*_federation_steps(state, alerting_nodes, members), *steps))
+    has_standby = len(alerting_nodes) > 1
+    is_central = _("{node} runs the central Prometheus server").format(node=node)
+    for successor in find_alerting_nodes(state) if has_standby else state.nodes:
+        if successor.node in members and not (
+            successor.unreachable or _is_unmanaged(successor.component(ALERTMANAGER))
+        ):
+            alone = (successor.node,)
+            takeover = list(member_steps(state, successor, alone))
+            takeover += [step for step in _federation_steps(state, alone, members) if step.node != node]
+            text = _("{node} takes over the rules and receivers. Each node keeps only its own earlier metrics.")
+            warning = Consequence(WARN, is_central, text.format(node=successor.node))
+            if has_standby:
+                warning = replace(standby.standby_consequence(alone), severity=WARN)
+            return LifecycleSteps((*takeover, *steps), (warning,))
+    text = _("Afterwards, set up Prometheus again with another central node.")
+    return LifecycleSteps(tuple(steps), (Consequence(WARN, is_central, text),))
 
 
 def _require_usable_central_node(state: MonitoringState, central_node: str) -> None:

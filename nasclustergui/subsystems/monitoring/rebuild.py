@@ -20,6 +20,15 @@ from nasclustergui.subsystems.monitoring.alerts.delivery import (
     find_secret_source,
     receivers_with_lost_secrets,
 )
+from nasclustergui.subsystems.monitoring.alerts.secret_files import PASSWORD_NAME
+from nasclustergui.subsystems.monitoring.alerts.spare_secrets import (
+    NO_COPIES,
+    SecretCopies,
+    find_keeper,
+    read_secret_copies,
+    restore_steps,
+    with_restored_secrets,
+)
 from nasclustergui.subsystems.monitoring.commands import prometheus_address
 from nasclustergui.subsystems.monitoring.manager import MonitoringManager
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, PROMETHEUS_SERVER, MonitoringNode, MonitoringState
@@ -32,10 +41,13 @@ def read_rebuild_steps(cluster: Cluster, target: RebuildTarget, job: Job) -> Reb
     manager = MonitoringManager(cluster)
     survivors = manager.read_nodes(target.survivor_names, job)
     names = [node.name for node in cluster.profile.nodes if node.name in (*target.addresses, *target.unreachable)]
-    return rebuild_steps(manager.read_nodes(names, job), survivors, target)
+    state = manager.read_nodes(names, job)
+    return rebuild_steps(state, survivors, target, read_secret_copies(cluster.nodes, state, target.machine.name, job))
 
 
-def rebuild_steps(state: MonitoringState, survivors: MonitoringState, target: RebuildTarget) -> RebuildSteps:
+def rebuild_steps(
+    state: MonitoringState, survivors: MonitoringState, target: RebuildTarget, copies: SecretCopies = NO_COPIES
+) -> RebuildSteps:
     """`state` lacks a replaced node. The settings come from `survivors`, since the machine may have the defaults."""
     machine = next(node for node in state.nodes if node.node == target.machine.name)
     managed = [node.node for node in survivors.nodes if node.component(PROMETHEUS_SERVER).is_managed_by_app]
@@ -61,6 +73,8 @@ def rebuild_steps(state: MonitoringState, survivors: MonitoringState, target: Re
         steps = ()
     except InvalidInput as refusal:
         return _left_out(target, refusal.message_with_hint)
+    if machine.node in alerting_nodes:
+        steps += restore_steps(state, machine, copies)
     if target.is_replacement:  # Without a restart, the survivors may not deliver metrics to the new address.
         title = _("Restart Prometheus with the new IP filter")
         steps += tuple(unit_step(name, title, UnitVerb.RESTART, *PROMETHEUS.units) for name in managed)
@@ -70,11 +84,12 @@ def rebuild_steps(state: MonitoringState, survivors: MonitoringState, target: Re
         steps = (*steps[:-1], steps[-1].with_postconditions(*arrivals))
     is_new = not machine.component(PROMETHEUS_SERVER).is_managed_by_app
     return RebuildSteps(
-        stage=RebuildStage.MONITORING,
+        # The only node that sends alerts must not wait for a heal, which can take days.
+        stage=RebuildStage.STORE if alerting_nodes == (machine.node,) else RebuildStage.MONITORING,
         services=(ServiceNodes(PROMETHEUS, members),) if steps else (),
         steps=steps,
-        consequences=(*_losses(target, alerting_nodes), *_probes_reminder(survivors, machine)) if is_new else (),
-        left_out=tuple(_lost_secrets(state, machine)) if machine.node in alerting_nodes else (),
+        consequences=tuple(_losses(target, alerting_nodes)) if is_new else (),
+        left_out=tuple(_lost_secrets(state, machine, copies)) if machine.node in alerting_nodes else (),
     )
 
 
@@ -114,17 +129,11 @@ def _losses(target: RebuildTarget, alerting_nodes: tuple[str, ...]) -> Iterator[
         yield Consequence(Severity.WARN, title, text)
 
 
-def _probes_reminder(survivors: MonitoringState, machine: MonitoringNode) -> Iterator[Consequence]:
-    """The probes depend on the endpoints, which are incomplete until the node is back."""
-    if any(node.scraping_facts and node.scraping_facts.probes_checksum for node in survivors.nodes):
-        title = _("Prometheus runs no probes on {node} yet").format(node=machine.node)
-        yield Consequence(Severity.WARN, title, _("Set up Prometheus again afterwards."))
-
-
-def _lost_secrets(state: MonitoringState, machine: MonitoringNode) -> Iterator[Problem]:
-    names = receivers_with_lost_secrets(state, machine)
-    is_new = not machine.component(ALERTMANAGER).is_managed_by_app
-    if state.receivers.smtp_user and is_new and not find_secret_source(state, machine):
+def _lost_secrets(state: MonitoringState, machine: MonitoringNode, copies: SecretCopies) -> Iterator[Problem]:
+    keeper = find_keeper(state, copies)
+    names = receivers_with_lost_secrets(state, with_restored_secrets(machine, copies, keeper) if keeper else machine)
+    has_password = machine.component(ALERTMANAGER).is_managed_by_app or PASSWORD_NAME in copies.spares.get(keeper, ())
+    if state.receivers.smtp_user and not has_password and not find_secret_source(state, machine):
         names.append("SMTP")
     if names:
         title = _("These receivers get no alerts, because their passwords or URLs are lost: {names}.")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.clock import wall_time
@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import ServerKind
 from nasclustergui.subsystem import Cluster, NodeAction, NodeActionGroup, Subsystem, lazy_hook
+from nasclustergui.subsystem.desired import NeedCause
 from nasclustergui.subsystems.monitoring import health
 from nasclustergui.subsystems.monitoring.alerts.suppression import suppression_reason
 from nasclustergui.subsystems.monitoring.model import MonitoringState
@@ -29,6 +30,7 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
     search_items = lazy_hook("search")
     server_kind = ServerKind.PROMETHEUS
     check_server = lazy_hook("external")
+    read_node_needs = lazy_hook("desired")
     drifts = lazy_hook("drift")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("plans")
@@ -49,6 +51,19 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
 
     def silence_reason(self, state: MonitoringState, problem: Problem) -> str:
         return suppression_reason(state, problem, wall_time())
+
+    def watches_endpoints(self, state: MonitoringState) -> bool:
+        return state.has_managed_exporter
+
+    def need_causes(self, plan: Plan) -> Iterator[NeedCause]:
+        from nasclustergui.subsystems.monitoring.checks import ReceiversLoaded
+        from nasclustergui.subsystems.monitoring.commands import is_configure_command
+
+        verifiers = (condition.verifier for step in plan.steps for condition in step.postconditions)
+        if any(is_configure_command(step.command) for step in plan.steps):
+            yield from (NeedCause.ENDPOINTS, NeedCause.RECEIVERS)
+        elif ReceiversLoaded.postcondition_name in verifiers:
+            yield NeedCause.RECEIVERS
 
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         from nasclustergui.subsystems.monitoring.grafana.model import SETUP_RESOURCE

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.share.volume_options import cache_corrections
 
 
 def cache_problems(state: ShareState) -> Iterator[Problem]:
-    for volume, action in _repair_actions(state).items():
+    for volume, action in volume_repair_actions(state).items():
         if corrections := cache_corrections(state, volume):
             settings = ", ".join(f"{name} = {value}" for name, value in corrections.items())
             yield Problem(
@@ -96,7 +96,7 @@ def _libgfapi_problems(state: ShareState) -> Iterator[Problem]:
             )
 
 
-def _repair_actions(state: ShareState) -> dict[str, Action]:
+def volume_repair_actions(state: ShareState) -> dict[str, Action]:
     """Return an action for each volume that several nodes serve."""
     if len(state.clustered_nodes) < 2:
         return {}

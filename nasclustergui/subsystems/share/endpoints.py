@@ -2,14 +2,37 @@
 
 from __future__ import annotations
 
-from nasclustergui.core.probes import Endpoint
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.core.probes import Endpoint, Probe
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.subsystems.share.availability import healthy_nodes
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.endpoints import nfs_endpoints
-from nasclustergui.subsystems.share.smb.endpoints import smb_endpoints
+from nasclustergui.subsystems.share.smb.endpoints import settings_probes, smb_endpoints
 
 
 @cached_while_unchanged
 def endpoints(state: ShareState, profile: Profile) -> list[Endpoint]:
     return [*smb_endpoints(state, profile), *nfs_endpoints(state, profile)]
+
+
+def lasting_endpoints(state: ShareState, profile: Profile) -> list[Endpoint] | None:
+    """Add the probes of the shares' settings. Unhealthy nodes and unassigned addresses would be missing."""
+    healthy = {node.name for node in healthy_nodes(state)}
+    if any(node.error or (node.is_clustered and node.name not in healthy) for node in state.nodes):
+        return None
+    if any(not address.node for address in state.public_addresses):
+        return None
+    settings = {f"share/smb/{share.name}": tuple(settings_probes(state, share)) for share in state.shares}
+    return [
+        replace(endpoint, probes=(*_lasting_probes(endpoint), *settings.get(endpoint.key, ())))
+        for endpoint in endpoints(state, profile)
+    ]
+
+
+def _lasting_probes(endpoint: Endpoint) -> Iterator[Probe]:
+    """Include those of the nodes without a floating address, which may get one at any time."""
+    return (replace(probe, is_standby=False) for probe in endpoint.probes if probe.is_lasting)

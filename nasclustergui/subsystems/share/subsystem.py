@@ -32,6 +32,10 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     events = lazy_hook("events")
     settings = lazy_hook("events")  # The configured values, for comparing two points in time.
     endpoints = lazy_hook("endpoints")
+    lasting_endpoints = lazy_hook("endpoints")
+    endpoint_resources = ("share/smb", "share/nfs", "share/users", "share/addresses", "probes")
+    read_corrections = lazy_hook("corrections")
+    read_node_needs = lazy_hook("desired")
     diagnose = lazy_hook("diagnosis")
     probe_setup_steps = lazy_hook("round_trips")
     impact = lazy_hook("impact")

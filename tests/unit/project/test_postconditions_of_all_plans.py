@@ -23,6 +23,9 @@ AREAS = sorted(module.name for module in pkgutil.iter_modules(tests.plans.__path
 # These packages transform, show or run the plans of others.
 PACKAGES_WITHOUT_OWN_PLANS = ("core", "console", "ui", "window", "execution")
 ADD_NO_STEPS = {
+    ("cluster/update/read.py", "read_and_plan_update"),
+    ("session/desired/closing.py", "announce_closing"),
+    ("session/desired/scope.py", "with_closing_notice"),
     ("cluster/protection/buckets.py", "with_target_warnings"),
     ("session/affected_services.py", "with_affected_backups"),
     ("session/affected_services.py", "with_affected_shares"),

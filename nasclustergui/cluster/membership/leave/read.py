@@ -12,6 +12,7 @@ from nasclustergui.cluster.membership.join.preflight import inspect_node, inspec
 from nasclustergui.cluster.membership.leave.bricks import candidate_paths, destinations_for, eligible_disks
 from nasclustergui.cluster.membership.leave.model import BrickDestination, DrainFacts, HostedBrick, NodeRemovalFacts
 from nasclustergui.cluster.membership.lifecycle_steps import read_drain_renewal_steps, read_lifecycle_steps
+from nasclustergui.cluster.power.ups.desired import ups_leave_steps
 from nasclustergui.core.command import Command
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import InvalidInput, NasError, StoreError
@@ -21,9 +22,11 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.store_kind import StoreKind, cluster_store_kind, require_cluster_store_kind
 from nasclustergui.keyvalue.nodes.drain import DrainKeyState, read_drain
 from nasclustergui.local.audit import local_user_name
+from nasclustergui.machines.ups import read_nut_states
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleEvent
+from nasclustergui.subsystem.lifecycle import LifecycleSteps, concatenate_steps
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.read import read_demotion_candidate
@@ -119,6 +122,11 @@ def _is_mounted_from(mounts: str, hosts: frozenset[str]) -> bool:
     return any(line.partition(":")[0] in hosts for line in mounts.splitlines())
 
 
+def read_leave_steps(session: Session, node: str, job: Job) -> LifecycleSteps:
+    ups = ups_leave_steps(read_nut_states([session.nodes[name] for name in session.nodes], job), node)
+    return concatenate_steps([read_lifecycle_steps(session, node, LifecycleEvent.LEAVE, job), ups])
+
+
 def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFacts:
     """Read the facts for removing the node. Raises InvalidInput, or NasError if a service cannot be read."""
     require_profile_node(session, node)
@@ -127,7 +135,7 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
         "inspection": partial(inspect_node, session, node),
         "gluster": partial(_read_pool, session),
         "disks": session.connect_and_read_disks,
-        "lifecycle": partial(read_lifecycle_steps, session, node, LifecycleEvent.LEAVE),
+        "lifecycle": partial(read_leave_steps, session, node),
     }
     if session.has_subsystem(ETCD):
         tasks["demotion"] = lambda inner: read_demotion_candidate(session.require_manager(ETCD).store(), node, inner)

@@ -144,14 +144,7 @@ def plan_ups_removal(facts: UpsFacts) -> Plan:
         if not nut.managed_files:
             continue
         _require_no_foreign_files(node, nut)
-        units = (MONITOR_UNIT, *(_SERVER_UNITS if nut.is_managed_server else ()))
-        title = _("Stop {service}").format(service="NUT")
-        steps.append(unit_step(node, title, UnitVerb.DISABLE_NOW, *units, risk=Risk.CAUTION))
-        steps.append(config_step(node, "nut.conf", ["MODE=none"]))
-        paths = [f"/etc/nut/{name}" for name in nut.managed_files]
-        command = Command(("rm", "-rf", "--", files.SCRIPT_DIRECTORY, *with_backups(*paths)))
-        delete = Step(_("Delete the NUT configuration and the shutdown script"), node, command, driver="nodes")
-        steps.append(delete.with_postconditions(files_deleted_postcondition(*paths)))
+        steps += removal_steps(node, nut)
     if not steps:
         raise AlreadyInEffect(_("The application has not set up a UPS on these nodes."))
     text = _("The packages and the firewall rule are kept.")
@@ -164,3 +157,14 @@ def plan_ups_removal(facts: UpsFacts) -> Plan:
         locked_resources=_resources(facts),
         icon="unplug",
     )
+
+
+def removal_steps(node: str, nut: NutState) -> Iterator[Step]:
+    units = (MONITOR_UNIT, *(_SERVER_UNITS if nut.is_managed_server else ()))
+    title = _("Stop {service}").format(service="NUT")
+    yield unit_step(node, title, UnitVerb.DISABLE_NOW, *units, risk=Risk.CAUTION)
+    yield config_step(node, "nut.conf", ["MODE=none"])
+    paths = [f"/etc/nut/{name}" for name in nut.managed_files]
+    command = Command(("rm", "-rf", "--", files.SCRIPT_DIRECTORY, *with_backups(*paths)))
+    delete = Step(_("Delete the NUT configuration and the shutdown script"), node, command, driver="nodes")
+    yield delete.with_postconditions(files_deleted_postcondition(*paths))

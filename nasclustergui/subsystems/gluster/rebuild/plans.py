@@ -40,7 +40,7 @@ from nasclustergui.subsystems.gluster.rebuild.peer_steps import (
     restart_steps,
 )
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice, heal_daemon_option, is_heal_daemon_disabled
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import install_schedule_step
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import schedule_update_steps
 
 _ADOPTION_LOCK = "/run/nascluster-bricks.lock"
 
@@ -224,9 +224,8 @@ def _schedule_steps(facts: PeerRebuildFacts) -> Iterator[Step]:
         if status.schedule is None or facts.state.volume(status.volume) is None:
             continue
         peers = {peer.uuid for peer in facts.state.peers if peer.uuid != replaced}
-        uuids = tuple(sorted({facts.uuid, *peers.intersection(status.node_schedules[0].peer_uuids)}))
-        for node in (facts.node, *(copy.node for copy in status.node_schedules if copy.peer_uuids != uuids)):
-            yield install_schedule_step(status.schedule, node, uuids, is_new=False, keeps_fewer=False)
+        uuids = {facts.uuid, *peers.intersection(status.node_schedules[0].peer_uuids)}
+        yield from schedule_update_steps(status, uuids, new_nodes=[facts.node])
 
 
 def _heal_steps(facts: PeerRebuildFacts, placements: Sequence[BrickPlacement]) -> Iterator[Step]:

@@ -12,6 +12,7 @@ from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.stored import stored_as
+from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS
@@ -166,6 +167,7 @@ _ON_CALENDAR_VALUE = re.compile(
     r"(?:(?P<day>Mon|Tue|Wed|Thu|Fri|Sat|Sun) )?\*-\*-\* (?P<hour>\d{2}|\*):(?P<minute>\d{2}):00"
 )
 _UNIT_PATTERN = re.compile(rf"{UNIT_PREFIX}(?P<volume>[\w-]+)-(?P<period>hourly|daily|weekly)", re.ASCII)
+_LIST = shell_command(LIST_SCRIPT, timeout=15.0)
 OUTCOMES = (RunOutcome.CREATED, RunOutcome.SKIPPED, RunOutcome.FAILED)
 
 
@@ -218,6 +220,10 @@ def _parse_schedule(volume: str, period: SchedulePeriod, argv: Sequence[str], ca
     )
 
 
+def read_node_schedules(node: Node, job: Job) -> tuple[NodeSchedule, ...]:
+    return parse_schedules(node.name, node.run(_LIST, job))
+
+
 def read_schedules(pool: Pool, nodes: Sequence[str], job: Job) -> tuple[ScheduleStatus, ...]:
     """Read all schedules from the given nodes in parallel, recording the nodes that cannot be read."""
     statuses, _errors = read_schedules_and_errors(pool, nodes, job)
@@ -228,8 +234,7 @@ def read_schedules_and_errors(
     pool: Pool, nodes: Sequence[str], job: Job
 ) -> tuple[tuple[ScheduleStatus, ...], dict[str, str]]:
     """Also return the errors by node, which no status carries if no schedule was found."""
-    command = shell_command(LIST_SCRIPT, timeout=15.0)
-    by_node, errors = query_in_parallel(nodes, lambda node: parse_schedules(node, pool.run_on_node(node, command, job)))
+    by_node, errors = query_in_parallel(nodes, lambda node: parse_schedules(node, pool.run_on_node(node, _LIST, job)))
     by_schedule = group_by_key(
         ((entry.volume, list(SchedulePeriod).index(entry.period)), entry)
         for entries in by_node.values()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
@@ -18,7 +19,12 @@ from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import path_is_free
 from nasclustergui.subsystems.gluster.snapshots import schedule_script
 from nasclustergui.subsystems.gluster.snapshots.model import SnapshotInventory
-from nasclustergui.subsystems.gluster.snapshots.schedule import SchedulePeriod, ScheduleStatus, SnapshotSchedule
+from nasclustergui.subsystems.gluster.snapshots.schedule import (
+    NodeSchedule,
+    SchedulePeriod,
+    ScheduleStatus,
+    SnapshotSchedule,
+)
 
 
 def peers_in_failover_order(state: GlusterState) -> tuple[Peer, ...]:
@@ -100,6 +106,35 @@ def install_schedule_step(
     return step.with_postconditions(unit_is_active(unit), unit_is_enabled(unit))
 
 
+def schedule_update_steps(
+    status: ScheduleStatus, peer_uuids: Iterable[str], new_nodes: Sequence[str]
+) -> Iterator[Step]:
+    """Install the schedule on the new nodes, and name these peers in the other copies.
+
+    Each copy keeps its own times and retention. One that was edited by hand or turned off is left alone.
+    """
+    uuids = tuple(sorted(peer_uuids))
+    active = {copy: copy.schedule for copy in status.node_schedules if copy.schedule and copy.timer_active}
+    if not active:
+        return
+    longest = max(active.values(), key=lambda schedule: schedule.keep)
+    outdated = {copy.node: schedule for copy, schedule in active.items() if set(copy.peer_uuids) != set(uuids)}
+    for node, schedule in (dict.fromkeys(new_nodes, longest) | outdated).items():
+        yield install_schedule_step(schedule, node, uuids, is_new=False, keeps_fewer=False)
+
+
+def remove_schedule_step(copy: NodeSchedule) -> Step:
+    unit = SnapshotSchedule(copy.volume, copy.period, keep=1).unit_name  # the name does not depend on `keep`
+    return gluster_step(
+        title=_("Remove the schedule from {node}").format(node=copy.node),
+        node=copy.node,
+        command=shell_command(schedule_script.REMOVE_SCRIPT, unit),
+        driver_args={"volume": copy.volume},
+        undo_text=_("Can be installed again"),
+        export_success_marker="",
+    ).with_postconditions(path_is_free(f"/etc/systemd/system/{unit}.timer"))
+
+
 def install_for_all_peers_step(schedule: SnapshotSchedule, node: str) -> Step:
     """Return the step for a pool that the same plan creates. The node fills in the UUIDs, which do not exist yet."""
     step = install_schedule_step(schedule, node, peer_uuids=("@PEERS@",), is_new=True, keeps_fewer=False)
@@ -114,23 +149,7 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
     if not status.node_schedules:
         raise AlreadyInEffect(_("This schedule is not installed on any node."))
     name = status.volume
-    unit = SnapshotSchedule(name, status.period, keep=1).unit_name  # the name does not depend on `keep`
-    remove = shell_command(schedule_script.REMOVE_SCRIPT, unit)
-    removed = path_is_free(f"/etc/systemd/system/{unit}.timer")
-    title = _("Remove the schedule from {node}")
-    args = {"volume": name}
-    undo_text = _("Can be installed again")
-    steps = tuple(
-        gluster_step(
-            title=title.format(node=entry.node),
-            node=entry.node,
-            command=remove,
-            driver_args=args,
-            undo_text=undo_text,
-            export_success_marker="",
-        ).with_postconditions(removed)
-        for entry in status.node_schedules
-    )
+    steps = tuple(map(remove_schedule_step, status.node_schedules))
     kept_title = _("The schedule's existing snapshots are kept and are no longer deleted automatically")
     consequences: tuple[Consequence, ...] = (
         Consequence(Severity.WARN, _("This schedule takes no further snapshots")),

@@ -214,16 +214,7 @@ def plan_stop_collecting(state: LogCollectionState, cluster: str) -> Plan:
     ]
     for setup in configured:
         undo = _("Cannot be undone")
-        stop = _node_step(
-            title=_("Stop the service"),
-            node=setup.node,
-            command=_REMOVE_RSYSLOG_SERVICE,
-            undo_text=_("Undo: set up log collection again"),
-            risk=Risk.CAUTION,
-        )
-        steps.append(
-            stop.with_postconditions(unit_is_stopped("nascluster-logs"), files_deleted_postcondition(_UNIT_PATH))
-        )
+        steps.append(_stop_step(setup.node))
         risk = Risk.DESTRUCTIVE if setup.role == COLLECTOR_ROLE or setup.has_collected_logs else Risk.CAUTION
         delete = _node_step(
             title=_("Delete the log collection's files and packages"),
@@ -250,6 +241,24 @@ def plan_stop_collecting(state: LogCollectionState, cluster: str) -> Plan:
     return collection_plan(
         title=_("Stop collecting logs"), cluster=cluster, steps=steps, consequences=consequences, undo=""
     )
+
+
+def stop_service_steps(node: str) -> Iterator[Step]:
+    """Take the node out of the log collection. It keeps the logs that it has collected."""
+    yield replace(_stop_step(node), title=_("Stop collecting logs"))
+    delete = Command(("rm", "-f", "--", *with_backups(_CONFIG_PATH)))
+    step = Step(_("Delete {file}").format(file=_CONFIG_PATH), node, delete, driver="nodes")
+    yield step.with_postconditions(files_deleted_postcondition(_CONFIG_PATH))
+
+
+def _stop_step(node: str) -> Step:
+    return _node_step(
+        title=_("Stop the service"),
+        node=node,
+        command=_REMOVE_RSYSLOG_SERVICE,
+        undo_text=_("Undo: set up log collection again"),
+        risk=Risk.CAUTION,
+    ).with_postconditions(unit_is_stopped("nascluster-logs"), files_deleted_postcondition(_UNIT_PATH))
 
 
 def _role_steps(

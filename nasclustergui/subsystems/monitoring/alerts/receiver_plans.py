@@ -13,8 +13,14 @@ from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import NTFY_
 from nasclustergui.subsystems.monitoring.alerts.notification_plans import plan_replace_receivers
 from nasclustergui.subsystems.monitoring.alerts.plan_building import ICON, LOCKED_RESOURCES
 from nasclustergui.subsystems.monitoring.alerts.receiver_kinds import TELEGRAM_API_URL, validate_receiver
-from nasclustergui.subsystems.monitoring.alerts.secret_files import copy_secrets_step
-from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, MonitoringState, NamedReceiver, ReceiverKind
+from nasclustergui.subsystems.monitoring.alerts.secret_files import SpareCopy, copy_secrets_step
+from nasclustergui.subsystems.monitoring.model import (
+    ALERTMANAGER,
+    PROMETHEUS_SERVER,
+    MonitoringState,
+    NamedReceiver,
+    ReceiverKind,
+)
 
 
 def require_receiver(state: MonitoringState, name: str) -> NamedReceiver:
@@ -64,12 +70,17 @@ def plan_remove_receiver(state: MonitoringState, name: str, cluster: str) -> Pla
 
 
 @rebuildable_from_fresh_state
-def plan_copy_secrets(state: MonitoringState, source: str, target: str, cluster: str) -> Plan:
+def plan_copy_secrets(
+    state: MonitoringState, source: str, target: str, cluster: str, spare: SpareCopy | None = None
+) -> Plan:
     """Plan copying the secret URLs, the tokens and the SMTP password to another node. Raises InvalidInput."""
     managed = {node_state.node for node_state in state.nodes if node_state.component(ALERTMANAGER).is_managed_by_app}
-    if source == target or not {source, target} <= managed:
+    servers = {each.node for each in state.nodes if each.component(PROMETHEUS_SERVER).is_managed_by_app}
+    sources = servers if spare is SpareCopy.SOURCE else managed
+    targets = servers if spare is SpareCopy.TARGET else managed
+    if (source == target and not spare) or source not in sources or target not in targets:
         raise InvalidInput(_("Specify two nodes whose Alertmanager the application manages."), field="source")
-    step = copy_secrets_step(source, target)
+    step = copy_secrets_step(source, target, spare)
     return Plan(step.title, cluster, (step,), locked_resources=LOCKED_RESOURCES, estimated_seconds=1.0, icon=ICON)
 
 

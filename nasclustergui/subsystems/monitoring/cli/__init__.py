@@ -173,7 +173,9 @@ def _add_named_receiver_commands(commands: CommandGroup) -> None:
     subcommand("delete", _("remove a receiver and its secrets"), "receivers:remove", name, aliases=("remove",))
     nodes = {"source": _("the node to copy the secrets from"), "target": _("the node to copy the secrets to")}
     text = _("copy the receivers' secrets to another node; the setup does this when needed")
-    subcommand("copy-secrets", text, "receivers:copy_secrets", nodes)
+    copy = subcommand("copy-secrets", text, "receivers:copy_secrets", nodes)
+    text = _("the node that holds the spare copy instead of running Alertmanager")
+    copy.add_argument("--spare", choices=("source", "target"), help=text)
 
 
 def _add_receiver_options(parser: argparse.ArgumentParser) -> None:

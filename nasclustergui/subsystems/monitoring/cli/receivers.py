@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from argparse import Namespace
+from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.terminal import read_password_file
 from nasclustergui.core.command import Secret
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.monitoring.alerts import receiver_plans
+from nasclustergui.subsystems.monitoring.alerts.secret_files import SpareCopy
 from nasclustergui.subsystems.monitoring.cli.run import plan_and_run, read_state
 from nasclustergui.subsystems.monitoring.model import NamedReceiver, ReceiverKind, SeverityFilter
 
@@ -30,7 +32,8 @@ def remove(session: Session, options: Namespace) -> Exit:
 
 def copy_secrets(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
-    return plan_and_run(session, options, receiver_plans.plan_copy_secrets, state, options.source, options.target)
+    planner = partial(receiver_plans.plan_copy_secrets, spare=SpareCopy(options.spare) if options.spare else None)
+    return plan_and_run(session, options, planner, state, options.source, options.target)
 
 
 def _apply_options(receiver: NamedReceiver, options: Namespace) -> NamedReceiver:

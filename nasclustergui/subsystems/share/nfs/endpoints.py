@@ -33,7 +33,7 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
         probes += (probe for node in nodes for probe in _access_probes(state, node, export))
         probes += (probe for address in addresses for probe in _mount_probes(state, export, address))
         probes += _anonymous_user_probes(state, nodes, export)
-        probes += _ordinary_user_probes(state, nodes, export)
+        probes += ordinary_user_probes(state, nodes, export)
         floating = [address for address in addresses if address.host in state.addresses_on(address.node)]
         if export.read_write and state.allows_round_trips(export.volume):
             probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
@@ -162,7 +162,7 @@ def _anonymous_user_probes(state: ShareState, nodes: Sequence[str], export: NfsE
     )
 
 
-def _ordinary_user_probes(state: ShareState, nodes: Sequence[str], export: NfsExport) -> Iterator[Probe]:
+def ordinary_user_probes(state: ShareState, nodes: Sequence[str], export: NfsExport) -> Iterator[Probe]:
     """Find a directory that was created for a read-only export or by an earlier release, and never opened to users."""
     mounted = tuple(name for name in nodes if _local_path(state, name, export))
     if not export.has_unsquashed_writers or not mounted:

@@ -66,15 +66,20 @@ def plan_install_bindings(state: ShareState, cluster: str) -> Plan:
     require_admin_node(state)
     title = _("Install {packages}").format(packages=BINDINGS_PACKAGE)
     nodes = [node.name for node in state.clustered_nodes if not node.error]
-    upgrade = _("If the package is newer than the installed Samba, Samba is upgraded and restarts")
     return Plan(
         title=title,
         cluster=cluster,
         steps=in_parallel(title, (install_step(node, [BINDINGS_PACKAGE]) for node in nodes)),
-        consequences=(Consequence(Severity.WARN, upgrade),),
+        consequences=(samba_upgrade_warning(),),
         undo_text=_("Remove the package."),
         locked_resources=tuple(f"node/{node}/system" for node in nodes),
         icon="download",
+    )
+
+
+def samba_upgrade_warning() -> Consequence:
+    return Consequence(
+        Severity.WARN, _("If the package is newer than the installed Samba, Samba is upgraded and restarts")
     )
 
 

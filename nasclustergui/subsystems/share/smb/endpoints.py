@@ -72,6 +72,20 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
         )
 
 
+def settings_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
+    """Yield the probes that stand in for the rules on the share's settings while the application is closed."""
+    for node in healthy_nodes(state):
+        if node.name in share.nodes:
+            has_own_path = not share.uses_libgfapi and bool(_local_path(node, share))
+            yield _program_probe(
+                "smb_settings.admit_clients",
+                _("SMB share {name}").format(name=share.name),
+                {"share": share.name, "checks_path": has_own_path, "checks_accounts": not node.domain},
+                node=node.name,
+                is_lasting=True,
+            )
+
+
 def _is_writable(share: SmbShare) -> bool:
     return not parse_smb_bool(share.parameter_value("read only", "yes")) or bool(share.parameter_value("write list"))
 

@@ -1,0 +1,1 @@
+"""Bring a cluster up to date with this release. See docs/design/desired-state.md."""

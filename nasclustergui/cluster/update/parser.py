@@ -1,0 +1,11 @@
+"""The arguments of `cluster update`."""
+
+from __future__ import annotations
+
+from nasclustergui.console.commands import CommandGroup
+from nasclustergui.core.i18n import _
+
+
+def add_update_command(commands: CommandGroup) -> None:
+    text = _("apply this release's corrections, and give the nodes what they lack")
+    commands.add_command("update", text, "update.cli:update", runs_plan=True)

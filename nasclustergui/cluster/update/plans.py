@@ -1,0 +1,72 @@
+"""The plan that applies all corrections, and gives the nodes all that they lack. No I/O."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from nasclustergui.cluster.rebuild.driver import NothingLeftOut
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity, sort_by_severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.plan import Consequence, Plan, bullet_list
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.session.desired.needs import plan_needs, uncovered_needs
+from nasclustergui.subsystem.desired import CorrectionPlanner, NodeNeed
+
+DRIVER = "update"
+
+
+@dataclass(frozen=True)
+class UpdateFacts:
+    """`obstacles` says what could not be compared or cannot be updated now."""
+
+    corrections: tuple[CorrectionPlanner | Consequence, ...] = ()
+    needs: tuple[NodeNeed, ...] = ()
+    obstacles: tuple[str, ...] = ()
+
+
+@rebuildable_from_fresh_state
+def plan_update_cluster(facts: UpdateFacts, cluster: str) -> Plan:
+    """Raises AlreadyInEffect, or InvalidInput if all that is left to do meets an obstacle."""
+    parts, obstacles = _plan_parts(facts, cluster)
+    if not parts:
+        if obstacles:
+            raise InvalidInput(join_sentences(*obstacles))
+        raise AlreadyInEffect(_("The cluster is up to date."))
+    consequences = (
+        *(Consequence(Severity.WARN, _("Not updated"), obstacle) for obstacle in obstacles),
+        Consequence(Severity.INFO, _("The update includes"), bullet_list(part.title for part in parts)),
+        *(consequence for part in parts for consequence in part.consequences),
+        *(advice for advice in facts.corrections if isinstance(advice, Consequence)),
+    )
+    plan = Plan(
+        title=_("Update cluster {name}").format(name=cluster),
+        cluster=cluster,
+        steps=tuple(step for part in parts for step in part.steps),
+        consequences=sort_by_severity(dict.fromkeys(consequences)),
+        undo_text=_("This cannot be undone."),
+        locked_resources=tuple(dict.fromkeys(resource for part in parts for resource in part.locked_resources)),
+        cancel_effect_text=_("If you cancel, completed steps are kept. Start it again to continue."),
+        icon="download",
+    )
+    if not obstacles:
+        return plan
+    is_complete = NothingLeftOut(join_sentences(*obstacles))
+    return plan.with_postconditions(is_complete.as_postcondition(_("Nothing is left out"), driver=DRIVER))
+
+
+def _plan_parts(facts: UpdateFacts, cluster: str) -> tuple[list[Plan], list[str]]:
+    parts = []
+    obstacles = list(facts.obstacles)
+    for correction in facts.corrections:
+        if isinstance(correction, Consequence):
+            continue
+        try:
+            parts.append(correction(cluster))
+        except AlreadyInEffect:
+            continue
+        except InvalidInput as obstacle:
+            obstacles.append(obstacle.message_with_hint)
+    if needs := uncovered_needs(facts.needs, [step for part in parts for step in part.steps]):
+        parts.append(plan_needs(needs, cluster))
+    return parts, list(dict.fromkeys(obstacles))

@@ -1,0 +1,1 @@
+"""The desired state of the nodes. See docs/design/desired-state.md."""

@@ -1,0 +1,74 @@
+"""What the nodes must have for alerts to be raised and delivered while the application is closed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step, in_parallel
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.monitoring.alerts import spare_secrets
+from nasclustergui.subsystems.monitoring.alerts.delivery import find_alerting_nodes, needs_receiver_sync
+from nasclustergui.subsystems.monitoring.alerts.receivers import sync_receivers_steps
+from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, NODE_EXPORTER, MonitoringState
+from nasclustergui.subsystems.monitoring.plans import member_list_steps, member_steps
+from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes, probe_steps
+
+
+def read_node_needs(state: MonitoringState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    if not state.has_managed_exporter:
+        return
+    yield from _server_needs(replace(state, pending_probes=None))
+    yield from _read_receiver_needs(state, cluster, job)
+    endpoints = cluster.known_endpoints()
+    if endpoints is None:
+        raise NasError(_("The probes cannot be derived while a node or a service is unavailable."))
+    probes = monitored_probes(endpoints, [node_state.node for node_state in state.nodes])
+    for node_state in state.nodes:
+        if node_state.component(NODE_EXPORTER).is_managed_by_app and not node_state.unreachable:
+            node = node_state.node
+            steps = in_parallel(_("Install the probes"), probe_steps(node_state, probes))
+            yield NodeNeed(f"monitoring/probes/{node}", _("Probes"), node, NeedCause.ENDPOINTS, steps)
+    if reasons := join_sentences(*(each.error for each in state.nodes if each.unreachable), state.store_error):
+        raise NasError(reasons)
+
+
+def _server_needs(state: MonitoringState) -> Iterator[NodeNeed]:
+    def need(node: str, cause: NeedCause, steps: Iterable[Step]) -> NodeNeed:
+        return NodeNeed(f"monitoring/setup/{node}", "Prometheus", node, cause, tuple(steps))
+
+    alerting_nodes = find_alerting_nodes(state)
+    if not alerting_nodes or alerting_nodes[0].error:  # Its settings are the desired ones.
+        return
+    for node_state in state.nodes:
+        managed = [component for component in node_state.components if component.is_managed_by_app]
+        is_running = bool(managed) and all(component.running for component in managed)
+        cause = NeedCause.IDENTITY if is_running else NeedCause.NEW_NODE
+        yield replace(need(node_state.node, cause, member_steps(state, node_state)), reveals_more=not managed)
+    for step in member_list_steps(state):
+        yield need(step.node, NeedCause.MEMBERS, [step])
+
+
+def _read_receiver_needs(state: MonitoringState, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    def need(node: str, steps: Iterable[Step]) -> NodeNeed:
+        key = f"monitoring/receivers/{node}"
+        return NodeNeed(key, _("Receivers"), node, NeedCause.RECEIVERS, tuple(steps), reveals_more=True)
+
+    alerting_nodes = find_alerting_nodes(state)
+    central = next(iter(alerting_nodes), None)
+    if central is None or central.error or state.store_error or not central.component(ALERTMANAGER).is_managed_by_app:
+        return
+    copies = spare_secrets.read_secret_copies(cluster.nodes, state, central.node, job)
+    if steps := spare_secrets.restore_steps(state, central, copies):
+        yield need(central.node, steps)
+        return
+    for standby in alerting_nodes[1:]:
+        if needs_receiver_sync(state, standby) and not standby.error and state.uses_shared_store:
+            yield need(standby.node, sync_receivers_steps(state, standby, state.receivers))
+    title = _("Spare copy of the receivers' secrets")
+    for node, step in spare_secrets.spare_steps(central.node, copies, has_standby=len(alerting_nodes) > 1):
+        yield NodeNeed(f"monitoring/spare-secrets/{node}", title, node, NeedCause.RECEIVERS, (step,))

@@ -1,0 +1,32 @@
+"""What every CTDB member must have besides its configuration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_or_raise
+from nasclustergui.machines.packages import install_step, lacks_apt, read_packages
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
+from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
+
+
+def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    """Any member may be asked for Windows ACLs, so all need Samba's Python bindings if one has them."""
+    members = [node.name for node in state.clustered_nodes if not node.error]
+    tasks = {name: partial(read_packages, cluster.nodes[name], [BINDINGS_PACKAGE]) for name in members}
+    packages = {name: facts for name, facts in gather_or_raise(tasks, job).items() if not lacks_apt(facts)}
+    lacking = [name for name, facts in packages.items() if facts.missing([BINDINGS_PACKAGE])]
+    for node in lacking if len(lacking) < len(packages) else ():
+        yield NodeNeed(
+            key=f"share/bindings/{node}",
+            title=BINDINGS_PACKAGE,
+            node=node,
+            cause=NeedCause.NEW_NODE,
+            steps=(install_step(node, [BINDINGS_PACKAGE]),),
+            consequences=(samba_upgrade_warning(),),
+        )

@@ -1,0 +1,33 @@
+"""The probe for the settings of an SMB share, which the application reads itself while it is open."""
+
+from __future__ import annotations
+
+from probe_programs import last_line, run_program
+from probe_runner import BAD_RESPONSE, CANNOT_RUN, Deadline, ProbeFailure
+from probe_smb_names import any_exists
+
+FORCED_ACCOUNTS = {"force user": "passwd", "force group": "group"}
+
+
+def admit_clients(deadline: Deadline, share: str, checks_path: bool, checks_accounts: bool) -> None:
+    """Fail if Samba would refuse every connection to the share with its current settings."""
+    settings = read_settings(deadline, share)
+    if settings.get("available", "").lower() == "no":
+        raise ProbeFailure(BAD_RESPONSE, "The share is not available")
+    path = settings.get("path", "")
+    if checks_path and "%" not in path and run_program(deadline, ["test", "-d", path]).returncode:
+        raise ProbeFailure(BAD_RESPONSE, f"{path} is not a directory")
+    for parameter, database in FORCED_ACCOUNTS.items() if checks_accounts else ():
+        name = settings.get(parameter, "").lstrip("+")
+        if name and "%" not in name and run_program(deadline, ["getent", "--", database, name]).returncode:
+            any_exists(deadline, parameter, [name])
+
+
+def read_settings(deadline: Deadline, share: str) -> dict[str, str]:
+    result = run_program(deadline, ["testparm", "--suppress-prompt", f"--section-name={share}"])
+    if b"Unknown section" in result.stderr:
+        raise ProbeFailure(BAD_RESPONSE, "Samba has no such share")
+    if result.returncode:
+        raise ProbeFailure(CANNOT_RUN, last_line(result))
+    lines = (line.partition(" = ") for line in result.stdout.decode(errors="surrogateescape").splitlines())
+    return {name.strip(): value.strip() for name, _equals, value in lines}

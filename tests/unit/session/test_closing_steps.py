@@ -1,0 +1,89 @@
+"""A plan ends with the needs that it causes and has announced, and with no others."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from dataclasses import dataclass, replace
+
+import pytest
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.core.postcondition import PostconditionFailed
+from nasclustergui.session.desired import closing as closing_steps
+from nasclustergui.session.desired.needs import NeedsReport
+from nasclustergui.session.session import Session
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from tests.support.executor_fakes import PROFILE, FakeDriver, fails, plan, refused, step
+
+SHARE_PLAN = plan(step("share"), locked_resources=("share/smb",))
+PROBES = NodeNeed("monitoring/probes/node1", "Probes", "node1", NeedCause.ENDPOINTS, (step("probes"),))
+STOPPED_SENDER = NodeNeed("logs/collect/node2", "Logs", "node2", NeedCause.NEW_NODE, (step("logs"),))
+
+
+@dataclass
+class Scene:
+    session: Session
+    driver: FakeDriver
+    report: NeedsReport
+    job: Job
+    runs_probes: bool = True
+    ignored: tuple[str, ...] = ()
+
+    def run(self, change: Plan = SHARE_PLAN) -> list[str]:
+        return [f"{outcome.number} {outcome.title}" for outcome in self.session.executor.run(change, self.job)]
+
+    def is_announced(self, change: Plan = SHARE_PLAN) -> bool:
+        return bool(self.session.executor.announce_closing(change, self.job).consequences)
+
+
+@pytest.fixture
+def scene(monkeypatch: pytest.MonkeyPatch) -> Iterator[Scene]:
+    with closing(Session(PROFILE)) as session:
+        made = Scene(session, FakeDriver(), NeedsReport([STOPPED_SENDER, PROBES]), Job("change"))
+        session.drivers.builtin["gluster"] = made.driver
+        monkeypatch.setattr(session, "read_all", lambda _job: ClusterState(PROFILE))
+        monkeypatch.setattr(closing_steps, "read_needs", lambda *_arguments, **_options: made.report)
+        monkeypatch.setattr(closing_steps, "read_ignored_keys", lambda *_arguments: made.ignored)
+        monkeypatch.setattr(closing_steps, "_runs_probes", lambda *_arguments: made.runs_probes)
+        yield made
+
+
+def test_a_new_share_gets_its_probes_and_restarts_nothing_else(scene: Scene) -> None:
+    assert scene.is_announced()
+    assert scene.run() == ["1 Do share", "2 Do probes"]
+
+
+def test_nothing_follows_unannounced(scene: Scene) -> None:
+    unrelated = replace(SHARE_PLAN, locked_resources=("share/sessions",))
+    assert (scene.is_announced(unrelated), scene.run(unrelated)) == (False, ["1 Do share"])
+    scene.runs_probes = False
+    assert (scene.is_announced(), scene.run()) == (False, ["1 Do share"])
+
+
+def test_ignored_drift_stays(scene: Scene) -> None:
+    scene.ignored = (PROBES.key,)
+    assert scene.run() == ["1 Do share"]
+
+
+def test_a_failed_closing_step_is_not_done(scene: Scene) -> None:
+    scene.driver.behaviour["run probes"] = fails(refused())
+    with pytest.raises(PostconditionFailed) as failure:
+        scene.run()
+    assert "cluster update" in failure.value.hint
+
+
+def test_a_destructive_step_never_runs_unseen(scene: Scene) -> None:
+    scene.report.needs = [replace(PROBES, steps=(step("wipe", risk=Risk.DESTRUCTIVE),))]
+    with pytest.raises(PostconditionFailed):
+        scene.run()
+    assert "run wipe" not in scene.driver.seen
+
+
+def test_what_was_not_compared_is_a_notice(scene: Scene) -> None:
+    scene.report = NeedsReport(errors={"Monitoring": NasError("node2 is down.")})
+    scene.run()
+    assert any("node2 is down." in notice for notice in scene.job.notices)
