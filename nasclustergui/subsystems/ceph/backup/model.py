@@ -7,8 +7,10 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from nasclustergui.core.command import Secret
+from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.ip_addresses import host_of
-from nasclustergui.subsystems.ceph.gateways.record import SETTINGS_KEY
+from nasclustergui.subsystems.ceph.gateways.model import S3Settings
+from nasclustergui.subsystems.ceph.gateways.record import parse_gateway_service
 
 # The configuration is restored through its own command, and the dump has only a placeholder for a binary value.
 _SKIPPED_KEYS = ("config/", "config-history/")
@@ -40,7 +42,8 @@ class MonitorData:
         self._dumps = {name.removesuffix(".json"): json.loads(text) for name, text in data.items()}
         self.fsid: str = self._dumps["monitors"]["fsid"]
         self.osds = tuple(map(_parse_osd, self._dumps["osds"]["osds"]))
-        self.file_systems = [entry["mdsmap"]["fs_name"] for entry in self._dumps["file-systems"]["filesystems"]]
+        self.file_system_maps: list[dict[str, Any]] = self._dumps["file-systems"]["filesystems"]
+        self.file_systems = [entry["mdsmap"]["fs_name"] for entry in self.file_system_maps]
         self._monitors = {entry["name"]: entry["public_addrs"]["addrvec"] for entry in self._dumps["monitors"]["mons"]}
         self._keys = {entry["entity"]: entry for entry in self._dumps["keys"]["auth_dump"]}
 
@@ -54,8 +57,11 @@ class MonitorData:
         return is_encrypted or bool(self._dumps["monitors"].get("stretch_mode"))
 
     @property
-    def has_s3_setup(self) -> bool:
-        return SETTINGS_KEY in self._dumps["config-keys"]
+    def s3_settings(self) -> S3Settings | None:
+        try:
+            return parse_gateway_service(self._dumps["config-keys"]).settings
+        except UnexpectedOutput:
+            return None
 
     def monmap_options(self, *names: str) -> Iterator[str]:
         yield from ("--fsid", self.fsid)

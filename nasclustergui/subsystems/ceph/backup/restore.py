@@ -23,9 +23,15 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.backup import RestoreProgress, RestoreSteps, RestoreTarget
+from nasclustergui.subsystems.ceph.backup.client_services import (
+    can_recover_file_system,
+    client_service_steps,
+    package_steps,
+    restored_daemons,
+)
 from nasclustergui.subsystems.ceph.backup.disks import find_missing_osds, locate_osds
 from nasclustergui.subsystems.ceph.backup.model import MonitorData, SavedOsd
-from nasclustergui.subsystems.ceph.gateways.model import GATEWAY_GROUP
+from nasclustergui.subsystems.ceph.gateways.steps import gateway_service_definition
 from nasclustergui.subsystems.ceph.rebuild.model import OsdDisk, usable_disk
 from nasclustergui.subsystems.ceph.rebuild.plans import activate_osd_step, start_daemon_step
 from nasclustergui.subsystems.ceph.rebuild.read import find_daemons_command, parse_disks
@@ -71,7 +77,13 @@ def read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Res
         "Pools and data are as current as the disks. Keys and settings are those of the backup. Restart all clients."
     )
     return RestoreSteps(
-        recovery=(*_database_steps(target, data, monitors, located), *_start_steps(target, data, monitors, located)),
+        installation=tuple(package_steps(target, data)),
+        recovery=(
+            *_database_steps(target, data, monitors, located),
+            *_start_steps(target, data, monitors, located),
+            *client_service_steps(target, data, admin_node=next(iter(monitors))),
+        ),
+        ports=(gateway_service_definition(data.s3_settings),) if data.s3_settings else (),
         consequences=(Consequence(Severity.WARN, title, text),),
         left_out=tuple(_left_out(target, data, missing)),
     )
@@ -181,14 +193,13 @@ def _left_out(target: RestoreTarget, data: MonitorData, missing: Sequence[str]) 
     if missing:
         text = _("These OSDs were not found: {names}. Replace them, since their maps may conflict with the new ones.")
         yield text.format(names=summarize_names(missing))
-    if data.has_s3_setup:
-        yield _("The S3 gateways are not started. Set up S3 again: it keeps the endpoint, the users and the buckets.")
-    others = [f"CephFS {name}" for name in data.file_systems]
-    others += (osd.name for osd in data.osds if osd.was_out_of_service)
-    covered_units = ["ceph-mon@", "ceph-mgr@", "ceph-osd@"]
-    if data.has_s3_setup:
-        covered_units.append(f"ceph-radosgw@rgw.{GATEWAY_GROUP}.")
+    if data.file_systems and not can_recover_file_system(data):
+        text = _("CephFS {names} is not restored. Ceph can recover only a single file system with one active server.")
+        yield text.format(names=", ".join(data.file_systems))
+    others = [osd.name for osd in data.osds if osd.was_out_of_service]
+    restored = {daemon.unit for daemon in restored_daemons(target, data)}
     for node, saved in target.saved.items():
         others += (f"{name} ({node})" for name in saved.facts.get("other", ()))
-        others += (unit for unit in saved.facts.get("daemon", ()) if not unit.startswith(tuple(covered_units)))
+        units = (unit for unit in saved.facts.get("daemon", ()) if unit not in restored)
+        others += (unit for unit in units if not unit.startswith(("ceph-mon@", "ceph-mgr@", "ceph-osd@")))
     yield from (_("{service} cannot be restored automatically.").format(service=name) for name in others)

@@ -20,6 +20,9 @@ from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.setup.model import CONFIGURATION_FILE
 
+_OWN_KEYRINGS = """for kind in mgr mds radosgw; do
+  [ ! -d /var/lib/ceph/$kind ] || chown -R ceph:ceph /var/lib/ceph/$kind
+done"""
 _QUERIES = {
     "monitors.json": ("mon", "dump"),
     "osds.json": ("osd", "dump"),
@@ -37,11 +40,11 @@ def backup_services() -> Iterator[BackupService]:
         title=CEPH.title,
         stage=RebuildStage.STORAGE,
         paths=("/etc/ceph", "/etc/default/ceph", "/var/lib/ceph/bootstrap-*", "/var/lib/ceph/*/*/keyring"),
-        packages=(*CEPH.packages, "ceph-common", "ceph-volume", "lvm2"),
+        packages=(*CEPH.packages, "ceph-common", "ceph-volume", "lvm2", "ceph-mds", "radosgw"),
         ports=(CEPH,),
         in_use_test=f"test -e {CONFIGURATION_FILE}",
         facts_script=_facts_script(),
-        finish_script="[ ! -d /var/lib/ceph/mgr ] || chown -R ceph:ceph /var/lib/ceph/mgr",
+        finish_script=_OWN_KEYRINGS,
         is_required=True,
         read_data=_read_monitor_data,
         read_steps=read_restore_steps,

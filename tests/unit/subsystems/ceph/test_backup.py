@@ -1,8 +1,11 @@
 """Which OSD disks a restore accepts."""
 
+from unittest.mock import Mock
+
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.subsystems.ceph.backup.client_services import can_recover_file_system
 from nasclustergui.subsystems.ceph.backup.disks import find_missing_osds, locate_osds
 from nasclustergui.subsystems.ceph.backup.model import SavedOsd
 from nasclustergui.subsystems.ceph.rebuild.model import OsdDisk, OsdDiskKind
@@ -26,3 +29,11 @@ def test_only_one_of_at_least_three_hosts_may_be_missing():
     for osds, found in ((OSDS, OSDS[:2]), (OSDS[:2], OSDS[:1])):
         with pytest.raises(InvalidInput, match="may be outdated"):
             find_missing_osds(osds, found)
+
+
+@pytest.mark.parametrize(
+    ("ranks", "is_recovered"), [([[0]], True), ([[0, 1]], False), ([[0], [0]], False), ([[]], False)]
+)
+def test_only_one_file_system_with_one_rank_is_recovered(ranks, is_recovered):
+    data = Mock(file_system_maps=[{"mdsmap": {"max_mds": 1, "in": active}} for active in ranks])
+    assert can_recover_file_system(data) is is_recovered
