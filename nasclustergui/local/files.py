@@ -187,6 +187,16 @@ def read_file(path: str | Path, limit: int = DEFAULT_MAX_FILE_BYTES, field: str 
         raise _read_error(path, error, field) from error
 
 
+@contextlib.contextmanager
+def open_selected_file(path: str | Path, field: str = "file") -> Iterator[BinaryIO]:
+    """Open a file that the user selected, to read it in parts. Raises the errors of `read_file`."""
+    try:
+        with open_regular_file(os.path.expanduser(path), allow_pipes=True) as file:
+            yield file
+    except OSError as error:
+        raise _read_error(path, error, field) from error
+
+
 def read_standard_input(limit: int = DEFAULT_MAX_FILE_BYTES, field: str = "file") -> bytes:
     """Read standard input with the same limit and errors as `read_file`."""
     try:

@@ -126,7 +126,8 @@ class BackupService:
             /etc/systemd/system are saved too.
         packages: Those of them that a node has are installed again.
         in_use_test: A script that fails on a fresh system, even with the packages. Its success prevents a restore.
-        facts_script: Prints lines "@TAG VALUE". "@path" and "@unit" add to `paths` and `units`.
+        facts_script: Prints lines "@TAG VALUE". "@path" and "@unit" add to `paths` and `units`, and "@item" to the
+            subsystem's `backup_items`.
         finish_script: Runs after the files have been restored.
         is_required: Whether the backup is incomplete if no node has the service.
         manual_advice: If set, the service is saved but not restored, and this says what to do instead.
@@ -175,3 +176,7 @@ class BackupHooks(Generic[S]):
     def backup_items(self, state: S) -> Iterable[str]:
         """Name the objects, such as shares, whose creation makes a backup outdated. The names are not translated."""
         return ()
+
+    def describe_backup_item(self, item: str) -> str:
+        """Return how one of `backup_items` is named in a sentence."""
+        return item

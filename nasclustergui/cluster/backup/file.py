@@ -21,7 +21,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_count
-from nasclustergui.local.files import file_too_large_error, read_file
+from nasclustergui.local.files import file_too_large_error, open_selected_file
 from nasclustergui.local.new_files import write_verified
 
 SUFFIX = ".nasbackup"
@@ -68,30 +68,40 @@ def encrypt_backup(backup: ClusterBackup, passphrase: Secret) -> bytes:
 
 def read_intact_file(path: Path) -> bytes:
     """Read a backup and check all that needs no passphrase. Raises InvalidInput."""
-    content = read_file(path, MAX_BYTES)
+    with open_selected_file(path) as file:
+        header = file.read(_HEADER_SIZE)
+        size = _declared_size(header)
+        if size > MAX_BYTES:
+            raise file_too_large_error(MAX_BYTES)
+        content = header + file.read(size - _HEADER_SIZE + 1)  # One more byte reveals anything that was appended.
     require_intact(content)
     return content
 
 
 def require_intact(content: bytes) -> None:
     """Raise InvalidInput if it is no backup, or a truncated, damaged or newer one."""
-    header = content[:_HEADER_SIZE]
+    if len(content) < _declared_size(content[:_HEADER_SIZE]):
+        raise _truncated_error(content)
+    if not _has_valid_digest(content):
+        raise _damaged_error()
+
+
+def _declared_size(header: bytes) -> int:
     if not _MAGIC.startswith(header[: len(_MAGIC)]):
         if _has_valid_digest(_MAGIC + header[len(_MAGIC) :]):
             raise _damaged_error()
         raise InvalidInput(_("The file is not a cluster backup, or its beginning has been overwritten."), field="file")
     if len(header) < _HEADER_SIZE:
-        raise _truncated_error(content)
+        raise _truncated_error(header)
     if not _has_valid_digest(header):
         raise _damaged_error()
     _magic, version, size = _PREAMBLE.unpack_from(header)
     if version > FORMAT_VERSION:
         text = _("The backup was written by a newer release, in format {version}.").format(version=version)
         raise InvalidInput(text, hint=_("Update the application."), field="file")
-    if len(content) < size:
-        raise _truncated_error(content)
-    if size < _OVERHEAD or not _has_valid_digest(content):
+    if size < _OVERHEAD:
         raise _damaged_error()
+    return int(size)
 
 
 def decrypt_backup(content: bytes, passphrase: Secret) -> ClusterBackup:

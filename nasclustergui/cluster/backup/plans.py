@@ -66,7 +66,7 @@ def _credential_consequences(backup: ClusterBackup) -> Iterator[Consequence]:
 
 
 def plan_workstation_restore(
-    backup: ClusterBackup, file: Path, *, new: Sequence[Path], replaced: Sequence[Path]
+    backup: ClusterBackup, file: Path, *, new: Sequence[Path], replaced: Sequence[Path], is_revoked: bool = False
 ) -> Plan:
     options = ["--replace", "--confirm", backup.profile.name] if replaced else []
     step = local_step(_("Restore the profile, certificates and keys"), "restore", str(file), *options, "--yes")
@@ -75,6 +75,12 @@ def plan_workstation_restore(
         *_credential_consequences(backup),
         age_consequence(backup),
     ]
+    if is_revoked:
+        title = _("The backup's keys and certificates are revoked")
+        consequences.append(Consequence(Severity.CRITICAL, title, revoked_credentials_text()))
+    elif replaced:
+        title = _("If the credentials were replaced after the backup, the cluster refuses these")
+        consequences.append(Consequence(Severity.WARN, title))
     if replaced:
         step = replace(step, risk=Risk.CAUTION)
         title = _("These files are replaced, and kept with the suffix .before-restore")
@@ -83,6 +89,13 @@ def plan_workstation_restore(
         consequences.append(Consequence(Severity.INFO, _("These files are created"), ", ".join(map(str, new))))
     consequences.append(Consequence(Severity.OK, _("The nodes are neither contacted nor changed")))
     return _local_plan(_("Restore access to {name}"), backup, _with_file_check(step), consequences)
+
+
+def revoked_credentials_text() -> str:
+    return _(
+        "The credentials were replaced after this backup, so its files would lock this workstation out. "
+        "Replace them (--replace) only to restore all nodes from it, and then replace the credentials again."
+    )
 
 
 def plan_extraction(backup: ClusterBackup, file: Path, folder: Path) -> Plan:

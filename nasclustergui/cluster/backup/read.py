@@ -51,6 +51,9 @@ def read_backup(session: Session, job: Job) -> ClusterBackup:
         else:
             nodes[name], node_gaps = result
             gaps += node_gaps
+    items.update(
+        item for node in nodes.values() for saved in node.services.values() for item in saved.facts.get("item", ())
+    )
     data = {}
     for service in services:
         if service.read_data is not None:

@@ -15,6 +15,7 @@ from nasclustergui.local.paths import cluster_records_dir
 from nasclustergui.session.state import ClusterState
 
 MAX_AGE_SECONDS = 30 * 86400
+_UNLISTED = "?"
 _MAX_RECORD_BYTES = 16 * 2**20
 
 
@@ -46,14 +47,37 @@ def save_record(cluster: str, record: BackupRecord) -> None:
     save_text(_record_file(cluster), json.dumps(to_json_data(record)))
 
 
+def _replacement_file(cluster: str) -> Path:
+    return cluster_records_dir(cluster) / "credentials-replaced-at"
+
+
 def note_replaced_credentials(cluster: str) -> None:
+    save_text(_replacement_file(cluster), str(wall_time()))
     if record := load_record(cluster):
         save_record(cluster, replace(record, has_old_credentials=True))
 
 
+def has_revoked_credentials(cluster: str, created_at: float) -> bool:
+    """Return whether this workstation has replaced the credentials that a backup of that time contains."""
+    try:
+        return created_at < float(read_limited(_replacement_file(cluster), _MAX_RECORD_BYTES))
+    except (OSError, ValueError):
+        record = load_record(cluster)
+        return record is not None and record.has_old_credentials and created_at <= record.created_at
+
+
+def _item_names(state: ClusterState) -> dict[str, str]:
+    nodes = (f"{node.name} ({node.host})" for node in state.profile.nodes)
+    return {node: node for node in nodes} | {
+        item: subsystem.describe_backup_item(item)
+        for subsystem, reading in state.subsystem_states
+        for item in subsystem.backup_items(reading)
+    }
+
+
 def current_items(state: ClusterState) -> set[str]:
-    items = {item for subsystem, reading in state.subsystem_states for item in subsystem.backup_items(reading)}
-    return items | {f"{node.name} ({node.host})" for node in state.profile.nodes}
+    """Return what a backup made now contains. `_UNLISTED` stands for the objects of unreadable subsystems."""
+    return {*_item_names(state), *([_UNLISTED] if state.read_errors else [])}
 
 
 def reminder_text(record: BackupRecord | None, state: ClusterState) -> str:
@@ -66,8 +90,12 @@ def reminder_text(record: BackupRecord | None, state: ClusterState) -> str:
         return _("The last cluster backup lacks the new credentials.")
     if not record.is_complete:
         return _("The last cluster backup is incomplete.")
-    if added := current_items(state).difference(record.items):
-        return _("The last cluster backup lacks {names}.").format(names=summarize_names(sorted(added)))
+    saved = set(record.items)
+    if added := [name for item, name in _item_names(state).items() if item not in saved]:
+        text = _("The last cluster backup lacks {names}.")
+        if _UNLISTED in saved:
+            text = _("The last cluster backup may lack {names}.")
+        return text.format(names=summarize_names(sorted(added)))
     if wall_time() - record.created_at > MAX_AGE_SECONDS:
         return _("The last cluster backup is from {date}.").format(date=format_date(record.created_at))
     return ""

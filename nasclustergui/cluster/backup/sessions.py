@@ -12,9 +12,14 @@ from pathlib import Path
 from nasclustergui.cluster.backup.driver import DRIVER, BackupDriver
 from nasclustergui.cluster.backup.file import MAX_BYTES, read_intact_file, write_backup
 from nasclustergui.cluster.backup.model import ClusterBackup
-from nasclustergui.cluster.backup.plans import plan_backup, plan_extraction, plan_workstation_restore
+from nasclustergui.cluster.backup.plans import (
+    plan_backup,
+    plan_extraction,
+    plan_workstation_restore,
+    revoked_credentials_text,
+)
 from nasclustergui.cluster.backup.read import read_backup
-from nasclustergui.cluster.backup.reminder import BackupRecord, save_record
+from nasclustergui.cluster.backup.reminder import BackupRecord, has_revoked_credentials, save_record
 from nasclustergui.cluster.backup.workstation import extracted_files, restored_files, restored_profile
 from nasclustergui.cluster.rebuild.driver import RebuildDriver
 from nasclustergui.cluster.rebuild.model import DRIVER as REBUILD_DRIVER
@@ -79,9 +84,11 @@ class LocalRestoreSession(Session):
         replaced = [path for path, content in present.items() if content not in (None, files[path])]
         if not new and not replaced:
             raise AlreadyInEffect(_("This workstation already has all files of the backup."))
+        is_revoked = has_revoked_credentials(self.profile.name, self._backup.created_at)
         if replaced and not may_replace:
             text = _("These files exist with other content: {files}.").format(files=", ".join(map(str, replaced)))
-            raise NameTaken(text, hint=_("Nothing was changed. You can choose to replace them (--replace)."))
+            hint = _("Nothing was changed. You can choose to replace them (--replace).")
+            raise NameTaken(text, hint=revoked_credentials_text() if is_revoked else hint)
 
         def write(_job: Job) -> None:
             _write_files(files, expected=present)
@@ -89,7 +96,7 @@ class LocalRestoreSession(Session):
 
         self._audit_history = self._backup.workstation.audit_log
         self.drivers.builtin[DRIVER] = BackupDriver(run=write, find_difference=partial(_find_difference, files))
-        return plan_workstation_restore(self._backup, self._source, new=new, replaced=replaced)
+        return plan_workstation_restore(self._backup, self._source, new=new, replaced=replaced, is_revoked=is_revoked)
 
     def prepare_extraction(self, folder: Path) -> Plan:
         check_new_path(folder)
@@ -107,7 +114,8 @@ class LocalRestoreSession(Session):
 
 def _remember(backup: ClusterBackup, file: Path) -> None:
     record = BackupRecord(backup.created_at, str(file), is_complete=not backup.gaps, items=backup.items)
-    save_record(backup.profile.name, record)
+    is_revoked = has_revoked_credentials(backup.profile.name, backup.created_at)
+    save_record(backup.profile.name, replace(record, has_old_credentials=is_revoked))
 
 
 def _read_if_present(path: Path) -> bytes | None:

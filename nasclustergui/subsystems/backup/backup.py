@@ -10,6 +10,10 @@ from nasclustergui.subsystem.rebuild import RebuildStage
 from nasclustergui.subsystems.backup import commands
 from nasclustergui.subsystems.backup.model import BackupState
 
+_ITEM_PREFIX = "restic:"
+# The state lacks the jobs of a node whose runner answers too late, although their files are saved.
+_LIST_JOBS = f"ls {commands.JOBS_DIR} 2>/dev/null | sed 's/^/@item {_ITEM_PREFIX}/'"
+
 
 def backup_services() -> Iterator[BackupService]:
     templates = (f"{commands.UNITS_DIR}/{pattern}" for pattern in commands.SERVICE_PATTERNS)
@@ -20,9 +24,14 @@ def backup_services() -> Iterator[BackupService]:
         units=commands.TIMER_PATTERNS,
         paths=(commands.JOBS_DIR, commands.NOTES_DIR, commands.LIBRARY_DIR, commands.RUNNER, *templates),
         packages=("restic", "python3", "openssh-client"),
+        facts_script=_LIST_JOBS,
         presence_test=f"ls {commands.job_file('*')} || ls {commands.note_file('*')}",
     )
 
 
 def backup_items(state: BackupState) -> Iterator[str]:
-    return (f"restic:{status.name}" for status in state.jobs)
+    return (_ITEM_PREFIX + status.name for status in state.jobs)
+
+
+def describe_backup_item(item: str) -> str:
+    return _("backup job {name}").format(name=item.removeprefix(_ITEM_PREFIX))

@@ -23,6 +23,7 @@ class BackupSubsystem(Subsystem[BackupState, "BackupManager"]):
     power_tasks = lazy_hook("power")
     backup_services = lazy_hook("backup")
     backup_items = lazy_hook("backup")
+    describe_backup_item = lazy_hook("backup")
     read_address_steps = lazy_hook("address_change")
     read_rename_steps = lazy_hook("address_change")
     read_node_needs = lazy_hook("rebuild")

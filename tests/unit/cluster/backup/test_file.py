@@ -2,6 +2,7 @@
 
 import random
 import struct
+import tracemalloc
 from dataclasses import replace
 from hashlib import sha256
 
@@ -65,3 +66,19 @@ def test_a_file_that_cannot_be_read_back_does_not_appear(tmp_path, monkeypatch):
     with pytest.raises(InvalidInput, match="truncated"):
         write_backup(tmp_path / "new", BACKUP, Secret(SAMPLE_PASSPHRASE))
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.parametrize(
+    ("start", "cause"), [(b"a film", "not a cluster backup"), (SAMPLE, "damaged")], ids=["other", "padded"]
+)
+def test_a_large_file_is_refused_without_being_read(tmp_path, start, cause):
+    with (tmp_path / "large").open("wb") as file:
+        file.write(start)
+        file.truncate(64 << 20)
+    tracemalloc.start()
+    try:
+        with pytest.raises(InvalidInput, match=cause):
+            backup_file.read_intact_file(tmp_path / "large")
+        assert tracemalloc.get_traced_memory()[1] < 32 << 20
+    finally:
+        tracemalloc.stop()

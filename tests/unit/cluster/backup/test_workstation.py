@@ -10,7 +10,7 @@ from nasclustergui.cluster.backup import reminder, sessions
 from nasclustergui.cluster.backup.model import BackupGap
 from nasclustergui.cluster.backup.workstation import read_workstation
 from nasclustergui.core.command import Secret
-from nasclustergui.core.errors import AlreadyInEffect, NameTaken
+from nasclustergui.core.errors import AlreadyInEffect, NameTaken, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
@@ -22,6 +22,7 @@ from nasclustergui.local.paths import audit_file, credential_replacement_file
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState, BackupTarget, TargetKind
 from nasclustergui.subsystems.etcd.certificates.plans import plan_import_authority
 from tests.support.cluster_backups import BACKUP, PROFILE, SAMPLE_FILE, SAMPLE_PASSPHRASE
 from tests.support.platforms import is_private, needs_posix
@@ -116,3 +117,26 @@ def test_importing_the_ca_connects_a_workstation_without_a_certificate():
     steps = plan_import_authority(discovered, "/ca.crt", "/ca.key").steps
     assert [step.command.argv[2] for step in steps] == ["import-ca", "issue-workstation", "connect"]
     assert len(plan_import_authority(PROFILE, "/ca.crt", "/ca.key").steps) == 1
+
+
+def test_the_reminder_names_a_job_and_admits_what_it_could_not_list():
+    job = BackupJob("nightly", BackupTarget(TargetKind.DISK))
+    state = ClusterState(
+        PROFILE, states_by_subsystem={"backup": BackupState((BackupNode("node1", noted_jobs=(job,)),))}
+    )
+    for errors, verb in (({}, "lacks"), ({"backup": NasError("Timed out.")}, "may lack")):
+        items = tuple(reminder.current_items(ClusterState(PROFILE, read_errors=errors)))
+        record = reminder.BackupRecord(0, "file", is_complete=True, items=items)
+        assert reminder.reminder_text(record, state) == f"The last cluster backup {verb} backup job nightly."
+
+
+def test_revoked_credentials_are_named_even_after_a_newer_backup(monkeypatch):
+    StoredAuthority.for_profile(restore()).key_file.write_text("newer")
+    monkeypatch.setattr(reminder, "wall_time", lambda: BACKUP.created_at + 1)
+    reminder.note_replaced_credentials("office")
+    reminder.save_record("office", reminder.BackupRecord(BACKUP.created_at + 2, "file", is_complete=True))
+    with pytest.raises(NameTaken) as refusal:
+        restore()
+    assert "lock this workstation out" in refusal.value.hint
+    with closing(sessions.LocalRestoreSession(BACKUP, SAMPLE_FILE)) as session:
+        assert "revoked" in session.prepare_restore(may_replace=True).consequences[0].title
