@@ -122,13 +122,17 @@ def _is_valid_pattern(pattern: str) -> bool:
 def _require_unambiguous_patterns(state: BackupState, job: BackupJob) -> None:
     """Refuse new patterns that restic would take literally, so that they would exclude nothing."""
     installed = {pattern for status in state.jobs if status.name == job.name for pattern in status.job.excludes}
-    for pattern in job.excludes:
-        if pattern not in installed and (hint := _pattern_hint(pattern)):
+    for index, pattern in enumerate(job.excludes):
+        if pattern not in installed and (hint := _pattern_hint(pattern, is_first=index == 0)):
             text = _("The exclusion “{pattern}” would not work as it seems to.").format(pattern=pattern)
             raise InvalidInput(text, field="exclude", hint=hint)
 
 
-def _pattern_hint(pattern: str) -> str:
+def _pattern_hint(pattern: str, *, is_first: bool) -> str:
+    if is_first and pattern.startswith("!"):
+        return _("Put it after the exclusion from which it makes an exception.")
+    if pattern.removeprefix("!").startswith(("/srv/gluster/", "./", "//")):
+        return _("Start the path at the volume or share that is backed up, as in /archive/2020.")
     if re.search(r"\\(\w|$|\*$|\*\.)", pattern):
         return _("Separate folders with “/”. To match a special character, put it in brackets, as in [*].")
     if re.search(r"[;|]|,\s*\*|\.\w+\s+\*\.|\{.*,.*\}", re.sub(r"\[.+?\]", "x", pattern)):

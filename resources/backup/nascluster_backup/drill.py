@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import random
 import shutil
@@ -11,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
@@ -70,13 +72,24 @@ def _tag_verdict(repository: Repository, snapshot: Snapshot, verdict: str) -> Sn
 def _check_repository(repository: Repository, report: Report) -> None:
     report.progress("checking")
     percent = repository.job.drill_read_percent
-    if repository.has_failed_drill:  # Another random part could miss the known damage.
+    if repository.has_failed_drill:  # Another part could miss the known damage.
         percent = 100
-    options = []
-    if percent > 0:
-        options.append("--read-data" if percent >= 100 else f"--read-data-subset={percent}%")
-    repository.run_exclusive("check", *options)
+    if 0 < percent <= 50:
+        percent = _check_next_part(repository, parts=100 // percent)
+    elif percent > 0:
+        repository.run_exclusive("check", "--read-data" if percent >= 100 else f"--read-data-subset={percent}%")
+    else:
+        repository.run_exclusive("check")
     report.result.read_percent = percent
+
+
+def _check_next_part(repository: Repository, parts: int) -> int:
+    """Read the part after the one that this node read last, and return its percentage. Random parts leave gaps."""
+    record = system.STATE / repository.job.name / "drill-part.json"
+    part = int((system.read_json(record) or {}).get("part", 0)) % parts + 1
+    repository.run_exclusive("check", f"--read-data-subset={part}/{parts}")
+    system.replace_file(record, json.dumps({"part": part}))
+    return 100 // parts
 
 
 def _choose_samples(repository: Repository, snapshot: Snapshot) -> list[list[SampleFile]]:

@@ -15,6 +15,7 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystems.backup import steps
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.model import BackupJob, BackupState, Retention
+from nasclustergui.subsystems.backup.plans.consequences import drill_cost_consequences, exclusion_consequences
 from nasclustergui.subsystems.backup.texts import retention_text, sources_text
 from nasclustergui.subsystems.backup.validation import require_idle, validated_job
 
@@ -38,6 +39,8 @@ def plan_create_job(state: BackupState, job: BackupJob, credentials: JobCredenti
         ),
         _secrets_notice(),
         *_limitations(job),
+        *exclusion_consequences(job),
+        *drill_cost_consequences(job, last_good=None),
     ]
     title = _("Create backup job {name}").format(name=job.name)
     deployment = _deployment_steps(state, job, credentials, may_create=True)
@@ -96,7 +99,13 @@ def plan_edit_job(
             verified_nodes=() if has_new_access else status.ready_nodes,
         )
     )
-    consequences = [*_edit_consequences(before, job), *_unreachable_node_warning(state, before), *_limitations(job)]
+    consequences = [
+        *_edit_consequences(before, job),
+        *_unreachable_node_warning(state, before),
+        *_limitations(job),
+        *exclusion_consequences(job),
+        *drill_cost_consequences(job, state.require_job(job.name).repository.last_good),
+    ]
     if CredentialFile.PASSWORD in entered and job.target == before.target:
         text = _("The nodes get the password only if it opens the repository.")
         consequences.append(Consequence(Severity.INFO, _("This does not change the repository's password"), text))

@@ -16,6 +16,7 @@ from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.backup.checks import RetentionActive
 from nasclustergui.subsystems.backup.commands import manual_unit, runner_command, service_units
 from nasclustergui.subsystems.backup.model import BackupState, JobStatus, RunKind
+from nasclustergui.subsystems.backup.plans.consequences import drill_cost_consequences
 from nasclustergui.subsystems.backup.steps import DRIVER
 from nasclustergui.subsystems.backup.texts import drill_scope_text, retention_text, sources_text
 from nasclustergui.subsystems.backup.validation import require_idle, require_ready_node
@@ -42,7 +43,8 @@ def plan_run_drill(state: BackupState, name: str, cluster: str) -> Plan:
     consequence = Consequence(Severity.INFO, _("The volumes are not changed"), drill_scope_text(status.job.drill))
     title = _("Run a restore drill for {name}").format(name=name)
     step = _run_step(state, status, RunKind.DRILL, title, result=_("The restored files match their checksums"))
-    return _run_plan(step, name, cluster, consequence)
+    costs = drill_cost_consequences(status.job, status.repository.last_good)
+    return replace(_run_plan(step, name, cluster, consequence), consequences=(*costs, consequence))
 
 
 def _run_step(state: BackupState, status: JobStatus, kind: RunKind, title: str, result: str) -> Step:
