@@ -5,20 +5,21 @@ The argument is the saved file system as JSON, and the input is the key of clien
 
 import json
 import sys
+from typing import Any
 
 import rados
 
 SECOND_RANK_JOURNAL = "201.00000000"
 
 
-def send(cluster, prefix, **arguments):
+def send(cluster: rados.Rados, prefix: str, **arguments: object) -> bytes:
     status, output, error = cluster.mon_command(json.dumps({"prefix": prefix, "format": "json", **arguments}), b"")
     if status:
         sys.exit(f"{prefix}: {error}")
-    return output
+    return bytes(output)
 
 
-def has_second_rank(cluster, metadata_pool):
+def has_second_rank(cluster: rados.Rados, metadata_pool: str) -> bool:
     with cluster.open_ioctx(metadata_pool) as context:
         try:
             context.stat(SECOND_RANK_JOURNAL)
@@ -27,7 +28,7 @@ def has_second_rank(cluster, metadata_pool):
     return True
 
 
-def recover(cluster, saved):
+def recover(cluster: rados.Rados, saved: dict[str, Any]) -> None:
     """The pools are as current as the disks, so they decide over the backup."""
     name = saved["name"]
     pools = json.loads(send(cluster, "osd dump"))["pools"]

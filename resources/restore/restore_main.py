@@ -18,9 +18,10 @@ from pathlib import Path
 from typing import Any
 
 from nascluster_backup.isolation import SEARCH_PATH
+from restore_access import restrict_copies
 from restore_files import Entry, Failure, descriptor_path, find_entry, open_directory, read_directory
 from restore_mounts import RUN_DIRECTORY, mounted
-from restore_placing import Manifest, Placer, require_folders_above, staging_area
+from restore_placing import Manifest, Placer, require_folders_above, require_room, staging_area
 from restore_restic import REPLACEMENT_CHARACTER, BackupSource, damage_failure
 from restore_snapshot import SnapshotSource
 
@@ -119,6 +120,7 @@ def preview(request: Json) -> Json:
             require_folders_above(volume.top, destination)
         replaced = [(wanted, found) for wanted, found in collisions if found.kind != "folder"]
         replaced.sort(key=lambda pair: (-pair[1].modified, pair[1].path))
+        require_room(volume.top, manifest, destinations, collisions)
         space = os.statvfs(volume.top)
         volume.require_complete()
         return manifest.totals() | {
@@ -128,6 +130,8 @@ def preview(request: Json) -> Json:
             "replaced_examples": [found.path for _wanted, found in replaced[:MAX_EXAMPLES]],
             "merged_folders": len(collisions) - len(replaced),
             "free": space.f_bavail * space.f_frsize,
+            "uids": sorted({entry.uid for entry in manifest.by_path.values()}),
+            "gids": sorted({entry.gid for entry in manifest.by_path.values()}),
             "limitations": source.limitations(),
         }
 
@@ -191,6 +195,7 @@ def restore(request: Json) -> Json:
             with open_directory(staging, f"files/{top}".rstrip("/")) as staged:
                 manifest.verify(staged)
                 altered_links = links_with_lost_bytes(staged, entries) if request["job"] else []
+                closed = [] if request["overwrite"] else restrict_copies(manifest, staged, volume.top)
                 placer = Placer(manifest, staged, volume.top, replaceable_paths(request, manifest, volume.top))
                 volume.require_complete()
                 progress.write("placing")
@@ -202,7 +207,7 @@ def restore(request: Json) -> Json:
             progress.file.unlink(missing_ok=True)
     if damaged:
         raise damage_failure("partly-restored", damaged)
-    return manifest.totals() | {"altered_links": altered_links}
+    return manifest.totals() | {"altered_links": altered_links, "closed": closed}
 
 
 def links_with_lost_bytes(top: int, entries: list[Entry]) -> list[str]:

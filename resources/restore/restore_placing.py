@@ -8,7 +8,7 @@ from __future__ import annotations
 import fcntl
 import os
 import shutil
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 
@@ -79,6 +79,31 @@ def require_folders_above(top: int, path: str) -> None:
             pass
     except NotADirectoryError:
         raise Failure("not-a-folder", os.path.dirname(path)) from None
+
+
+def require_room(top: int, manifest: Manifest, destinations: list[str], collisions: list[tuple[Entry, Entry]]) -> None:
+    """Refuse files that exceed the size limit of an existing folder. With a quota, statfs reports that limit."""
+    growth: Counter[str] = Counter()
+
+    def add(path: str, size: int) -> None:
+        while size and path:
+            growth[path] += size
+            path = os.path.dirname(path)
+
+    for entry in manifest.by_path.values():
+        add(entry.path, entry.size)
+    for _wanted, found in collisions:
+        add(found.path, -found.size)
+    folders = {found.path for _wanted, found in collisions if found.kind == "folder"}
+    for names in map(components, destinations):
+        folders.update("/".join(names[:depth]) for depth in range(len(names)))
+    volume_blocks = os.statvfs(top).f_blocks
+    for folder in sorted(folder for folder in folders if growth[folder] > 0):
+        with suppress(FileNotFoundError), open_directory(top, folder) as descriptor:
+            space = os.statvfs(descriptor)
+            free = space.f_bavail * space.f_frsize
+            if space.f_blocks != volume_blocks and growth[folder] > free:
+                raise Failure("size-limit", folder, f"{growth[folder]} bytes are needed, and {free} are free.")
 
 
 @contextmanager

@@ -10,7 +10,7 @@ grep -rhiE '^\s*(include|username map)\s*=\s*/' /etc/samba | sed 's/^[^=]*=\s*/@
 settings=$(timeout 60 testparm -s 2>&1 </dev/null) || true
 if printf '%s\n' "$settings" | grep -q ROLE_DOMAIN_MEMBER; then
   echo @domain
-  printf '%s\n' "$settings" | sed -nE 's/^\s+(realm|workgroup|netbios name|idmap config[^=]*) = /@domain-setting \1 = /p'
+  printf '%s\n' "$settings" | sed -nE 's/^\s+(realm|workgroup|netbios name|security|kerberos method|idmap config[^=]*) = /@domain-setting \1 = /p'
 fi
 ! printf '%s\n' "$settings" | grep -qi 'nascluster:announce = yes' || echo @announced
 awk '/^[ \t]*[^# \t]/ { print "@address", $1 }' /etc/ctdb/public_addresses 2>/dev/null

@@ -98,7 +98,7 @@ from tests.support.drbd_dialogs import drbd_operation_dialogs
 from tests.support.grafana_states import grafana_facts
 from tests.support.k3s_dialogs import k3s_dialogs
 from tests.support.nfs_dialogs import nfs_dialogs
-from tests.support.restore_dialogs import restore_browser
+from tests.support.restore_dialogs import recovery_dialog, restore_browser
 from tests.support.share_dialogs import share_dialogs
 from tests.support.share_permission_dialogs import share_permission_dialogs
 from tests.support.smb_setup_dialog import smb_setup_dialog
@@ -127,6 +127,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield GrafanaSetupDialog(grafana_facts(), GrafanaFrontend(), window)
     yield PushDashboardsDialog(PROFILE, window)
     yield restore_browser(opener.jobs, parent=window)
+    yield recovery_dialog(opener.jobs, parent=window)
     yield ShortcutsDialog(window)
     yield from _backup_dialogs(window)
     yield from _prompt_dialogs(window)

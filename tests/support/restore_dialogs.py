@@ -1,8 +1,12 @@
 """The browser for snapshots and backups, with sample files."""
 
+from unittest.mock import Mock
+
 from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
 from nasclustergui.cluster.restore.model import BrowserPosition, RestoreLocation
+from nasclustergui.cluster.restore.recovery.dialog import RecoveryDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from tests.plans.recovery import POINT, facts
 from tests.support.cluster_scenes import PROFILE
 from tests.support.restore_scenes import SHARE, SampleReader
 
@@ -13,3 +17,8 @@ def restore_browser(jobs, reader=None, parent=None, point_id="") -> RestoreBrows
     return RestoreBrowser(
         BackgroundReader(jobs, lambda: reader or SampleReader()), locations, position, PROFILE, parent
     )
+
+
+def recovery_dialog(jobs, reader=None, parent=None) -> RecoveryDialog:
+    reader = reader or Mock(points=Mock(return_value=[POINT]), facts=Mock(return_value=facts()))
+    return RecoveryDialog(BackgroundReader(jobs, lambda: reader), POINT.job, PROFILE, parent)

@@ -28,6 +28,7 @@ from nasclustergui.core.errors import InvalidInput, NasError, NotFound
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.time_input import parse_time
 from nasclustergui.core.units import exact_time
 from nasclustergui.session.session import Session
@@ -92,6 +93,10 @@ def restore_files(session: Session, options: Namespace) -> Exit:
         other_volume=options.to_volume,
     )
     plan = run_without_progress("restore", partial(RestoreReader(session).plan, spec))
+    return run_restore(session, plan, options)
+
+
+def run_restore(session: Session, plan: Plan, options: Namespace) -> Exit:
     if options.yes and not options.json:  # The plan is not shown.
         for consequence in plan.consequences:
             print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
@@ -145,15 +150,20 @@ def _chosen_point(session: Session, location: RestoreLocation, options: Namespac
         error = next(iter(errors.values()))
         error.hint = join_sentences(error.hint, _("To use another restore point, name it with --from."))
         raise error
+    return choose_point(found, location.name, options)
+
+
+def choose_point(found: list[RestorePoint], name: str, options: Namespace) -> RestorePoint:
+    """Apply --before to the points that match --from, which are sorted newest first."""
     if found and options.before:
         limit = parse_time(options.before, found[-1].time, wall_time(), is_recording=False)
         found = [point for point in found if point.time <= limit]
     if not found:
-        text = _("{name} has no such snapshot or backup.").format(name=location.name)
+        text = _("{name} has no such snapshot or backup.").format(name=name)
         raise NotFound(text, hint=_("“nasclustergui restore points” lists them."), field="from")
     point = found[0] if options.point in (found[0].id, found[0].name) else default_point(found)
     if point is None:
-        text = _("The backups of {name} are not confirmed as complete.").format(name=location.name)
+        text = _("The backups of {name} are not confirmed as complete.").format(name=name)
         raise NotFound(
             text, hint=_("To use the newest anyway, pass “--from {id}”.").format(id=found[0].name), field="from"
         )

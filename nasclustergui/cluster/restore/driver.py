@@ -79,4 +79,7 @@ def _summarize(job: Job, destinations: list[str], answer: Any) -> None:
     if links := answer["altered_links"]:
         altered = _("restic has altered the targets of these links: {names}.")
         text = join_sentences(text, altered.format(names=summarize_names(map(printable, links))))
+    if closed := answer.get("closed"):
+        note = _("Only root can open these copies, because the originals have other owners now: {names}.")
+        text = join_sentences(text, note.format(names=summarize_names(printable(f"/{path}") for path in closed)))
     job.set_result_summary(text, {**answer, "destinations": destinations})

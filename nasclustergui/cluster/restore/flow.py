@@ -14,6 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.backup.actions import RECOVERY_ACTION
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -28,6 +29,7 @@ class FileRestoreFlow(Flow):
     """Handles "restore.files", whose optional subject is VOLUME, VOLUME@SNAPSHOT, share/NAME or export/NAME.
 
     The browser closes for a plan. It comes back if the plan is discarded, or has activated a snapshot for it.
+    Also handles "restore.all", whose subject is a backup job.
     """
 
     def __init__(self, session: Session, jobs: JobRunner, window: QWidget) -> None:
@@ -35,6 +37,7 @@ class FileRestoreFlow(Flow):
         register_restore_driver(session)
         self._session = session
         self._reader = BackgroundReader(jobs, partial(RestoreReader, session))
+        self._jobs = jobs
         self._window = window
         self._state = ClusterState(session.profile)
         self._positions_by_plan_title: dict[str, BrowserPosition] = {}
@@ -44,6 +47,9 @@ class FileRestoreFlow(Flow):
 
     def run_action(self, action: str) -> bool:
         action_id, _colon, subject = action.partition(":")
+        if action_id == RECOVERY_ACTION:
+            self._open_recovery(subject)
+            return True
         if action_id != RESTORE_ACTION:
             return False
         point_id = ""
@@ -79,3 +85,11 @@ class FileRestoreFlow(Flow):
         browser = RestoreBrowser(self._reader, self._locations(), position, self._session.profile, self._window)
         browser.plan_ready.connect(lambda plan: self._positions_by_plan_title.update({plan.title: browser.position}))
         self._open_plan_dialog(browser)
+
+    def _open_recovery(self, job_name: str) -> None:
+        from nasclustergui.cluster.restore.recovery.dialog import RecoveryDialog
+        from nasclustergui.cluster.restore.recovery.read import RecoveryReader
+
+        self.close()
+        reader = BackgroundReader(self._jobs, partial(RecoveryReader, self._session))
+        self._open_plan_dialog(RecoveryDialog(reader, job_name, self._session.profile, self._window))

@@ -184,6 +184,7 @@ class RestorePreview:
         replaced: How many existing files would be overwritten. The examples are the most recently modified ones.
         merged_folders: How many folders exist already, and would get their earlier metadata.
         limitations: The codes of what the node's restic cannot restore.
+        uids: Those of the files' owners, like `gids` for their groups.
     """
 
     files: int
@@ -196,6 +197,8 @@ class RestorePreview:
     replaced_examples: tuple[str, ...] = ()
     merged_folders: int = 0
     limitations: tuple[str, ...] = ()
+    uids: tuple[int, ...] = ()
+    gids: tuple[int, ...] = ()
 
 
 class BrowserPosition(NamedTuple):

@@ -6,6 +6,7 @@ from argparse import ArgumentParser
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.cli.domain_arguments import add_join_options
 
 
 def add_commands(parser: ArgumentParser) -> None:
@@ -21,7 +22,7 @@ def add_commands(parser: ArgumentParser) -> None:
     for command in (points, listing, versions, files):
         _add_location_options(command)
     for command in (listing, files):
-        _add_point_options(command)
+        _add_point_options(command, _("a snapshot, a backup's ID, or a backup job (default: the newest restore point)"))
     listing.add_argument("path", nargs="?", default="", metavar="PATH", help=path_help)
     text = _("search all subfolders for names that contain this text or match this pattern")
     listing.add_argument("--search", default="", metavar="TEXT", help=text)
@@ -29,6 +30,19 @@ def add_commands(parser: ArgumentParser) -> None:
     text = _("replace existing files instead of restoring beside them")
     files.add_argument("--overwrite", action="store_true", help=text)
     files.add_argument("--to-volume", default="", metavar="VOLUME", help=_("restore into another volume"))
+    _add_recovery_command(commands)
+
+
+def _add_recovery_command(commands: CommandGroup) -> None:
+    text = _("restore users, groups, files, limits, shares and exports on a new cluster")
+    job = {"job": _("the name of the backup job")}
+    parser = commands.add_command("all", text, "recovery.cli:restore_all", job, runs_plan=True)
+    _add_point_options(parser, _("a backup's ID (default: the newest complete backup)"))
+    text = _("restore only this volume, with its shares and exports; can be repeated")
+    parser.add_argument("--volume", action="append", default=[], metavar="NAME", help=text)
+    parser.add_argument("--without-files", action="store_true", help=_("leave the files as they are"))
+    add_join_options(parser)
+    parser.add_argument("--reuse-account", action="store_true", help=_("take over the former computer account"))
 
 
 def _add_location_options(parser: ArgumentParser) -> None:
@@ -38,8 +52,7 @@ def _add_location_options(parser: ArgumentParser) -> None:
     location.add_argument("--volume", metavar="NAME", help=_("the volume that had the files"))
 
 
-def _add_point_options(parser: ArgumentParser) -> None:
-    text = _("a snapshot, a backup's ID, or a backup job (default: the newest restore point)")
-    parser.add_argument("--from", dest="point", default="", metavar="NAME", help=text)
+def _add_point_options(parser: ArgumentParser, source_help: str) -> None:
+    parser.add_argument("--from", dest="point", default="", metavar="NAME", help=source_help)
     text = _("use the newest restore point up to this time, such as 03:12 or “2026-03-12 03:12”")
     parser.add_argument("--before", default="", metavar="TIME", help=text)

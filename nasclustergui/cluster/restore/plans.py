@@ -12,12 +12,15 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.units import format_count, format_day_and_time, format_size
+from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.plans.steps import volume_resources
 
 DRIVER = "file-restore"
 
 
-def plan_restore_files(spec: FileRestoreSpec, preview: RestorePreview, cluster: str) -> Plan:
+def plan_restore_files(
+    spec: FileRestoreSpec, preview: RestorePreview, cluster: str, owners: LifecycleSteps | None = None
+) -> Plan:
     """Plan a restore. It has no recipe: the node compares again after copying, which can take hours."""
     name = spec.other_volume or spec.location.name
     command = program_command(
@@ -29,7 +32,9 @@ def plan_restore_files(spec: FileRestoreSpec, preview: RestorePreview, cluster: 
         overwrite=spec.overwrite,
         max_replaced=preview.replaced,
     )
-    risk = Risk.CAUTION if preview.merged_folders else Risk.SAFE
+    owners = owners or LifecycleSteps()
+    has_other_owners = any(consequence.severity is Severity.CRITICAL for consequence in owners.consequences)
+    risk = Risk.CAUTION if preview.merged_folders or has_other_owners else Risk.SAFE
     step = Step(
         title=_("Copy the files, verify them and move them into place"),
         node=spec.point.node,
@@ -44,8 +49,8 @@ def plan_restore_files(spec: FileRestoreSpec, preview: RestorePreview, cluster: 
     return Plan(
         title=_("Restore files in {name}").format(name=name),
         cluster=cluster,
-        steps=(step.with_postconditions(verified),),
-        consequences=(*_warnings(spec, preview), *_effects(spec, preview)),
+        steps=(*owners.steps, step.with_postconditions(verified)),
+        consequences=(*owners.consequences, *_warnings(spec, preview), *_effects(spec, preview)),
         undo_text=irreversible if preview.replaced else _("Delete the restored files."),
         confirmation_name=name,
         locked_resources=volume_resources(spec.target_volume, "files"),
@@ -94,6 +99,9 @@ def _effects(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Consequ
     if preview.merged_folders:
         title = _("Existing folders get their earlier owners and permissions")
         yield Consequence(Severity.INFO, title, _("Files that were added to them since are kept."))
+    if list(preview.destinations) != spec.paths:
+        title = _("A copy is no more open than its original is now")
+        yield Consequence(Severity.INFO, title, _("Files without an original get their earlier permissions."))
     limitations = {
         "sparse-files": _("Sparse files take up their full size."),
         "link-targets": _("Link targets that are not valid UTF-8 are altered."),

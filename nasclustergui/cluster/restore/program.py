@@ -19,8 +19,16 @@ from nasclustergui.subsystems.backup.model import RunFault
 
 T = TypeVar("T")
 RUNNER_MODULES = ("isolation", "restic_syntax", "client_graph", "volume_mount")  # Shared with the backup runner
-MODULES = ("restore_files", "restore_mounts", "restore_snapshot", "restore_restic", "restore_placing", "restore_main")
-MAX_REQUEST_BYTES = 64_000  # Linux limits the command line, which includes the program, to 128 KiB.
+MODULES = (
+    "restore_files",
+    "restore_mounts",
+    "restore_snapshot",
+    "restore_restic",
+    "restore_placing",
+    "restore_access",
+    "restore_main",
+)
+MAX_REQUEST_BYTES = 62_000  # Linux limits the command line, which includes the program, to 128 KiB.
 
 
 @cache
@@ -114,6 +122,10 @@ def _failure_error(node: str, fault: RunFault) -> NasError:
             _("Start the restore again to see what it would overwrite."),
         ),
         "volume-full": (_("The volume is full, or a quota is reached."), _("Free some space, or restore less.")),
+        "size-limit": (
+            _("The files do not fit into the size limit of /{name}."),
+            _("Raise the limit, or restore less."),
+        ),
         "file-error": (_("{node} could not read or write a file: {name}."), ""),
     }
     if fault.cause not in texts:

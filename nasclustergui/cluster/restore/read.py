@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, TypeVar
 
 from nasclustergui.cluster.protection.sources import fixed_directory
+from nasclustergui.cluster.restore.configuration import read_owner_steps
 from nasclustergui.cluster.restore.model import (
     CurrentState,
     EntryKind,
@@ -25,11 +26,13 @@ from nasclustergui.cluster.restore.plans import plan_restore_files
 from nasclustergui.cluster.restore.program import parse_answer, playback_command, program_command
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, NasError
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Plan
+from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.units import to_local_time
 from nasclustergui.session.session import Session
+from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, JobStatus, StoredBackup, is_future
 from nasclustergui.subsystems.backup.read import read_backups
 from nasclustergui.subsystems.backup.subsystem import BACKUP
@@ -40,6 +43,7 @@ from nasclustergui.subsystems.gluster.snapshots.plans import plan_activate
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.subsystem import SHARE
 
 T = TypeVar("T")
 
@@ -97,7 +101,12 @@ class RestoreReader:
         ]
 
     def backups(self, location: RestoreLocation, status: JobStatus, job: Job) -> list[RestorePoint]:
-        """Return the job's backups of the location, as seen by the first node that reaches the repository."""
+        """Return the job's backups of the location."""
+        points = (point for point in self.all_backups(status, job) if point.volume == location.volume)
+        return [point for point in points if point.parts_of(location.directory)]
+
+    def all_backups(self, status: JobStatus, job: Job) -> list[RestorePoint]:
+        """Return each volume of each backup, newest first, as seen by the first node that reaches the repository."""
         errors = []
         for node in status.ready_nodes:
             try:
@@ -105,8 +114,11 @@ class RestoreReader:
             except NasError as error:
                 errors.append(error)
                 continue
-            points = (_backup_point(backup, location.volume, status.name, node) for backup in backups)
-            return [point for point in points if point.parts_of(location.directory)][::-1]
+            return [
+                _backup_point(backup, volume, status.name, node)
+                for backup in reversed(backups)
+                for volume in sorted({source.volume for source in backup.sources})
+            ]
         raise errors[0] if errors else NasError(_("None of the job's nodes responds."))
 
     def listing(self, point: RestorePoint, path: str, job: Job, *, search: str = "", limit: int = 0) -> FileListing:
@@ -135,7 +147,26 @@ class RestoreReader:
 
     def plan(self, spec: FileRestoreSpec, job: Job) -> Plan:
         """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
-        preview = self._ask(
+        preview = self.preview(spec, job)
+        return plan_restore_files(spec, preview, self._session.profile.name, self._owner_steps(spec, preview, job))
+
+    def _owner_steps(self, spec: FileRestoreSpec, preview: RestorePreview, job: Job) -> LifecycleSteps:
+        """A failure must not keep anyone from their files."""
+        if not spec.point.job or self._session.playback:
+            return LifecycleSteps()
+        try:
+            return read_owner_steps(self._session.nodes, self.share_state(job), spec.point, preview, job)
+        except NasError as error:
+            warning = Consequence(Severity.WARN, _("The files' owners could not be checked"), str(error))
+            return LifecycleSteps(consequences=(warning,))
+
+    def share_state(self, job: Job) -> ShareState:
+        """Return an empty state if the cluster has no shares yet."""
+        manager = self._session.manager(SHARE)
+        return manager.read_fresh(job) if manager else ShareState()
+
+    def preview(self, spec: FileRestoreSpec, job: Job) -> RestorePreview:
+        return self._ask(
             "preview",
             spec.point,
             _parse_preview,
@@ -146,7 +177,6 @@ class RestoreReader:
             directory=spec.location.directory,
             label=time.strftime("%Y-%m-%d %H.%M", to_local_time(spec.point.time)),  # Windows allows no colon.
         )
-        return plan_restore_files(spec, preview, self._session.profile.name)
 
     def activation_plan(self, snapshot: Snapshot, job: Job) -> Plan:
         state = self._session.require_manager(GLUSTER).pool.read_volumes_and_peers(job)
@@ -205,4 +235,5 @@ def _parse_preview(answer: Any) -> RestorePreview:
     fields: dict[str, Any] = {
         name: tuple(map(str, value)) if isinstance(value, list) else int(value) for name, value in answer.items()
     }
+    fields |= {name: tuple(map(int, fields.get(name, ()))) for name in ("uids", "gids")}
     return RestorePreview(**fields)

@@ -180,7 +180,7 @@ NFS_EVENTS = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=1,
+    version=2,
     files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),

@@ -12,6 +12,7 @@ from nasclustergui.subsystems.backup.commands import RUNNER
 from nasclustergui.subsystems.backup.plans import jobs, runs
 
 SHEET_ACTION = "backup.sheet"
+RECOVERY_ACTION = "restore.all"
 _dialog = dialogs_in("nasclustergui.subsystems.backup.dialogs")
 
 
@@ -24,6 +25,7 @@ def job_actions() -> list[RowAction]:
         RowAction("edit", _("Edit…"), "pencil", has_button=True),
         RowAction("cancel", _("Cancel run…"), "circle-stop", runs.plan_cancel_run),
         on_repository("sheet", _("Save recovery sheet…"), "file-text", keywords="password"),
+        on_repository("recover", _("Restore everything…"), "life-buoy", keywords="disaster recovery new cluster"),
         on_repository("preview", _("Preview retention"), "history", keywords="backups snapshots"),
         on_repository("resume", _("Resume retention…"), "play", runs.plan_resume_retention),
         on_repository("unlock", _("Remove stale locks…"), "lock-open", runs.plan_unlock, extra_args=(False,)),

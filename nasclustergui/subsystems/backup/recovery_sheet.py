@@ -69,8 +69,12 @@ def recovery_sheet(cluster: str, job: BackupJob, credentials: JobCredentials) ->
         _comment("  restored/configuration"),
         _comment(_("The configuration includes the hashes of the SMB passwords and the contents of etcd.")),
         "",
-        _comment(_("To restore with the application instead, attach the repository to a cluster:")),
+        _comment(
+            _("The application also restores the users with their IDs and passwords, the shares and the exports.")
+        ),
+        _comment(_("Set up a cluster with SMB and the former volume names, but create no users or groups. Then run:")),
         _comment(f"  {join(_attach_command(job, used))}"),
+        _comment(f"  nasclustergui restore all {job.name}"),
     ]
     return "\n".join(lines) + "\n"
 

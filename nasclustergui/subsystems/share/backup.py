@@ -6,31 +6,32 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Step
+from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_compact_script
-from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.backup import BackupService, RestoreSteps, RestoreTarget, SavedService
 from nasclustergui.subsystems.share.announcements import steps as announcements
-from nasclustergui.subsystems.share.domain.settings import computer_account, domain_id_option
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
+from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
+from nasclustergui.subsystems.share.domain.settings import computer_account, copy_obstacle, domain_id_option
+from nasclustergui.subsystems.share.domain.steps import enable_winbind_step
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
 from nasclustergui.subsystems.share.nfs.setup import ganesha_install_step
+from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts, parse_former_accounts
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
 from nasclustergui.subsystems.share.setup.steps import health_step
 from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_FOLDER, CLEANER_UNIT
 from nasclustergui.subsystems.share.users.model import smb_users
-from nasclustergui.subsystems.share.users.steps import ensure_accounts_steps
-
-_READ_ACCOUNTS = "sed 's/^/@user /' /etc/passwd && sed 's/^/@group /' /etc/group && echo @end"
-_REGULAR_IDS = range(1000, 65534)
 
 
 def backup_services() -> Iterator[BackupService]:
@@ -46,7 +47,15 @@ def backup_services() -> Iterator[BackupService]:
             "/var/lib/samba/private/*.tdb",
             CLEANER_FOLDER,
         ),
-        packages=(*SAMBA.packages, "samba-vfs-modules", "samba-vfs-glusterfs", "winbind", "smbclient", "acl"),
+        packages=(
+            *SAMBA.packages,
+            "samba-vfs-modules",
+            "samba-vfs-glusterfs",
+            "winbind",
+            "libnss-winbind",
+            "smbclient",
+            "acl",
+        ),
         ports=(SAMBA,),
         in_use_test=f"test -s {NODES_FILE} || timeout 20 pdbedit -L | grep :",
         facts_script=load_compact_script("share", "backup_facts.sh"),
@@ -73,13 +82,24 @@ def _find_gap(saved: SavedService) -> str:
 
 
 def _read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> RestoreSteps:
-    if member := next((saved for saved in target.saved.values() if "domain" in saved.facts), None):
-        return RestoreSteps(left_out=(_rejoin_advice(member),), is_skipped=True)
+    members = {name: saved for name, saved in target.saved.items() if "domain" in saved.facts}
+    for member in members.values():
+        if "ctdb.service" not in (*member.enabled_units, *member.active_units) or copy_obstacle(_as_member(member)):
+            return RestoreSteps(left_out=(_rejoin_advice(member),), is_skipped=True)
     nodes = target.saved.items()
     is_announced = any("announced" in saved.facts for saved in target.saved.values())
     return RestoreSteps(
         preparation=tuple(step for name, saved in nodes for step in _read_preparation(cluster.nodes[name], saved, job)),
-        before_start=tuple(step for name, saved in nodes for step in _mount_steps(name, saved)),
+        installation=tuple(
+            install_step(name, DOMAIN_PACKAGES)
+            for name, saved in members.items()
+            if not set(DOMAIN_PACKAGES).issubset(saved.packages)
+        ),
+        before_start=(
+            *(step for name, saved in nodes for step in _mount_steps(name, saved)),
+            *map(enable_winbind_step, members),
+        ),
+        consequences=tuple(map(_membership_consequence, members.values())),
         after_start=tuple(
             health_step(name, SmbClusterSpec(addresses=saved.facts.get("address", ())))
             for name, saved in nodes
@@ -89,10 +109,25 @@ def _read_restore_steps(cluster: Cluster, target: RestoreTarget, job: Job) -> Re
     )
 
 
-def _rejoin_advice(member: SavedService) -> str:
+def _as_member(member: SavedService) -> ShareNode:
     """Backups of earlier releases lack the domain's settings."""
     lines = (line.partition(" = ") for line in member.facts.get("domain-setting", ()))
-    node = ShareNode("", global_parameters={name: value for name, _equals, value in lines})
+    return ShareNode("", global_parameters={"security": "ads"} | {name: value for name, _equals, value in lines})
+
+
+def _membership_consequence(member: SavedService) -> Consequence:
+    """The restore does not insist on a controller, which may itself need the cluster's storage."""
+    realm = computer_account(_as_member(member)).realm
+    text = _(
+        "The nodes must use the domain's DNS servers. If the account has been reset or deleted since, "
+        "the last step fails until you run “{join}”."
+    )
+    title = _("The cluster uses its former computer account in {domain}").format(domain=realm)
+    return Consequence(Severity.WARN, title, text.format(join=f"share domain join {realm} --reuse-account"))
+
+
+def _rejoin_advice(member: SavedService) -> str:
+    node = _as_member(member)
     command = ["share", "domain", "join", computer_account(node).realm or "DOMAIN", "--reuse-account"]
     id_advice = _("Before the join, restore the ID mapping by hand, or the files get other owners.")
     if domain_id_option(node, "backend") == "rid" and domain_id_option(node, "base_rid") in ("", "0"):
@@ -109,7 +144,7 @@ def _rejoin_advice(member: SavedService) -> str:
 
 
 def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Step]:
-    present = require_tagged_lines(node.name, node.run(shell(_READ_ACCOUNTS).as_side_effect_free(), job))
+    present = require_tagged_lines(node.name, node.run(READ_ACCOUNTS, job))
     yield from account_steps(node.name, saved.facts, present)
     if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages:
         yield ganesha_install_step(facts)
@@ -121,35 +156,9 @@ def account_steps(
     node: str, saved: Mapping[str, Sequence[str]], present: Mapping[str, Sequence[str]]
 ) -> Iterator[Step]:
     """Create the SMB users, the regular users without a login, and the regular groups. Raises InvalidInput."""
-    former = _parse_accounts(node, saved)
-    without_login = {line.partition(":")[0] for line in saved["user"] if line.endswith(("/nologin", "/false"))}
-    users = {
-        user.name: user
-        for user in former.users
-        if user.name in saved.get("account", ()) or (user.name in without_login and user.uid in _REGULAR_IDS)
-    }
-    machine = _parse_accounts(node, present)
-    primary_ids = {user.gid for user in users.values()}
-    groups = []
-    for group in former.groups:
-        members = tuple(name for name in group.members if name in users)
-        is_shared = group.gid in _REGULAR_IDS and (members or not former.user(group.name))
-        existing = machine.group(group.name)
-        if is_shared or group.gid in primary_ids or (existing and existing.gid == group.gid):
-            groups.append(replace(group, members=members))
-    return (replace(step, driver="nodes") for step in ensure_accounts_steps(machine, users.values(), groups))
-
-
-def _parse_accounts(node: str, tags: Mapping[str, Sequence[str]]) -> ShareNode:
-    def entries(tag: str) -> list[list[str]]:
-        rows = (line.split(":") for line in tags[tag])
-        return [row for row in rows if len(row) >= 4 and row[2].isdigit()]
-
-    return ShareNode(
-        node,
-        users=tuple(LocalUser(row[0], uid=int(row[2]), gid=int(row[3])) for row in entries("user")),
-        groups=tuple(LocalGroup(row[0], int(row[2]), tuple(row[3].split(","))) for row in entries("group")),
-    )
+    former = parse_former_accounts(saved["user"], saved["group"], smb_users=saved.get("account", ()))
+    machine = parse_accounts(node, present["user"], present["group"])
+    return (replace(step, driver="nodes") for step in former.creation_steps(machine))
 
 
 def _mount_steps(node: str, saved: SavedService) -> Iterator[Step]:

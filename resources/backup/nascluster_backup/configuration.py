@@ -5,15 +5,17 @@ The copy has secrets. It exists only in the private tmpfs of the run, and in the
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.etcd_snapshot import save_etcd_snapshot
 from nascluster_backup.job import Job
+from nascluster_backup.quotas import read_quotas
 
 DIRECTORY = system.SOURCE_ROOT / "configuration"
 _PATHS = (
@@ -36,6 +38,16 @@ _LISTINGS = {
     "users.txt": ("getent", "passwd"),
     "groups.txt": ("getent", "group"),
 }
+_SMB_SERVER_LISTINGS = {
+    "smb-users.txt": ("pdbedit", "--list", "--verbose"),
+    "server-sid.txt": ("net", "getlocalsid"),
+    "share-permissions.txt": ("sharesec", "--view-all"),
+}
+# These fail until Samba has given out its first ID.
+_ALLOCATION_LISTINGS = {
+    "next-rid.txt": ("dbwrap_tool", "--persistent", "/var/lib/samba/private/passdb.tdb", "fetch", "NEXT_RID", "uint32"),
+    "id-mapping.txt": ("net", "idmap", "dump"),
+}
 
 
 def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list[int]:
@@ -49,13 +61,22 @@ def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list
         system.run_program(
             "cp", "--archive", "--parents", f"--target-directory={DIRECTORY}/files", "--", *paths, timeout=60
         )
-    for name, argv in _LISTINGS.items():
-        if shutil.which(argv[0], path=system.ENVIRONMENT["PATH"]):
-            with _optional_part(argv[0], warn):
-                system.replace_file(DIRECTORY / name, system.run_program(*argv, timeout=60, prints_secrets=True))
+    _save_listings(_LISTINGS, warn)
+    if any(file.exists() and file.stat().st_size for file in (DIRECTORY / "smbpasswd", DIRECTORY / "shares.txt")):
+        _save_listings(_SMB_SERVER_LISTINGS, warn)
+        _save_listings(_ALLOCATION_LISTINGS, warn=lambda _error: None)
+    with _optional_part("quota", warn):
+        system.replace_file(DIRECTORY / "quotas.json", json.dumps(list(read_quotas(job))))
     with _optional_part("etcd", warn):
         save_etcd_snapshot(DIRECTORY / "etcd.db")
     return [path.stat().st_size for path in DIRECTORY.rglob("*") if not path.is_symlink() and path.is_file()]
+
+
+def _save_listings(listings: Mapping[str, Sequence[str]], warn: Callable[[BackupError], None]) -> None:
+    for name, argv in listings.items():
+        if shutil.which(argv[0], path=system.ENVIRONMENT["PATH"]):
+            with _optional_part(argv[0], warn):
+                system.replace_file(DIRECTORY / name, system.run_program(*argv, timeout=60, prints_secrets=True))
 
 
 def count_staged_directories() -> int:

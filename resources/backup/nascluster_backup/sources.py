@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 
 from nascluster_backup.errors import BackupError, Cause
-from nascluster_backup.job import Source
+from nascluster_backup.job import Job, Source
 from nascluster_backup.restic_syntax import escape_pattern
 
 _OWN_FILES = ("/.nascluster-restore",)
@@ -44,6 +44,15 @@ def has_files(source: Source, excludes: Sequence[str]) -> bool:
             continue
         except OSError as error:
             raise BackupError(Cause.SOURCE_UNREADABLE, str(error), subject=source.name) from error
+    return False
+
+
+def is_saved(job: Job, tree_path: str) -> bool:
+    """Return whether a folder is within a source, and neither it nor a folder above it is excluded."""
+    for source in job.outermost_sources:
+        if source.contains(tree_path):
+            parts = tree_path.removeprefix(source.tree_path).rstrip("/").split("/")[1:]
+            return not any(_is_excluded(parts[: depth + 1], job.excludes) for depth in range(len(parts)))
     return False
 
 

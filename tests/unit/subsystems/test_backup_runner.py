@@ -7,6 +7,7 @@ import sys
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
@@ -16,7 +17,7 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
     patch.setattr(sys, "dont_write_bytecode", True)
-    from nascluster_backup import commands, etcd_snapshot, gluster, restic, system, watchdog
+    from nascluster_backup import commands, drill, etcd_snapshot, gluster, restic, system, watchdog
     from nascluster_backup.changes import Changes, count_changes, is_unchanged, is_unusual
     from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
     from nascluster_backup.diagnosis import condense, find_cause
@@ -27,6 +28,7 @@ with pytest.MonkeyPatch.context() as patch:
     from nascluster_backup.repository import Lock, Repository
     from nascluster_backup.retention import reasons_to_keep
     from nascluster_backup.snapshots import Snapshot, summarize
+    from nascluster_backup.sources import is_saved
     from nascluster_backup.takeover import explain_lock
     from nascluster_backup.target import Target
 
@@ -347,3 +349,20 @@ def test_hourly_listing_leaves_disks_alone_and_survives_a_failure(
     output = commands.refresh_repositories(kinds)
     assert (output["listed"], list(output["failures"])) == (["remote"], ["gone"])
     assert Records("gone").status()["repository"]["good_count"] == 0
+
+
+def test_partial_drills_read_one_part_after_the_other(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(system, "STATE", tmp_path)
+    (tmp_path / JOB.name).mkdir()
+    repository = Mock(job=replace(JOB, drill_read_percent=30), has_failed_drill=False)
+    for _week in range(4):
+        drill._check_repository(repository, Mock())
+    assert [call.args[1][-3:] for call in repository.run_exclusive.call_args_list] == ["1/3", "2/3", "3/3", "1/3"]
+
+
+def test_only_saved_folders_keep_their_quotas() -> None:
+    job = replace(JOB, excludes=("/scratch",))
+    assert is_saved(job, "/volumes/data/")
+    assert is_saved(job, "/volumes/data/team")
+    assert not is_saved(job, "/volumes/data/scratch/anna")
+    assert not is_saved(job, "/volumes/database")

@@ -16,7 +16,7 @@ from nasclustergui.core.objects import (
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.backup import columns
-from nasclustergui.subsystems.backup.actions import job_actions
+from nasclustergui.subsystems.backup.actions import RECOVERY_ACTION, job_actions
 from nasclustergui.subsystems.backup.commands import JobCredentials
 from nasclustergui.subsystems.backup.dialogs.job import BackupJobDialog, PlanExtension
 from nasclustergui.subsystems.backup.dialogs.retention import RetentionPreviewDialog
@@ -56,6 +56,7 @@ class JobsTable(ActionTable):
             "edit": lambda status: self._with_credentials(status, partial(self._open_job_dialog, status.name)),
             "repair": self._repair,
             "preview": self._preview,
+            "recover": self._recover,
             "sheet": self._save_sheet,
         }
         self._empty_buttons = [self.action_set.create_button(action_id) for action_id in ("create", "attach")]
@@ -85,6 +86,12 @@ class JobsTable(ActionTable):
         self.reader.read(
             self, lambda manager, job: read_credentials(manager.nodes, status, job), on_read, self.report_error
         )
+
+    def _recover(self, status: JobStatus) -> None:
+        if reason := self._profile.read_only_reason:
+            self.toast_requested.emit(DisplayState.WARNING, reason)
+        else:
+            self.command_requested.emit(f"{RECOVERY_ACTION}:{status.name}")
 
     def _preview(self, status: JobStatus) -> None:
         self.show_dialog(self.build_action_dialog(RetentionPreviewDialog, status.name, status.job.retention))

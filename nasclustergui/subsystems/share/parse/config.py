@@ -220,20 +220,24 @@ def parse_sections(text: str) -> Sections:
     return sections
 
 
+def inherited_parameters(defaults: Mapping[str, str]) -> dict[str, str]:
+    """Return those of the defaults that decide where a share is, and who may use it."""
+    return {key: value for key in _INHERITED if (value := find_parameter(defaults, key)) is not None}
+
+
 def _served_shares(effective: Sections, registry: Sections, settings: Mapping[str, str]) -> Iterator[SmbShare]:
     """Yield the shares that Samba serves, without printers and their drivers."""
     for name, parameters in effective.items():
         if not parse_smb_bool(parameters.get("printable", "")) and name.lower() not in ("print$", "ipc$"):
             own = registry.get(name, parameters)
             defaults = {**settings, **{key: value for key, value in parameters.items() if key not in own}}
-            inherited = {key: value for key in _INHERITED if (value := find_parameter(defaults, key)) is not None}
             in_registry = name in registry
             explicit = {*defaults, *own}
             yield SmbShare(
                 name,
                 own,
                 in_registry=in_registry,
-                inherited_parameters=inherited,
+                inherited_parameters=inherited_parameters(defaults),
                 refuses_programs=in_registry and has_former_file_modes(own) and ALLOW_EXECUTE not in explicit,
                 lacks_strict_rename=in_registry and has_application_defaults(own) and STRICT_RENAME not in explicit,
             )

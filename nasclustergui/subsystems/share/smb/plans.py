@@ -87,7 +87,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     parameters = new_parameters(spec, mount, node.global_parameters)
     _refuse_existing(state, spec.name, parameters)
     created = SmbShare(spec.name, parameters, volume=spec.volume)
-    _require_modules(state, created.vfs_modules)
+    require_modules(state, created.vfs_modules)
     require_prerequisites(state, created)
     limit = size_limit_change(spec, quotas) if spec.size_limit else SizeLimitChange()
     consequences = [
@@ -152,7 +152,7 @@ def plan_edit_share(
         raise InvalidInput(text, hint=_("Change the share with “net conf setparm”."))
     edited = replace(share, parameters=parameters)
     added_modules = set(edited.vfs_modules) - set(share.vfs_modules)
-    _require_modules(state, sorted(added_modules))
+    require_modules(state, sorted(added_modules))
     require_prerequisites(state, edited)
     consequences = [*setting_consequences(current, spec, node), *limit.consequences]
     if spec.macos != current.macos:
@@ -301,7 +301,7 @@ def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, t
     return mount_point(name), (volume_options_step(name, node.name), *mount_steps(name, members))
 
 
-def _require_modules(state: ShareState, modules: Sequence[str]) -> None:
+def require_modules(state: ShareState, modules: Sequence[str]) -> None:
     for node in state.clustered_nodes:
         if missing := node.missing_modules(modules):
             text = _("Samba's VFS module {name} is not installed.").format(name=missing[0])

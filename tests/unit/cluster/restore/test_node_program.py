@@ -162,6 +162,8 @@ def test_long_listing_keeps_deleted_files(node):
 
 def test_copies_go_beside_the_originals(node):
     original = node.write("team/odd/a1xy.txt")
+    for path in ("team", "team/odd", "team/odd/a1xy.txt"):
+        shutil.copystat(node.saved / path, node.volume / path)
     for _copy in range(2):
         node.restore("team/odd/a1xy.txt")
     node.restore("")
@@ -267,3 +269,50 @@ def test_intact_files_of_a_damaged_backup_are_restored_but_overwrite_nothing(nod
     current = node.write("docs/intact")
     assert node.restore("docs", overwrite=True)["cause"] == "damage-prevents-overwrite"
     assert current.read_text() == "new"
+
+
+def restore_beside(node, tmp_path, *, then, now) -> tuple[dict, Path]:
+    """Restore a file whose permissions the two functions set, and return the result and the copy."""
+    node.saved = tmp_path / "snapshot"
+    node.saved.mkdir()
+    (node.saved / "plan").write_text("old")
+    then(node.saved / "plan")
+    now(node.write("plan"))
+    return node.restore("plan"), node.volume / "plan (then)"
+
+
+@pytest.mark.parametrize(("then", "now"), [(0o664, 0o600), (0o600, 0o666)])
+def test_a_copy_is_no_more_open_than_either_version(node, tmp_path, then, now):
+    _result, copy = restore_beside(node, tmp_path, then=lambda file: file.chmod(then), now=lambda file: file.chmod(now))
+    assert copy.stat().st_mode & 0o777 == 0o600
+
+
+def test_a_copy_loses_an_acl_that_the_original_has_lost(node, tmp_path):
+    def grant(file):
+        os.setxattr(file, "system.posix_acl_access", ACL)
+
+    _result, copy = restore_beside(node, tmp_path, then=grant, now=lambda file: file.chmod(0o600))
+    assert "system.posix_acl_access" not in os.listxattr(copy)
+
+
+@pytest.mark.parametrize(("then", "now", "owner"), [(0o660, 0o660, 2001), (0o660, 0o600, 0), (0o600, 0o666, 0)])
+def test_a_new_owner_neither_gets_the_old_content_nor_has_to_share_it(node, tmp_path, then, now, owner):
+    if os.geteuid():
+        pytest.skip("needs root")
+
+    def owned_by(uid, mode):
+        return lambda file: (os.chown(file, uid, 100), file.chmod(mode))
+
+    result, copy = restore_beside(node, tmp_path, then=owned_by(2001, then), now=owned_by(2002, now))
+    assert (copy.stat().st_uid, copy.stat().st_mode & 0o777) == (owner, then if owner else 0o600)
+    assert result["closed"] == ([] if owner else ["plan"])
+
+
+def test_a_size_limit_is_noticed_before_anything_is_copied(node, monkeypatch):
+    limited = node.write("team/other").parent.stat().st_ino
+    real = os.statvfs
+    full = os.statvfs_result((1, 1, 10, 1, 1, 0, 0, 0, 0, 255))
+    monkeypatch.setattr(os, "statvfs", lambda folder: full if os.stat(folder).st_ino == limited else real(folder))
+    for result in (node.restore("team/odd"), node.restore("", overwrite=True)):
+        assert (result["cause"], result["subject"]) == ("size-limit", "team")
+    assert os.listdir(node.volume) == ["team"]

@@ -24,18 +24,26 @@ MEMBER = """Server role: ROLE_DOMAIN_MEMBER
 ACCOUNTS = {"user": ("root:x:0:0::/root:/bin/sh",), "group": ("root:x:0:",)}
 
 
-def restore_steps(testparm_output: str) -> RestoreSteps:
+def restore_steps(testparm_output: str, *units: str) -> RestoreSteps:
     service = next(backup_services())
     script = f'output=$1\ntimeout() {{ [ "$2" != testparm ] || echo "$output"; }}\n{service.facts_script}\necho @end'
     output = subprocess.run(("sh", "-c", script, "sh", testparm_output), capture_output=True, text=True, check=True)
-    saved = SavedService(facts=parse_tagged_lines(Result(0, output.stdout)) | ACCOUNTS)
+    saved = SavedService(facts=parse_tagged_lines(Result(0, output.stdout)) | ACCOUNTS, enabled_units=units)
     target = RestoreTarget({"node1": saved}, data={}, created_at=0, addresses={}, progress=RestoreProgress(""))
     node = Mock(run=Mock(return_value=Result(0, output.stdout)))
     node.name = "node1"
     return service.read_steps(Mock(nodes={"node1": node}), target, Job("restore"))
 
 
-def test_domain_member_is_told_how_to_join_with_the_same_ids() -> None:
+def test_a_clustered_member_is_restored_unless_it_needs_a_keytab() -> None:
+    steps = restore_steps(MEMBER, "ctdb.service")
+    assert not steps.is_skipped
+    assert [step.title for step in steps.before_start] == ["Enable winbind"]
+    assert "libnss-winbind" in str(steps.installation[0].command)
+    assert restore_steps(f"{MEMBER}\tkerberos method = system keytab", "ctdb.service").is_skipped
+
+
+def test_a_member_without_ctdb_is_told_how_to_join_with_the_same_ids() -> None:
     (advice,) = restore_steps(MEMBER).left_out
     assert "“share setup --netbios-name NAS”" in advice
     assert "“share domain join AD.EXAMPLE.COM --reuse-account --id-range 10000-999999”" in advice

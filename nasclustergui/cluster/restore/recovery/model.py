@@ -1,0 +1,60 @@
+"""What a recovery is planned from."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from nasclustergui.cluster.restore.model import FileRestoreSpec, RestoreLocation, RestorePoint, RestorePreview
+from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
+from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
+from nasclustergui.subsystems.share.domain.model import DomainFacts
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
+from nasclustergui.subsystems.share.recovery.saved import SavedServer
+
+QUOTAS_FILE = "quotas.json"
+
+
+@dataclass(frozen=True)
+class SavedLimit:
+    """A quota of a directory. The field names are those of `QUOTAS_FILE`."""
+
+    volume: str
+    path: str
+    hard: int
+    soft_percent: str = ""
+    is_object_limit: bool = False
+
+
+@dataclass(frozen=True)
+class VolumeRecovery:
+    """One volume's part of the backup. `preview` is None if its files are left as they are."""
+
+    point: RestorePoint
+    quotas: QuotaTarget
+    preview: RestorePreview | None
+
+
+@dataclass(frozen=True)
+class RecoveryFacts:
+    """The backup and the new cluster.
+
+    Attributes:
+        limits: None if the backup has only the size limits of the shares.
+        domain: None unless the cluster must join one.
+    """
+
+    state: ShareState
+    saved: SavedServer
+    volumes: tuple[VolumeRecovery, ...]
+    limits: tuple[SavedLimit, ...] | None
+    nfs: NfsSetupFacts
+    announcer: AnnouncerFacts
+    domain: DomainFacts | None = None
+
+    def covers(self, volume: str, directory: str) -> bool:
+        return any(part.point.volume == volume and part.point.covers(directory) for part in self.volumes)
+
+
+def whole_volume_spec(point: RestorePoint) -> FileRestoreSpec:
+    return FileRestoreSpec(RestoreLocation.of_volume(point.volume), point, chosen_paths=("",), overwrite=True)

@@ -1,0 +1,126 @@
+"""The plan that restores everything from one backup. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.cluster.protection.sources import fixed_directory, share_sources
+from nasclustergui.cluster.restore.plans import plan_restore_files
+from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, SavedLimit, VolumeRecovery, whole_volume_spec
+from nasclustergui.core.events import Severity, sort_by_severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
+from nasclustergui.subsystems.gluster.quota.plans import plan_enable, plan_limit
+from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.recovery import accounts, shares
+from nasclustergui.subsystems.share.recovery.domain import domain_steps
+from nasclustergui.subsystems.share.recovery.saved import SavedServer
+from nasclustergui.subsystems.share.recovery.server_settings import server_setting_steps
+from nasclustergui.subsystems.share.smb.parameters import size_limit
+
+
+def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: str) -> Plan:
+    """Plan the recovery. Files never lack their owners, limits cannot stop them, and clients see them only whole."""
+    state = facts.state
+    saved = _with_restored_shares_only(facts)
+    domain = domain_steps(state, saved, facts.domain, join)
+    server = server_setting_steps(state, saved, facts.announcer)
+    file_plans = [
+        plan_restore_files(whole_volume_spec(part.point), part.preview, cluster)
+        for part in facts.volumes
+        if part.preview
+    ]
+    limit_plans = [plan for part in facts.volumes for plan in _limit_plans(part, _limits(facts, saved))]
+    steps = (
+        *accounts.account_steps(state, saved),
+        *domain.steps,
+        *server.steps,
+        *shares.volume_steps(state, saved),
+        *(replace(step, title=plan.title) for plan in file_plans for step in plan.steps),
+        *shares.missing_directory_steps(state, saved),
+        *(step for plan in limit_plans for step in plan.steps),
+        *shares.serving_steps(state, saved, facts.nfs),
+    )
+    consequences = (
+        *_file_consequences(file_plans),
+        *accounts.account_consequences(state, saved),
+        *shares.share_consequences(state, saved, facts.nfs),
+        *domain.consequences,
+        *server.consequences,
+        *(entry for plan in limit_plans for entry in plan.consequences if entry.severity is not Severity.INFO),
+        *_remaining_work(facts, saved),
+    )
+    return Plan(
+        title=_("Restore everything from {name}").format(name=facts.volumes[0].point.job),
+        cluster=cluster,
+        steps=steps,
+        consequences=sort_by_severity(dict.fromkeys(consequences)),
+        undo_text=_("Delete the restored shares, users and files. The repository is not changed."),
+        locked_resources=(
+            "share",
+            *(f"gluster/{part.point.volume}" for part in facts.volumes),
+            *(f"node/{node.name}/system" for node in state.clustered_nodes),
+        ),
+        cancel_effect_text=_("Completed steps are kept. Start it again, without the files if they are in place."),
+        icon="life-buoy",
+    )
+
+
+def _with_restored_shares_only(facts: RecoveryFacts) -> SavedServer:
+    """An empty share would look to its users, and to their sync programs, as if all files had been deleted."""
+    saved = facts.saved
+    exports = tuple(export for export in saved.exports if facts.covers(export.volume, export.directory))
+    return replace(
+        saved,
+        shares=tuple(share for share in saved.shares if facts.covers(share.volume, fixed_directory(share.directory))),
+        nfs=replace(saved.nfs, exports=exports) if saved.nfs else None,
+    )
+
+
+def _limits(facts: RecoveryFacts, saved: SavedServer) -> list[SavedLimit]:
+    limited = filter(size_limit, saved.shares)
+    of_shares = (SavedLimit(share.volume, f"/{share.directory}", size_limit(share)) for share in limited)
+    of_volumes = (limit for limit in facts.limits or () if facts.covers(limit.volume, limit.path.strip("/")))
+    unique = {(limit.volume, limit.path, limit.is_object_limit): limit for limit in (*of_shares, *of_volumes)}
+    return list(unique.values())
+
+
+def _limit_plans(part: VolumeRecovery, limits: list[SavedLimit]) -> Iterator[Plan]:
+    target = part.quotas
+    for limit in (limit for limit in limits if limit.volume == part.point.volume):
+        if not is_quota_enabled(target.volume.options):
+            yield plan_enable(target)
+            options = {**target.volume.options, "features.quota": "on"}
+            target = replace(target, volume=replace(target.volume, options=options))
+        yield plan_limit(target, limit.path, str(limit.hard), limit.soft_percent, is_object_limit=limit.is_object_limit)
+
+
+def _file_consequences(plans: list[Plan]) -> Iterator[Consequence]:
+    """Name the volume, since what holds for one need not hold for another."""
+    for plan in plans:
+        for consequence in plan.consequences:
+            yield replace(consequence, title=f"{plan.confirmation_name}: {consequence.title}")
+
+
+def _remaining_work(facts: RecoveryFacts, restored: SavedServer) -> Iterator[Consequence]:
+    names = {name.lower() for name in restored.share_names}
+    present = {source.share.lower(): source for source in share_sources(facts.state)}
+    if left_out := [name for name in facts.saved.share_names if name.lower() not in (*names, *present)]:
+        title = _("These shares and exports are not restored: {names}").format(names=", ".join(left_out))
+        text = _("Their files are not part of this restore. If another job saved them, restore from that one too.")
+        yield Consequence(Severity.WARN, title, text)
+    exposing = [
+        source.share
+        for name, source in present.items()
+        for part in facts.volumes
+        if name not in names and source.volume == part.point.volume and part.point.parts_of(source.path)
+    ]
+    if exposing:
+        title = _("Other shares and exports may give access to restored files: {names}")
+        yield Consequence(Severity.WARN, title.format(names=", ".join(exposing)))
+    if facts.limits is None:
+        yield Consequence(Severity.INFO, _("This backup has the size limits of the shares, but no other quotas"))
+    title = _("Volume options, snapshot schedules and backup jobs are not restored")
+    yield Consequence(Severity.INFO, title, _("To continue the backups, edit the job afterwards."))

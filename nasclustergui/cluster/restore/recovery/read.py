@@ -1,0 +1,92 @@
+"""Read a backup and the new cluster. Nothing is changed."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+
+from nasclustergui.cluster.restore.configuration import read_saved_files, read_saved_server
+from nasclustergui.cluster.restore.model import RestorePoint, newest_first
+from nasclustergui.cluster.restore.read import RestoreReader
+from nasclustergui.cluster.restore.recovery.model import (
+    QUOTAS_FILE,
+    RecoveryFacts,
+    SavedLimit,
+    VolumeRecovery,
+    whole_volume_spec,
+)
+from nasclustergui.core.codec import from_json_data
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.backup.subsystem import BACKUP
+from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
+from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
+from nasclustergui.subsystems.share.domain.read import read_domain_facts
+from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
+from nasclustergui.subsystems.share.recovery.accounts import require_no_conflicts
+from nasclustergui.subsystems.share.recovery.domain import realm_to_join
+from nasclustergui.subsystems.share.recovery.saved import SavedFile
+
+_REQUIRED_FILES = (SavedFile.USERS, SavedFile.GROUPS, SavedFile.PASSWORDS, SavedFile.REGISTRY)
+
+
+class RecoveryReader:
+    """The queries of the dialog and the command line. They block, and raise NasError."""
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self._files = RestoreReader(session)
+
+    def points(self, job_name: str, job: Job) -> list[RestorePoint]:
+        """Return a restore point for each volume of each backup, newest first."""
+        status = self._session.require_manager(BACKUP).read(job).require_job(job_name)
+        return newest_first(self._files.all_backups(status, job))
+
+    def facts(self, points: Sequence[RestorePoint], job: Job, *, with_files: bool) -> RecoveryFacts:
+        """`points` are volumes of one backup. Refusals come before the files are listed, which can take long."""
+        session = self._session
+        state = self._files.share_state(job)
+        samba_node = session.nodes[require_admin_node(state).name]
+        _require_volumes(state, points)
+        files = read_saved_files(session.nodes, points[0], (*SavedFile, QUOTAS_FILE), job)
+        if not all(name in files for name in _REQUIRED_FILES):
+            text = _("This backup lacks the users and shares. Samba was not available on the node that saved it.")
+            raise InvalidInput(text, hint=_("Choose another backup, or restore only the files."))
+        saved = read_saved_server(samba_node, files, job)
+        require_no_conflicts(state, saved)
+        realm = realm_to_join(state, saved)
+        return RecoveryFacts(
+            state=state,
+            saved=saved,
+            limits=parse_limits(files),
+            nfs=read_setup_facts(session, state, job) if saved.exports else NfsSetupFacts(nodes=()),
+            announcer=read_announcer_facts(session, job),
+            domain=read_domain_facts(session.nodes, state, realm, job) if realm else None,
+            volumes=tuple(self._read_volume(point, job, with_files=with_files) for point in points),
+        )
+
+    def _read_volume(self, point: RestorePoint, job: Job, *, with_files: bool) -> VolumeRecovery:
+        quotas = self._session.read_volume_quotas(point.volume, job)
+        assert isinstance(quotas, QuotaTarget)
+        preview = self._files.preview(whole_volume_spec(point), job) if with_files else None
+        return VolumeRecovery(point, quotas, preview)
+
+
+def _require_volumes(state: ShareState, points: Sequence[RestorePoint]) -> None:
+    for point in points:
+        volume = state.volumes.get(point.volume)
+        if volume is None or not volume.is_started:
+            text = _("There is no started volume named “{volume}”.").format(volume=point.volume)
+            hint = _("Create the backup's volumes with their former names: {names}.")
+            raise InvalidInput(text, hint=hint.format(names=", ".join(other.volume for other in points)))
+
+
+def parse_limits(files: Mapping[str, str]) -> tuple[SavedLimit, ...] | None:
+    try:
+        return tuple(from_json_data(SavedLimit, entry) for entry in json.loads(files[QUOTAS_FILE]))
+    except (ValueError, TypeError, LookupError, AttributeError):
+        return None

@@ -1,0 +1,1 @@
+"""Bring back the accounts, shares and exports that a backup repository describes."""

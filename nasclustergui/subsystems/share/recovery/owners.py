@@ -1,0 +1,48 @@
+"""Whom restored files will belong to. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.plan import Consequence
+from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.recovery.domain import maps_same_ids, other_owners_title
+from nasclustergui.subsystems.share.recovery.saved import SavedServer
+
+
+def owner_steps(
+    nodes: Sequence[ShareNode], saved: SavedServer, uids: Collection[int], gids: Collection[int]
+) -> LifecycleSteps:
+    """Warn about files that are restored without their accounts, and reserve their IDs.
+
+    ACLs are not listed, and may name any former account.
+    """
+    return LifecycleSteps((), tuple(_warnings(nodes, saved, uids, gids)))
+
+
+def _warnings(
+    nodes: Sequence[ShareNode], saved: SavedServer, uids: Collection[int], gids: Collection[int]
+) -> Iterator[Consequence]:
+    accounts = saved.accounts
+    conflicts = accounts.conflicts(nodes)
+    former = saved.as_node
+    if former.domain and not any(maps_same_ids(node, former) for node in nodes):
+        text = _("The files belong to users of {domain}, but the cluster has another domain or ID mapping.")
+        conflicts.append(text.format(domain=former.domain))
+    if conflicts:
+        yield Consequence(Severity.CRITICAL, other_owners_title(), join_sentences(*conflicts))
+    unknown = [
+        user.name for user in accounts.users if user.uid in uids and not any(node.user(user.name) for node in nodes)
+    ]
+    unknown += [
+        f"@{group.name}"
+        for group in accounts.groups
+        if group.gid in gids and group.name not in unknown and not any(node.group(group.name) for node in nodes)
+    ]
+    if unknown:
+        title = _("These owners do not exist on the cluster: {names}").format(names=summarize_names(unknown))
+        text = _("On a new cluster, restore everything instead (restore all), which brings back the accounts.")
+        yield Consequence(Severity.WARN, title, text)

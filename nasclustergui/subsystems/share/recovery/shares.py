@@ -1,0 +1,186 @@
+"""The steps that bring back the SMB shares and NFS exports. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence, Risk, Step, in_parallel
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare, VolumeMount
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
+from nasclustergui.subsystems.share.nfs.directory import directory_steps
+from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsState
+from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
+from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
+from nasclustergui.subsystems.share.nfs.validation import validate_export
+from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
+from nasclustergui.subsystems.share.recovery.saved import SavedServer
+from nasclustergui.subsystems.share.round_trips import enable_steps
+from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
+from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.smb.round_trips import can_prepare
+from nasclustergui.subsystems.share.smb.steps import directory_step, disconnect_steps, registry_step
+from nasclustergui.subsystems.share.volume_options import serve_snapshots_step, volume_options_step
+
+_UNLESS_IT_EXISTS = 'directory=$1; shift; [ -d "$directory" ] || exec "$@"'
+_PERMISSIONS = 'sharesec --view -- "$1" | sed -n "s/^ACL://p" | LC_ALL=C sort'
+
+
+def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
+    """Mount the volumes, and provide what the shares' modules need."""
+    nodes = require_all_members(state)
+    names = [node.name for node in nodes]
+    admin_node = require_admin_node(state).name
+    for volume in _volumes(saved):
+        if unmounted := [node.name for node in nodes if not node.is_on_mounted_volume(mount_point(volume))]:
+            yield volume_options_step(volume, admin_node)
+            yield from mount_steps(volume, unmounted)
+    specs = list(map(share_spec, saved.shares))
+    for volume in sorted({spec.volume for spec in specs if spec.previous_versions}):
+        yield serve_snapshots_step(volume, admin_node)
+        yield from mount_steps(snapshot_mount_name(volume), names)
+    if any(spec.recycle_days for spec in specs):
+        yield from cleaner_steps(names)
+
+
+def missing_directory_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
+    """Create the directories that the backup excluded. Restored ones keep their permissions, even if they are empty."""
+    node = require_admin_node(state).name
+    for share in saved.shares:
+        if share.directory and "%" not in share.directory:
+            yield _unless_it_exists(
+                share, directory_step(node, mount_point(share.volume), _path(share), share_spec(share))
+            )
+    for export in saved.exports:
+        if export.directory:
+            yield from (_unless_it_exists(export, step) for step in directory_steps(state, export, owner=""))
+
+
+def _unless_it_exists(item: SmbShare | NfsExport, step: Step) -> Step:
+    command = shell(_UNLESS_IT_EXISTS, _path(item), *step.command.argv, timeout=step.command.timeout)
+    return replace(step, title=_("Create {path} if it is missing").format(path=_path(item)), command=command)
+
+
+def _path(item: SmbShare | NfsExport) -> str:
+    return f"{mount_point(item.volume)}/{item.directory}"
+
+
+def _volumes(saved: SavedServer) -> list[str]:
+    return sorted({share.volume for share in saved.shares} | {export.volume for export in saved.exports})
+
+
+def serving_steps(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts) -> Iterator[Step]:
+    """Let the clients in."""
+    for share in saved.shares:
+        yield from _share_steps(state, share, (saved.share_permissions or {}).get(share.name, ()))
+    config = _merged_exports(state, saved)
+    if state.uses_round_trips:
+        yield from enable_steps(_afterwards(state, saved, config), prepared_roots=(), locked_shares=()).steps
+    if config and saved.exports:
+        steps = (step for facts in nfs.nodes for step in node_steps(state, state.nfs.server(facts.node), facts, config))
+        yield from in_parallel(_("Update the exports"), steps)
+
+
+def _share_steps(state: ShareState, share: SmbShare, permissions: tuple[str, ...]) -> Iterator[Step]:
+    """The permissions come first, so that the share never exists without them."""
+    node = require_registry_node(state).name
+    require_modules(state, share.vfs_modules)
+    existing = state.find_share(share.name)
+    name = existing.name if existing else share.name
+    is_replaced = existing is not None and existing.parameters != share.parameters
+    store = registry_step(
+        node,
+        name,
+        old=existing.parameters if existing else None,
+        new=share.parameters,
+        risk=Risk.CAUTION if is_replaced or share_spec(share).guest else Risk.SAFE,
+    )
+    if permissions:
+        command = Command(("sharesec", "--force", f"--replace={','.join(permissions)}", "--", name), timeout=90.0)
+        yield Step(_("Restore the share permissions of {name}").format(name=name), node, command, DRIVER)
+        expected = _("The shares have their former share permissions")
+        store = store.with_postconditions(
+            command_succeeds(expected, shell(_PERMISSIONS, name), expected_output="\n".join(sorted(permissions)))
+        )
+    yield store
+    if is_replaced:
+        yield from disconnect_steps(state, name)
+
+
+def _merged_exports(state: ShareState, saved: SavedServer) -> NfsConfig | None:
+    """The exports get IDs that the former server has not used, because its clients' file handles are void."""
+    if saved.nfs is None or not saved.exports:
+        return state.nfs.config
+    config = state.nfs.config or NfsConfig(highest_version=saved.nfs.highest_version)
+    for export in saved.exports:
+        if not _has_export(config, export):
+            revision = max(config.revision, saved.nfs.revision) + 1
+            restored = replace(validate_export(export, is_new=False), id=revision)
+            others = (other for other in config.exports if other.name != export.name)
+            config = replace(config, exports=(*others, restored), revision=revision)
+    require_versions_allowed(config.exports, config.highest_version)
+    if not state.uses_round_trips:
+        return config
+    volumes = {export.volume for export in config.exports if can_prepare(state, export.volume)}
+    return with_probe_exports(state, config, volumes)
+
+
+def _has_export(config: NfsConfig, export: NfsExport) -> bool:
+    return any(replace(other, id=export.id) == export for other in config.exports)
+
+
+def _afterwards(state: ShareState, saved: SavedServer, config: NfsConfig | None) -> ShareState:
+    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _volumes(saved)]
+    members = tuple(node.name for node in state.clustered_nodes)
+    shares = {share.name.lower(): share for share in state.shares}
+    shares |= {share.name.lower(): replace(share, nodes=members) for share in saved.shares}
+    return replace(
+        state,
+        nodes=tuple(replace(node, mounts=(*mounts, *node.mounts)) for node in state.nodes),
+        shares=tuple(shares.values()),
+        nfs=NfsState(tuple(replace(server, config=config) for server in state.nfs.servers)),
+    )
+
+
+def share_consequences(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts) -> Iterator[Consequence]:
+    if names := saved.share_names:
+        text = _("NFS clients must mount the exports again.") if saved.exports else ""
+        title = _("Restores these shares and exports: {names}").format(names=summarize_names(names, 20))
+        yield Consequence(Severity.INFO, title, text)
+    config = state.nfs.config or NfsConfig()
+    replaced = [
+        *(
+            share.name
+            for share in saved.shares
+            if (state.find_share(share.name) or share).parameters != share.parameters
+        ),
+        *(
+            export.path
+            for export in saved.exports
+            if config.find_export(export.name) and not _has_export(config, export)
+        ),
+    ]
+    if replaced:
+        title = _("These shares and exports exist, and get the backup's settings: {names}")
+        yield Consequence(Severity.WARN, title.format(names=", ".join(replaced)))
+    with_windows_acls = [share.name for share in saved.shares if "acl_xattr" in share.vfs_modules]
+    if with_windows_acls and saved.password_lines and not saved.server_sid:
+        text = _(
+            "Windows ACL entries that allow or deny a single local user no longer apply. Those for groups do. "
+            "Check the permissions in {shares}."
+        )
+        title = _("This backup lacks the users' SIDs")
+        yield Consequence(Severity.WARN, title, text.format(shares=", ".join(with_windows_acls)))
+    if saved.shares and saved.share_permissions is None:
+        text = _("If you restricted a share with Windows' Computer Management or sharesec, do that again.")
+        yield Consequence(Severity.WARN, _("This backup lacks the share permissions"), text)
+    for facts in nfs.nodes:
+        yield from node_warnings(facts)

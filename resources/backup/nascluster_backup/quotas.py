@@ -1,0 +1,44 @@
+"""List the quotas of a job's folders. The bricks store them in attributes that clients do not see."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from nascluster_backup.errors import BackupError
+from nascluster_backup.gluster import gluster
+from nascluster_backup.job import Job
+from nascluster_backup.sources import is_saved
+
+_VOLUMES = Path("/var/lib/glusterd/vols")
+_LISTINGS = {"list": "features.quota=on", "list-objects": "features.inode-quota=on"}
+
+
+def read_quotas(job: Job) -> Iterator[dict[str, Any]]:
+    for volume in sorted({source.volume for source in job.sources}):
+        info = _VOLUMES / volume / "info"
+        options = info.read_text("utf-8", "replace").splitlines() if info.exists() else []
+        for listing, option in _LISTINGS.items():
+            if option in options:
+                yield from _read_limits(job, volume, listing)
+
+
+def _read_limits(job: Job, volume: str, listing: str) -> Iterator[dict[str, Any]]:
+    try:
+        reply = gluster("volume", "quota", volume, listing, volume=volume)
+    except BackupError as error:
+        if "No quota configured" in error.detail:
+            return
+        raise
+    for limit in reply.iter("limit"):
+        path = limit.findtext("path", "")
+        hard = limit.findtext("hard_limit", "")
+        if hard.isdecimal() and is_saved(job, f"/volumes/{volume}{path}"):
+            yield {
+                "volume": volume,
+                "path": path,
+                "hard": int(hard),
+                "soft_percent": limit.findtext("soft_limit_percent", ""),
+                "is_object_limit": listing == "list-objects",
+            }

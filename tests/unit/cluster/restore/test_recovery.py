@@ -1,0 +1,109 @@
+"""The plan that restores everything, and the owners of files that are restored alone."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from nasclustergui.cluster.restore.recovery.model import SavedLimit
+from nasclustergui.cluster.restore.recovery.plans import plan_recovery
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.recovery.owners import owner_steps
+from nasclustergui.subsystems.share.recovery.saved import SavedFile
+from tests.plans import domain
+from tests.plans.recovery import EARLIER_FILES, FILES, NEW_CLUSTER, NT_HASH, facts
+from tests.support.shares import NODES, OFFICE, share, with_nodes
+
+MEMBER = "[global]\n" + "".join(f"\t{name} = {value}\n" for name, value in domain.MEMBERSHIP.items())
+CONFLICTING = with_nodes(
+    NEW_CLUSTER, "node3", users=(LocalUser("erin", 2001, 100),), groups=(LocalGroup("sales", 2010),)
+)
+
+
+def commands(recovery) -> str:
+    return "\n".join(step.command_text for step in plan_recovery(recovery, domain.join_spec(), "lab").steps)
+
+
+def notes(recovery) -> str:
+    return "\n".join(f"{entry.title}. {entry.text}" for entry in plan_recovery(recovery, None, "lab").consequences)
+
+
+def test_owners_come_first_and_clients_last():
+    text = commands(facts())
+    order = ("useradd --uid 2001", '"alice": 1004', '"overwrite": true', "limit-usage /sales", "sharesec --force")
+    positions = [text.index(part) for part in (*order, "valid users = @sales", 'Path = "/builds"')]
+    assert positions == sorted(positions)
+
+
+def test_password_hashes_travel_only_as_secret_input():
+    plan = plan_recovery(facts(), None, "lab")
+    (step,) = (step for step in plan.steps if NT_HASH.encode() in step.command.stdin_with_secret())
+    assert json.loads(step.command.argv[-1])["next_rid"] == 1007
+    assert NT_HASH not in repr(plan) + repr(facts()) + commands(facts())
+
+
+def test_all_conflicts_are_named():
+    with pytest.raises(
+        InvalidInput, match=r"2001, which now belongs to erin.*@sales had the ID 2003, but now has 2010"
+    ):
+        commands(facts(state=CONFLICTING))
+
+
+def test_a_share_without_its_files_is_named_instead_of_served_empty():
+    assert "not restored: media." in notes(facts())
+    assert "/srv/gluster/media" not in commands(facts())
+
+
+def test_an_earlier_backup_says_what_it_lacks():
+    registry = {SavedFile.REGISTRY: "[win]\n\tpath = /srv/gluster/files/win\n\tvfs objects = acl_xattr\n"}
+    assert "lacks the users' SIDs" in notes(facts(EARLIER_FILES | registry))
+    assert "lacks the share permissions" in notes(facts(EARLIER_FILES))
+    assert "lacks" not in notes(facts(FILES | registry))
+
+
+def test_a_share_from_smb_conf_keeps_the_global_restrictions_on_its_new_mount():
+    fstab = {SavedFile.FSTAB: "localhost:/files/office /mnt/nas glusterfs acl 0 0\n"}
+    smb_conf = "[global]\n\thosts allow = 10.20.0.\n\tntlm auth = disabled\n[old]\n\tpath = /mnt/nas/old\n"
+    recovery = facts(FILES | fstab, smb_conf=smb_conf)
+    assert "old 'hosts allow = 10.20.0.' 'path = /srv/gluster/files/office/old'" in commands(recovery)
+    assert "ntlm auth = disabled" in notes(recovery)
+
+
+def test_existing_shares_are_named():
+    text = notes(facts(state=replace(NEW_CLUSTER, shares=(share("sales"), share("public")))))
+    assert "get the backup's settings: sales" in text
+    assert "access to restored files: public" in text
+
+
+def test_quotas_are_enabled_once_and_win_over_the_note_in_the_share():
+    limits = (SavedLimit("files", "/sales", 4096, "70%"), SavedLimit("files", "/", 9, is_object_limit=True))
+    text = commands(replace(facts(), limits=limits))
+    assert text.count("quota files enable") == text.count("limit-usage") == 1
+    assert "limit-usage /sales 4096 70%" in text
+    assert "limit-objects / 9" in text
+
+
+def test_a_member_joins_with_its_former_ids():
+    assert "'idmap config AD : range = 10000-999999'" in commands(replace(facts(smb_conf=MEMBER), domain=domain.FACTS))
+
+
+def test_ids_of_a_domain_that_would_differ_are_refused():
+    joined = with_nodes(NEW_CLUSTER, *NODES, global_parameters=domain.JOINED.nodes[0].global_parameters)
+    assert "net_ads" not in commands(facts(smb_conf=MEMBER, state=joined))
+    with pytest.raises(InvalidInput, match="another domain or ID mapping"):
+        commands(facts(smb_conf=MEMBER.replace("10000 -", "20000 -"), state=joined))
+    with pytest.raises(InvalidInput, match="cannot be restored automatically"):
+        commands(facts(smb_conf=MEMBER.replace("= rid", "= tdb")))
+
+
+def test_files_alone_warn_of_unknown_and_other_owners():
+    def warnings(state, smb_conf=""):
+        return owner_steps(state.nodes, facts(smb_conf=smb_conf).saved, uids=[2001], gids=[2003]).consequences
+
+    assert not warnings(OFFICE)
+    assert [entry.title for entry in warnings(NEW_CLUSTER)] == [
+        "These owners do not exist on the cluster: alice, @sales"
+    ]
+    assert warnings(CONFLICTING)[0].severity is warnings(OFFICE, MEMBER)[0].severity is Severity.CRITICAL
