@@ -255,6 +255,7 @@ nav:
       - Design notes:
           - design/addresses.md
           - design/alerts.md
+          - design/object-status.md
           - design/ceph.md
           - design/s3-gateways.md
           - design/s3.md

@@ -9,6 +9,7 @@ import sys
 from argparse import Namespace
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
+from functools import partial
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
@@ -95,7 +96,14 @@ def status(options: Namespace) -> int:
 def run_handler(options: Namespace) -> int:
     """Open a session, run the command's handler, and return its exit status."""
     with open_session(options) as session:
+        options.assess_health = partial(_assess_health, session)
         return int(import_function(options.handler)(session, options))
+
+
+def _assess_health(session: Session, subsystem_id: str, reading: object) -> object:
+    from nasclustergui.cli.object_health import assess_subsystem  # Most commands do not need it.
+
+    return assess_subsystem(session, subsystem_id, reading)
 
 
 def import_function(name: str) -> Any:

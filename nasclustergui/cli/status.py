@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import math
 from argparse import Namespace
+from functools import partial
 from typing import Any
 
+from nasclustergui.cli.object_health import object_health
 from nasclustergui.cluster.backup.reminder import load_record, reminder_data, reminder_text
 from nasclustergui.cluster.discovery.findings import dismissal_text, gap_data, gap_title
 from nasclustergui.cluster.node_status import node_status_label
@@ -18,10 +20,12 @@ from nasclustergui.cluster.probes.texts import probes_summary
 from nasclustergui.cluster.verdict import compute_verdict, find_problems, problem_label
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
+from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import node_path
 from nasclustergui.core.units import DASH, format_percent
 from nasclustergui.machines.model import NodeState
 from nasclustergui.registry import configured_subsystems, subsystems
@@ -43,6 +47,7 @@ def status_data(state: ClusterState) -> dict[str, Any]:
     """Return the state as JSON data. Anything unreadable is null, with the reason in `errors`; nothing is guessed."""
     current_problems = find_problems(state)
     verdict = compute_verdict(state, current_problems)
+    health = object_health(state, current_problems)
     errors = dict(state.read_errors)
     for subsystem, subsystem_state in state.subsystem_states:
         if (error := subsystem.partial_read_error(subsystem_state)) is not None:
@@ -55,8 +60,13 @@ def status_data(state: ClusterState) -> dict[str, Any]:
         "verdict_text": verdict.title,
         "leader": state.leader or None,
         "read_at": max(state.read_at.values(), default=None),
-        "nodes": [_node_data(state, node) for node in state.nodes.nodes],
+        "nodes": [_node_data(state, node, health) for node in state.nodes.nodes],
         "problems": list(map(_problem_data, current_problems)),
+        "affected_objects": [
+            {"path": path, "name": item.name, "health": health.json_of(path)}
+            for path, item in health.objects.items()
+            if path in health.statuses.faults
+        ],
         "endpoints": endpoints_data(state.probes),
         "ups": ups_data(state.discovery.ups),
         "unchecked": [gap_data(gap, state.discovery.dismissals.get(gap.key)) for gap in state.coverage_gaps],
@@ -80,13 +90,14 @@ def _problem_data(problem: Problem) -> dict[str, Any]:
     }
 
 
-def _node_data(state: ClusterState, node: NodeState) -> dict[str, Any]:
+def _node_data(state: ClusterState, node: NodeState, health: ObjectHealth) -> dict[str, Any]:
     usage = [None if value is None else round(value, 1) for value in _usage_percent(node)]
     data: dict[str, Any] = {
         "name": node.name,
         "address": node.host,
         "role": state.role(node.name) or None,
         "online": node.online,
+        "health": health.json_of(node_path(node.name)),
         **dict(zip(("cpu_percent", "memory_percent", "disk_percent"), usage, strict=True)),
     }
     for subsystem in subsystems():
@@ -124,7 +135,10 @@ def list_alerts(session: Session, options: Namespace) -> Exit:
 
 def list_nodes(session: Session, options: Namespace) -> Exit:
     state = run_without_progress("nodes", session.read_all)
-    print_result(options, [_node_data(state, node) for node in state.nodes.nodes], _node_table(state))
+    if not options.no_probes:
+        state = run_without_progress("probe", partial(session.add_probe_results, state))
+    health = object_health(state, find_problems(state))
+    print_result(options, [_node_data(state, node, health) for node in state.nodes.nodes], _node_table(state, health))
     return _exit_status(state)
 
 
@@ -153,20 +167,22 @@ def _show_text(state: ClusterState) -> None:
     if state.profile.etcd.endpoints:
         print_line(_("etcd leader: {node}").format(node=state.leader or DASH))
     print_line()
-    print_table(_node_table(state))
+    health = object_health(state, current_problems)
+    print_table(_node_table(state, health))
     for subsystem in configured_subsystems(state.profile):
         shown = subsystem.with_probe_results(state.fresh_state_of(subsystem), state.probes)
-        subsystem.print_status(shown, state.read_errors.get(subsystem.id))
+        subsystem.print_status_tables(shown, state.read_errors.get(subsystem.id), health)
 
 
-def _node_table(state: ClusterState) -> list[tuple[str, ...]]:
+def _node_table(state: ClusterState, health: ObjectHealth) -> list[tuple[str, ...]]:
     states = [(subsystem, state.state_of(subsystem)) for subsystem in configured_subsystems(state.profile)]
     # one more column for each subsystem that reports a value per node
     extra_columns = [
         subsystem.name for subsystem, subsystem_state in states if subsystem.node_json(subsystem_state, "")
     ]
     columns = (_("Node"), _("Address"), _("Role"), _("Status"), _("CPU"), _("Memory"), _("Disk"), *extra_columns)
-    return [columns, *(_node_row(state, node) for node in state.nodes.nodes)]
+    table = [columns, *(_node_row(state, node) for node in state.nodes.nodes)]
+    return health.add_to_table(table, [node_path(node.name) for node in state.nodes.nodes])
 
 
 def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
@@ -174,7 +190,7 @@ def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
         node.name,
         node.host,
         state.role(node.name) or DASH,
-        _("Online") if node.online else node_status_label(state, node).label,
+        node_status_label(state, node).label,
         *map(format_percent, _usage_percent(node)),
         *(
             value or DASH

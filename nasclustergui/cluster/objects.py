@@ -7,15 +7,20 @@ from collections.abc import Iterator
 from nasclustergui.cluster.disks.objects import NodeStorage
 from nasclustergui.cluster.node_status import node_status_label
 from nasclustergui.core.i18n import _
+from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
 from nasclustergui.core.objects import ClusterObject, ObjectGraph, node_path
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 
 
-def build_object_graph(state: ClusterState) -> ObjectGraph:
+def build_object_graph(state: ClusterState, statuses: ObjectStatuses = NO_FAULTS) -> ObjectGraph:
     objects = {item.path: item for item in (*_node_objects(state), *_subsystem_objects(state))}
     for node in state.nodes.nodes:
         _add_disks(objects, state, node)
+    for path in statuses.faults.keys() & objects.keys():
+        status = statuses.status_of(path, *objects[path].status[:2])
+        if status.reason:
+            objects[path] = objects[path]._replace(status=status)
     unread = [*state.read_errors, *(subsystem.id for subsystem in state.never_read_subsystems)]
     return ObjectGraph(objects.values(), unread_subsystems=unread)
 

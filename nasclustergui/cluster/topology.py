@@ -11,6 +11,8 @@ from nasclustergui.cluster.impact.simulation import FailureSimulation
 from nasclustergui.cluster.node_status import NodeStatusLabel, node_status_label
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.core.object_status import ObjectStatuses, member_path
+from nasclustergui.core.objects import node_path
 from nasclustergui.core.topology import (
     STATES_BY_URGENCY,
     Edge,
@@ -67,6 +69,34 @@ def build_topology(state: ClusterState, simulation: FailureSimulation | None = N
     return Topology(tuple(nodes), tuple(dict.fromkeys(edges)), tuple(rows))
 
 
+def with_object_statuses(topology: Topology, statuses: ObjectStatuses) -> Topology:
+    """Show the status of each node and row. If one part of an object has a fault, its intact parts stay as they are."""
+    if not statuses.faults:
+        return topology
+    damaged = {row.object_path for row in topology.rows if row.part_label and row.state in ("critical", "warn")}
+    rows = (
+        row if row.state == "ok" and row.object_path in damaged else _row_with_status(row, statuses)
+        for row in topology.rows
+    )
+    nodes = []
+    for node in topology.nodes:
+        status = statuses.status_of(node_path(node.name), node.state, node.status_text)
+        nodes.append(replace(node, state=status.state, status_text=status.label) if status.reason else node)
+    return replace(topology, nodes=tuple(nodes), rows=tuple(rows))
+
+
+def _row_with_status(row: TopologyRow, statuses: ObjectStatuses) -> TopologyRow:
+    path = row.object_path or row.key
+    if path not in statuses.faults:
+        return row
+    members = []
+    for member in row.members:
+        state, label, reason = statuses.status_of(member_path(path, member.node), member.state, member.label)
+        members.append(TopologyMember(member.node, state, label, detail=reason) if reason else member)
+    status = statuses.status_of(path, row.state, row.status_text)
+    return replace(row, members=tuple(members), state=status.state, status_text=status.label)
+
+
 def _with_lost_nodes(row: TopologyRow, failed: Collection[str], unreachable: Collection[str]) -> TopologyRow:
     """Mark the members on nodes that fail in the simulation, and those on nodes that are unreachable now.
 
@@ -108,6 +138,7 @@ def _rows_from_edges(
             is_degraded = any(edge.kind is EdgeKind.MISSING and edge.a in nodes for edge in layer_edges)
             yield TopologyRow(
                 key=f"{subsystem.id}/{layer}/{nodes[0]}",
+                object_path=subsystem.id,
                 layer=layer,
                 name=subsystem.name,
                 members=tuple(

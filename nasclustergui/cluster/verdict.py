@@ -6,7 +6,7 @@ The "headline" is the most urgent problem, which gives the overall status its ti
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from nasclustergui.cluster.administrators.health import node_list_problems
@@ -21,8 +21,9 @@ from nasclustergui.cluster.discovery.findings import (
 from nasclustergui.cluster.lost_drains import lost_drain_problems
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
+from nasclustergui.cluster.object_status import derive_object_statuses
 from nasclustergui.cluster.power.health import power_problems
-from nasclustergui.cluster.probes.health import probe_problems
+from nasclustergui.cluster.probes.health import probe_problems, with_outage_urgency
 from nasclustergui.cluster.probes.texts import probes_summary
 from nasclustergui.cluster.rebuild.health import with_rebuild_problems
 from nasclustergui.cluster.redirected_ports import redirected_port_problems
@@ -31,6 +32,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Event, Problem, Severity, TimelineEventKind, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
+from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
 from nasclustergui.core.units import short_time
 from nasclustergui.machines import health as nodes_health
 from nasclustergui.registry import configured_subsystems, subsystems
@@ -49,6 +51,7 @@ class HealthVerdict:
         other_problems: The most severe problem of each other alert, most severe first.
         related_problems: The other problems that have the same cause as `most_urgent_problem`.
         alerts: All problems, grouped by cause.
+        object_statuses: What the problems mean for each object.
     """
 
     severity: Severity
@@ -59,6 +62,7 @@ class HealthVerdict:
     other_problems: tuple[Problem, ...] = ()
     related_problems: tuple[Problem, ...] = ()
     alerts: tuple[AlertGroup, ...] = ()
+    object_statuses: ObjectStatuses = NO_FAULTS
 
     @property
     def display_state(self) -> str:
@@ -103,7 +107,12 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
         _apply_silences(_adjust_for_offline_node(problem, state), state)
         for problem in _without_secondary_problems(problems)
     ]
-    return tuple(sorted(adjusted, key=lambda problem: (-problem.severity, -problem.urgency)))
+    offline = [node.name for node in state.nodes.nodes if not node.online]
+    return _most_urgent_first(with_outage_urgency(_most_urgent_first(adjusted), state.probes, offline))
+
+
+def _most_urgent_first(problems: Iterable[Problem]) -> tuple[Problem, ...]:
+    return tuple(sorted(problems, key=lambda problem: (-problem.severity, -problem.urgency)))
 
 
 def _mark_stale(problems: tuple[Problem, ...], name: str, state: ClusterState) -> tuple[Problem, ...]:
@@ -243,6 +252,7 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Healt
         other_problems=tuple(alert.worst_problem for alert in alerts if alert is not worst_alert),
         related_problems=tuple(problem for problem in worst_alert.problems if problem is not worst),
         alerts=alerts,
+        object_statuses=derive_object_statuses(state, problems),
     )
 
 

@@ -93,6 +93,7 @@ class Problem:
         due_to_maintenance: Whether it is a running maintenance, or is expected because of one.
         covered_paths: The node and path of directories whose disk space it reports on. The nodes' own warnings about
             these disks are then left out.
+        object_paths: The objects that it affects, besides those that `Subsystem.problem_objects` derives from its key.
     """
 
     key: str
@@ -112,6 +113,7 @@ class Problem:
     caused_by_problems: tuple[str, ...] = ()
     due_to_maintenance: bool = False
     covered_paths: tuple[tuple[str, str], ...] = ()
+    object_paths: tuple[str, ...] = ()
 
 
 class TimelineEventKind(StrEnum):

@@ -120,6 +120,7 @@ class TopologyRow:
         open_action_id: The action ID that opens the object, such as "gluster.open:data".
         part_label: Tells apart the rows of one object, such as "set 2". Such rows have the same action and can be
             collapsed into one.
+        object_path: The object whose status it shows, if that is not its `key`.
     """
 
     key: str
@@ -132,6 +133,7 @@ class TopologyRow:
     status_text: str = ""
     open_action_id: str = ""
     part_label: str = ""
+    object_path: str = ""
 
     @cached_property
     def needs_attention(self) -> bool:

@@ -25,6 +25,10 @@ class HealthHooks(Generic[S]):
         """Return everything that needs attention. `unreachable` lists the unreachable nodes."""
         return ()
 
+    def problem_objects(self, state: S, problem: Problem) -> Iterable[str]:
+        """Return the paths of the objects that one of the subsystem's problems affects. Their status follows it."""
+        return ()
+
     def silence_reason(self, state: S, problem: Problem) -> str:
         """Return a sentence on why a problem, from any subsystem, is silenced, or "" if it is not."""
         return ""
@@ -72,6 +76,13 @@ class ProbeHooks(Generic[S, M]):
     def lasting_endpoints(self, state: S, profile: Profile) -> Iterable[Endpoint] | None:
         """Return the endpoints whose lasting probes the nodes run, or None while a fault hides some of them."""
         return self.endpoints(state, profile)
+
+    def endpoint_objects(self, state: S, endpoint: Endpoint, failed_nodes: Sequence[str]) -> Iterable[str]:
+        """Return the paths of the objects that an endpoint stands for, and of their parts on the `failed_nodes`.
+
+        It is called on the GUI thread, and only while the cluster has problems.
+        """
+        return (endpoint.key,)
 
     def diagnose(
         self, state: S, manager: M, cluster: Cluster, endpoints: Sequence[EndpointStatus], job: Job

@@ -10,6 +10,7 @@ from nasclustergui.core.events import Action
 from nasclustergui.subsystem.manager import S
 
 if TYPE_CHECKING:
+    from nasclustergui.console.object_health import ObjectHealth
     from nasclustergui.core.dashboards import GrafanaDashboard, MetricsEndpoint
     from nasclustergui.core.probes import ProbesState
 
@@ -19,6 +20,10 @@ class OverviewTile(NamedTuple):
 
     It shows the title and the value with its unit. `display_state` replaces the icon unless it is "ok".
     `fill_fraction`, from 0 to 1, is not displayed; see `Capacity`.
+
+    Attributes:
+        object_path: The path that contains its objects, whose worst status it shows. By default the subsystem's ID.
+        healthy_paths: If the value counts healthy objects, their paths. Those with a problem are then subtracted.
     """
 
     icon: str
@@ -29,6 +34,8 @@ class OverviewTile(NamedTuple):
     display_state: str = ""
     fill_fraction: float | None = None
     stale: bool = False
+    object_path: str = ""
+    healthy_paths: tuple[str, ...] = ()
 
 
 class Capacity(NamedTuple):
@@ -161,3 +168,7 @@ class StatusOutputHooks(Generic[S]):
 
     def print_status(self, state: S | None, error: NasError | None) -> None:
         """Print the subsystem's tables."""
+
+    def print_status_tables(self, state: S | None, error: NasError | None, health: ObjectHealth) -> None:
+        """Like `print_status`, for tables whose rows show the status of objects."""
+        self.print_status(state, error)

@@ -67,6 +67,7 @@ from nasclustergui.ui.pages.object_links import ObjectLinks
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.row_opener import RowOpener
 from nasclustergui.ui.plans.dialog import PlanDialog
+from nasclustergui.ui.status_feed import StatusFeed
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.controller import REFRESH_INTERVAL_MS, ClusterController
 from nasclustergui.window.desktop_notifications import DesktopNotifier
@@ -132,6 +133,7 @@ class Workspace(QObject):
             window, propose=self.propose, run_action=self.run_action, show_jobs=self.dock.show_on_request
         )
         self.object_links = ObjectLinks(window, jobs)
+        self.status_feed = StatusFeed(window)
         self._row_opener = RowOpener(self)
         window.set_cluster(session.profile, profile_summary(session.profile))
         # a subsystem's page module may define `make`, which creates its page, and `FLOW`, its class for `flows`
@@ -262,6 +264,7 @@ class Workspace(QObject):
         self.controller.stop()
         self.lock_watcher.close()
         self.object_links.setParent(self)  # The window's next cluster has its own.
+        self.status_feed.setParent(self)
         self.machine_monitor.close()
         self.main_window.action_requested.disconnect(self.run_action)
         self.main_window.status_bar.lock_clicked.disconnect(self._show_lock)
@@ -285,7 +288,7 @@ class Workspace(QObject):
         """Show the current state on all pages."""
         controller = self.controller
         state = self.controller.state
-        self.object_links.set_source(partial(build_object_graph, state))
+        self.object_links.set_source(partial(build_object_graph, state, controller.verdict.object_statuses))
         self.overview.set_state(state, controller.verdict)
         self._show_nodes()
         self.machine_monitor.set_state(state)
@@ -312,6 +315,7 @@ class Workspace(QObject):
                 page.set_state(shown.get(name), state.read_errors.get(name))
             prefixes = (f"{name}/", f"{PROBLEM_KEY_PREFIX}{name}/")
             page.set_problems([problem for problem in controller.problems if problem.key.startswith(prefixes)])
+        self.status_feed.publish(controller.verdict.object_statuses)
         self.lock_watcher.refresh()
         self._update_unused_services(state)
         self._show_freshness(state)

@@ -124,7 +124,7 @@ def status_seconds(lab: Lab, source: Path) -> float:
 
 def reading_seconds(lab: Lab) -> float:
     """Return the duration of `node list`, which reads everything that `status` does but runs no probes."""
-    output, elapsed = _timed_command(lab, ROOT, "node", "list", "--json")
+    output, elapsed = _timed_command(lab, ROOT, "node", "list", "--no-probes", "--json")
     if '"error"' in output:
         raise RuntimeError(f"a node was not read: {output}")
     return elapsed

@@ -11,6 +11,7 @@ import pytest
 from PySide6.QtWidgets import QApplication, QDialog
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.overview.totals import overview_tiles
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.events import Action
@@ -22,6 +23,8 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.snapshots.model import SnapshotConfig, SnapshotInventory
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.jobs.runner import JobRunner
+from nasclustergui.ui.pages.row_description import status_cell
+from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.ui.widgets.parts import Label
@@ -33,7 +36,8 @@ from tests.recorded.ceph_states import CEPH_PROFILE
 from tests.recorded.pools import peer
 from tests.recorded.states import having
 from tests.recorded.troubles import troubles
-from tests.support import cluster_scenes, storage_scenes
+from tests.support import balancer_scenes, cluster_scenes, storage_scenes
+from tests.support.object_faults import HEALTHY_STATES, faults, with_probes
 
 TROUBLES = list(troubles())
 
@@ -229,3 +233,48 @@ def test_alert_can_be_acknowledged_and_silenced_from_the_list(space: Workspace) 
     assert space.main_window.current_page() is space.alerts
     (dialog,) = [each for each in QApplication.topLevelWidgets() if isinstance(each, QDialog) and each.isVisible()]
     dialog.reject()
+
+
+def test_no_tile_shows_an_affected_object_as_healthy(space: Workspace) -> None:
+    titles = {"Node": "Nodes", "Volume": "Volumes", "SMB share": "SMB shares", "Load balancer": "Load balancers"}
+    titles |= {"Pool": "OSDs", "DRBD resource": "DRBD", "Swarm service": "Services", "Deployment": "Workloads"}
+    for fault in faults():
+        state = replace(fault.state, profile=space.session.profile)  # It has every subsystem.
+        tiles = {tile.title: tile for tile in overview_tiles(state, fault.verdict.object_statuses)}
+        for tile in (tiles[titles[item.category]] for item in fault.objects if item.category in titles):
+            assert tile.display_state not in HEALTHY_STATES, fault.description
+            assert tile.unit != f"of {tile.value} healthy", fault.description
+
+
+def test_row_and_detail_page_show_a_fault_that_the_service_does_not_report(space: Workspace, qtbot: QtBot) -> None:
+    """Rows of one kind share their code, so one such fault of each kind is enough."""
+    hidden = {
+        item.category: (fault, item)
+        for fault in faults()
+        for item in fault.objects
+        if item.display_state in HEALTHY_STATES
+    }
+    assert len(hidden) >= 8
+    for fault, item in hidden.values():
+        show_state(space, fault.state)
+        expected = fault.verdict.object_statuses.status_of(item.path)[:2]
+        assert space.run_action(item.open_action_id)
+        layout = space.main_window.current_page().page_layout
+        qtbot.waitUntil(lambda layout=layout: layout.visible_detail() is not None)
+        badge = layout.visible_detail().title.badge
+        assert (badge.state, badge.label) == expected, fault.description
+        layout.close_detail()
+        tree = next(tree for tree in layout.findChildren(Tree) if tree.isVisible())
+        cell = status_cell(tree.current_row(), is_stale=False)
+        assert (cell.state, cell.text) == expected, fault.description
+
+
+def test_page_follows_a_probe_although_its_own_reading_is_unchanged(space: Workspace) -> None:
+    web = replace(balancer_scenes.web(), servers=(balancer_scenes.server(1, 8080),))
+    state = having(cluster_scenes.healthy(), balancer=replace(balancer_scenes.busy(), balancers=(web,)))
+    page = space.services["balancer"]
+    space.main_window.show_page("balancer")
+    for failing, expected in (("", "ok"), ("balancer/frontend/web-ui", "critical"), ("", "ok")):
+        show_state(space, with_probes(state, failing))
+        assert status_cell(page.body.tree.tree_model.row_by_key("web-ui"), is_stale=False).state == expected
+        assert page.probe_banner.isVisible() == bool(failing)

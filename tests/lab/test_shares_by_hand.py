@@ -1,5 +1,6 @@
 """Samba and NFS-Ganesha with settings that the application would not write. Real clients are the judges."""
 
+import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 
@@ -74,7 +75,7 @@ def test_libgfapi_share_needs_its_directory(cluster: Lab) -> None:
         assert "Unavailable" in share_row(cluster, "direct")
         cluster.exec(2, "mkdir", f"{MOUNT_POINT}/later")
         assert works(smb(cluster, "direct"))
-        assert "1 of 1 nodes" in share_row(cluster, "direct")
+        assert json.loads(run_cli(cluster, "share show direct --json").stdout)["serving_nodes"] == ["node2"]
 
 
 def test_libgfapi_share_is_checked_without_a_mount(cluster: Lab) -> None:

@@ -77,9 +77,8 @@ def open_members_tab(app: App) -> MembersSection:
 
 
 def statuses(section: MembersSection) -> dict[str, str]:
-    model = section.tree.tree_model
-    rows = [model.row(model.index(i, 0)) for i in range(model.visible_row_count())]
-    return {row.cells[0].text: row.cells[1].text for row in rows if row is not None}
+    """Return what etcd reports of each member. The table may show a problem in place of the role."""
+    return {row.cells[0].text: row.cells[1].text for row in section.tree.source_rows}
 
 
 def state(section: MembersSection) -> EtcdState:

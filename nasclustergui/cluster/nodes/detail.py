@@ -15,6 +15,7 @@ from nasclustergui.cluster.nodes.rows import role_title
 from nasclustergui.cluster.nodes.summary import NodeSummary
 from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import node_path
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines.model import NodeState
 from nasclustergui.remote.ssh.link import LinkState
@@ -92,6 +93,10 @@ def _show_title(title: ObjectTitle, state: ClusterState, node: NodeState) -> Non
     status = node_status_label(state, node)
     parts = (status.detail, role_title(state.role(node.name)), node.host, node.rack)
     title.set_title(
-        node.name, state=status.display_state, status=status.label, subtitle=" · ".join(filter(None, parts))
+        node.name,
+        state=status.display_state,
+        status=status.label,
+        subtitle=" · ".join(filter(None, parts)),
+        path=node_path(node.name),
     )
     title.subtitle.setToolTip("\n".join(filter(None, (title.subtitle.text(), node.error, node.hint))))

@@ -14,7 +14,7 @@ from nasclustergui.cluster.nodes.detail import NodePage, NodePane
 from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
 from nasclustergui.cluster.nodes.machine.tabs import MACHINE_TABS
 from nasclustergui.cluster.nodes.menu import node_menu_groups
-from nasclustergui.cluster.nodes.rows import node_rows
+from nasclustergui.cluster.nodes.rows import node_rows, row_object_path
 from nasclustergui.cluster.power.ups.view import show_ups
 from nasclustergui.cluster.reboot.reader import LiveCheckReader
 from nasclustergui.cluster.reboot.view import RebootCheckBar
@@ -98,6 +98,7 @@ class NodesPage(Page):
     def _connect(self) -> None:
         self.tree.current_row_changed.connect(self._show_node)
         self.filter.textChanged.connect(self._ensure_selection)
+        self.tree.object_path_of = row_object_path
         self.row_details = RowDetails(self.tree, _describe_component, open_own_page=self._open_own_page)
         self.tree.properties_requested.connect(self._open_selected)
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self.menu_groups()))

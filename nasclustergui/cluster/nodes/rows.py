@@ -8,6 +8,8 @@ from nasclustergui.cluster.node_status import node_status_label
 from nasclustergui.cluster.nodes.machine.status_text import updates_text_and_state
 from nasclustergui.core.i18n import _
 from nasclustergui.core.metrics import NodeMetricsSample
+from nasclustergui.core.object_status import member_path
+from nasclustergui.core.objects import node_path
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.units import DASH, format_byte_rate, format_count, format_duration, format_percent
 from nasclustergui.machines.model import NodeState
@@ -31,6 +33,12 @@ def role_title(role: str) -> str:
 def node_rows(state: ClusterState) -> list[Row]:
     """Return one row per node in profile order, with its components as child rows."""
     return [_node_row(state, node) for node in state.nodes.nodes]
+
+
+def row_object_path(row: Row) -> str:
+    if isinstance(row.data, NodeComponent):
+        return row.data.object_path or member_path(row.data.key, row.data.node)
+    return node_path(row.key)
 
 
 def _node_row(state: ClusterState, node: NodeState) -> Row:

@@ -13,6 +13,7 @@ from nasclustergui.cluster.probes.health import SHOW_ENDPOINTS_ACTION
 from nasclustergui.cluster.probes.rows import display_state
 from nasclustergui.cluster.probes.texts import response_time_text, status_label
 from nasclustergui.core.i18n import _
+from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses, endpoint_path
 from nasclustergui.core.probes import EndpointStatus, ProbesState
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR, STATE_SORT_RANK, DisplayState
@@ -52,7 +53,7 @@ class EndpointLine(NamedTuple):
             theme.draw_text(painter, kind, self.kind, "caption", "text_muted", elide=True)
 
 
-def _line(status: EndpointStatus) -> EndpointLine:
+def _line(status: EndpointStatus, statuses: ObjectStatuses) -> EndpointLine:
     state = display_state(status)
     results = {
         DisplayState.OK: response_time_text(status.seconds),
@@ -60,7 +61,9 @@ def _line(status: EndpointStatus) -> EndpointLine:
         DisplayState.STALE: _("Stale"),
     }
     endpoint = status.endpoint
-    return EndpointLine(endpoint.key, endpoint.name, endpoint.kind, state, results.get(state) or status_label(status))
+    shown = statuses.status_of(endpoint_path(endpoint.key), state, results.get(state) or status_label(status))
+    result = f"{shown.label} · {results[state]}" if shown.reason and state is DisplayState.OK else shown.label
+    return EndpointLine(endpoint.key, endpoint.name, endpoint.kind, DisplayState(shown.state), result)
 
 
 class EndpointsCard(Panel):
@@ -77,8 +80,8 @@ class EndpointsCard(Panel):
         self.list.opened.connect(self.opened)
         self.hide()
 
-    def show_probes(self, probes: ProbesState) -> None:
-        lines = sorted(map(_line, probes.endpoints), key=_rank)
+    def show_probes(self, probes: ProbesState, statuses: ObjectStatuses = NO_FAULTS) -> None:
+        lines = sorted((_line(status, statuses) for status in probes.endpoints), key=_rank)
         self.list.show_lines(lines)
         self.setVisible(bool(lines))
 

@@ -20,10 +20,11 @@ from nasclustergui.cluster.overview.simulation import FailureSimulationCard, Fau
 from nasclustergui.cluster.overview.throughput import ThroughputCard
 from nasclustergui.cluster.overview.totals import TotalsRow
 from nasclustergui.cluster.overview.verdict_card import VerdictCard
-from nasclustergui.cluster.topology import build_topology
+from nasclustergui.cluster.topology import build_topology, with_object_statuses
 from nasclustergui.cluster.verdict import HealthVerdict
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.object_status import NO_FAULTS
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
@@ -54,6 +55,7 @@ class OverviewPage(Page):
         """Create the page. The fault tolerance needs `jobs`, and the forecasts also need the `session`."""
         super().__init__()
         self._state: ClusterState | None = None
+        self._statuses = NO_FAULTS
         self.totals = TotalsRow()
         self.verdict = VerdictCard()
         self.first_step_banner = FirstStepBanner()
@@ -147,9 +149,10 @@ class OverviewPage(Page):
 
     def set_state(self, state: ClusterState, verdict: HealthVerdict) -> None:
         self._state = state
+        self._statuses = verdict.object_statuses
         self.verdict.show_verdict(verdict)
         self.first_step_banner.show_step(suggest_first_step(state), verdict.most_urgent_problem is None)
-        self.totals.set_state(state)
+        self.totals.set_state(state, self._statuses)
         self.tolerance_line.set_state(state)
         if len(state.nodes.nodes) <= MAX_NODES_UPDATED_AT_ONCE:
             self._show_state()
@@ -179,7 +182,7 @@ class OverviewPage(Page):
     def _show_state(self) -> None:
         if self._state is not None and self.isVisible():
             self._show_topology()
-            self.endpoints.show_probes(self._state.probes)
+            self.endpoints.show_probes(self._state.probes, self._statuses)
             self.capacity.set_state(self._state)
             self.refresh_charts()
 
@@ -191,7 +194,10 @@ class OverviewPage(Page):
         if self.simulate_button.isChecked():
             self.simulation_card.set_state(self._state)
             simulation = self.simulation_card.simulation
-        self.topology_view.show_topology(build_topology(self._state, simulation))
+        topology = build_topology(self._state, simulation)
+        self.topology_view.show_topology(
+            with_object_statuses(topology, self._statuses) if simulation is None else topology
+        )
 
     def _set_simulating(self, on: bool) -> None:
         """Start or end the failure simulation, in which clicking a node marks it as failed."""

@@ -9,7 +9,8 @@ from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import short_time
+from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
+from nasclustergui.core.units import format_count, short_time
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import OverviewTile
@@ -36,19 +37,28 @@ def nodes_tile(state: ClusterState) -> OverviewTile:
     return tile._replace(tooltip_detail=footer, display_state="stale")
 
 
-def _tiles_with_versions(state: ClusterState) -> Iterator[tuple[OverviewTile, str]]:
-    yield nodes_tile(state), ""
+def _with_status(tile: OverviewTile, path: str, statuses: ObjectStatuses) -> OverviewTile:
+    if path not in statuses.faults:
+        return tile
+    if tile.healthy_paths:
+        tile = tile._replace(value=format_count(sum(item not in statuses.faults for item in tile.healthy_paths)))
+    status = statuses.status_of(path, tile.display_state)
+    return tile._replace(display_state=status.state, tooltip_detail=status.reason or tile.tooltip_detail)
+
+
+def _tiles_with_versions(state: ClusterState, statuses: ObjectStatuses) -> Iterator[tuple[OverviewTile, str]]:
+    yield _with_status(nodes_tile(state), "node", statuses), ""
     for subsystem in configured_subsystems(state.profile):
         if subsystem.has_state:
             subsystem_state = state.state_of(subsystem)
             version = "" if subsystem_state is None else subsystem.version(subsystem_state)
             for tile in subsystem.overview_tiles(subsystem_state, state.read_errors.get(subsystem.id)):
-                yield tile, version
+                yield _with_status(tile, tile.object_path or subsystem.id, statuses), version
 
 
-def overview_tiles(state: ClusterState) -> tuple[OverviewTile, ...]:
+def overview_tiles(state: ClusterState, statuses: ObjectStatuses = NO_FAULTS) -> tuple[OverviewTile, ...]:
     """Return the tile for the nodes, followed by those of the subsystems."""
-    return tuple(tile for tile, _version in _tiles_with_versions(state))
+    return tuple(tile for tile, _version in _tiles_with_versions(state, statuses))
 
 
 class TileWidget(QWidget):
@@ -89,8 +99,8 @@ class TotalsRow(QWidget):
         self._row = row(gap=_GAP)
         self.setLayout(row(FLEXIBLE_SPACE, self._row, gap=0, margins=(0, 0, _GAP // 2, 0)))
 
-    def set_state(self, state: ClusterState) -> None:
-        shown = list(_tiles_with_versions(state))
+    def set_state(self, state: ClusterState, statuses: ObjectStatuses = NO_FAULTS) -> None:
+        shown = list(_tiles_with_versions(state, statuses))
         if shown == self._shown:
             return
         self._shown = shown

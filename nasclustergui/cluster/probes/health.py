@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from nasclustergui.cluster.probes.texts import evidence_text, failure_title, main_failure, overdue_title, target_text
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
@@ -31,6 +32,19 @@ class _Failure:
     endpoints: dict[str, Endpoint] = field(default_factory=dict)
     affects_clients: bool = False
 
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        return tuple(dict.fromkeys(result.probe.node for result in self.results.values() if result.probe.node))
+
+
+class ReportedFailure(NamedTuple):
+    """A failed target, with the problem that reports it: its own, its explanation or the outage of its node."""
+
+    problem: Problem
+    endpoints: tuple[Endpoint, ...]
+    nodes: tuple[str, ...]
+    affects_clients: bool
+
 
 def probe_problems(probes: ProbesState, rule_problems: Sequence[Problem]) -> list[Problem]:
     """Return the causes that the diagnosis has added, and a problem for each failure that is not yet reported."""
@@ -42,13 +56,45 @@ def probe_problems(probes: ProbesState, rule_problems: Sequence[Problem]) -> lis
     )
     endpoints = {status.endpoint.key: status.endpoint for status in probes.endpoints}
     problems = [*causes, *map(_overdue_problem, probes.overdue_nodes)]
+    unexplained: dict[tuple[FailureKind, frozenset[str]], list[str]] = {}
     for key, failure in _group_failures(probes.endpoints).items():
         prefixes = tuple(_explaining_prefixes(failure, endpoints))
         explanations = [problem for problem in candidates if problem.key.startswith(prefixes)]
         problem = _failure_problem(key, failure, explanations)
-        if not explanations or explanations[0].severity < problem.severity:
+        if not explanations:  # Endpoints that fail in the same way at several addresses give one alert.
+            alike = unexplained.setdefault((failure.kind, frozenset(failure.endpoints)), [])
+            problems.append(replace(problem, caused_by_problems=tuple(alike)))
+            alike.append(key)
+        elif explanations[0].severity < problem.severity:
             problems.append(problem)
     return problems
+
+
+def reported_failures(probes: ProbesState, problems: Sequence[Problem]) -> Iterator[ReportedFailure]:
+    """Match the failed probes with the sorted problems. Failures that are silenced or expected are left out."""
+    faults = [problem for problem in problems if problem.severity >= Severity.WARN]
+    by_key = {problem.key: problem for problem in problems}
+    endpoints = {status.endpoint.key: status.endpoint for status in probes.endpoints}
+    for key, failure in _group_failures(probes.endpoints).items():
+        prefixes = tuple(_explaining_prefixes(failure, endpoints))
+        nodes = failure.nodes
+        causes = (fault for fault in faults if fault.key.startswith(prefixes) or fault.unreachable_node in nodes)
+        problem = by_key.get(key) or next(causes, None)
+        if problem is not None and problem.severity >= Severity.WARN:
+            yield ReportedFailure(problem, tuple(failure.endpoints.values()), nodes, failure.affects_clients)
+
+
+def with_outage_urgency(problems: Sequence[Problem], probes: ProbesState, offline: Collection[str]) -> list[Problem]:
+    """Rank the problems that clients notice as outages, unless an offline node may be the cause and should lead."""
+    outages = {
+        failure.problem.key
+        for failure in reported_failures(probes, problems)
+        if failure.affects_clients and all(item.involved_nodes.isdisjoint(offline) for item in failure.endpoints)
+    }
+    return [
+        replace(problem, urgency=max(problem.urgency, Urgency.SERVICE_OUTAGE)) if problem.key in outages else problem
+        for problem in problems
+    ]
 
 
 def endpoint_problems(probes: ProbesState, problems: Sequence[Problem]) -> list[Problem]:
@@ -112,7 +158,7 @@ def _explaining_prefixes(failure: _Failure, endpoints: Mapping[str, Endpoint]) -
 
 def _failure_problem(key: str, failure: _Failure, explanations: Sequence[Problem]) -> Problem:
     results = list(failure.results.values())
-    nodes = tuple(dict.fromkeys(result.probe.node for result in results if result.probe.node))
+    nodes = failure.nodes
     endpoints = list(failure.endpoints.values())
     names = summarize_names(f"{endpoint.kind} {endpoint.name}" for endpoint in endpoints)
     effect = _("Clients are affected: {endpoints}.") if failure.affects_clients else _("It is a part of: {endpoints}.")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import (
     ClusterObject,
@@ -41,3 +42,8 @@ def _source_paths(source: BackupSource) -> Iterator[str]:
     if source.share:
         yield nfs_export_path(source.share) if source.share.startswith("/") else smb_share_path(source.share)
     yield volume_path(source.volume)
+
+
+def problem_objects(state: BackupState, problem: Problem) -> Iterator[str]:
+    if problem.key.startswith(f"backup/{problem.subject}/"):
+        yield job_path(problem.subject)

@@ -32,6 +32,7 @@ class BackupSubsystem(Subsystem[BackupState, "BackupManager"]):
     next_action = lazy_hook("actions")
     plan_consequence = lazy_hook("bucket_users")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")

@@ -11,20 +11,27 @@ from nasclustergui.core.units import DASH, format_count
 from nasclustergui.subsystem import Chart, OverviewTile
 from nasclustergui.subsystems.balancer import health
 from nasclustergui.subsystems.balancer.model import BalancerState
+from nasclustergui.subsystems.balancer.objects import balancer_path
 
 
 def overview_tiles(state: BalancerState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
     tile = OverviewTile("scale", _("Load balancers"), DASH, stale=error is not None)
     if state is None:
         return (tile._replace(tooltip_detail=_("no data yet"), display_state="unknown"),)
-    healthy = sum(
-        balancer.serving_servers == balancer.servers and not state.hosts_without_server(balancer)
+    healthy = tuple(
+        balancer_path(balancer.name)
         for balancer in state.balancers
+        if balancer.serving_servers == balancer.servers and not state.hosts_without_server(balancer)
     )
     unit = _("of {total} healthy")
     worst = next(iter(health.problems(state)), None)
     footer, tile_state = (worst.title, worst.severity.name.lower()) if worst else (_idle_servers_text(state), "ok")
-    tile = tile._replace(value=str(healthy), unit=unit.format(total=len(state.balancers)), tooltip_detail=footer)
+    tile = tile._replace(
+        value=str(len(healthy)),
+        healthy_paths=healthy,
+        unit=unit.format(total=len(state.balancers)),
+        tooltip_detail=footer,
+    )
     return (tile._replace(display_state="stale" if error else tile_state),)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.codec import to_json_data
@@ -19,6 +20,7 @@ from nasclustergui.subsystems.balancer.model import (
     HaproxyNode,
     VirtualIp,
 )
+from nasclustergui.subsystems.balancer.objects import balancer_path
 
 
 def to_json(item: Balancer | Certificate | Frontend | HaproxyNode | VirtualIp) -> dict[str, Any]:
@@ -26,15 +28,15 @@ def to_json(item: Balancer | Certificate | Frontend | HaproxyNode | VirtualIp) -
     return {name: value for name, value in to_json_data(item).items() if name not in ("text", "variables", "listening")}
 
 
-def print_status(state: BalancerState | None, error: NasError | None) -> None:
+def print_status_tables(state: BalancerState | None, error: NasError | None, health: ObjectHealth) -> None:
     print_line()
     if state is None:
         print_line(_("Load balancers: unknown. {error}").format(error=error or ""))
     else:
-        print_table(balancers_table(state.balancers))
+        print_table(balancers_table(state.balancers, health))
 
 
-def balancers_table(balancers: Sequence[Balancer]) -> list[tuple[str, ...]]:
+def balancers_table(balancers: Sequence[Balancer], health: ObjectHealth) -> list[tuple[str, ...]]:
     headers = (_("Load balancer"), _("Address"), _("Mode"), _("Servers up"), _("Sessions"), _("Rate"), _("Errors"))
     rows: list[tuple[str, ...]] = [headers]
     for balancer in balancers:
@@ -51,7 +53,7 @@ def balancers_table(balancers: Sequence[Balancer]) -> list[tuple[str, ...]]:
                 format_count(balancer.errors),
             )
         )
-    return rows
+    return health.add_to_table(rows, [balancer_path(balancer.name) for balancer in balancers])
 
 
 def servers_table(balancer: Balancer) -> list[tuple[str, ...]]:

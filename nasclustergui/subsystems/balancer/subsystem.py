@@ -36,6 +36,8 @@ class BalancerSubsystem(Subsystem["BalancerState", "BalancerManager"]):
     read_rename_steps = lazy_hook("address_change")
     endpoints = lazy_hook("endpoints")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
+    endpoint_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     topology_rows = lazy_hook("topology")
     drifts = lazy_hook("drift")
@@ -46,7 +48,7 @@ class BalancerSubsystem(Subsystem["BalancerState", "BalancerManager"]):
     lifecycle_steps = lazy_hook("lifecycle")
     drain_renewal_steps = lazy_hook("lifecycle")
     drain_steps = lazy_hook("lifecycle")
-    print_status = lazy_hook("status_text")
+    print_status_tables = lazy_hook("status_text")
 
     def create_manager(self, cluster: Cluster) -> BalancerManager:
         from nasclustergui.subsystems.balancer.manager import BalancerManager

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.balancer.model import (
     VirtualIp,
     VrrpRouter,
 )
+from nasclustergui.subsystems.balancer.objects import HAPROXY_PATH, balancer_path, virtual_ip_path
 
 
 def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[TopologyRow]:
@@ -45,6 +46,7 @@ def _virtual_ip_row(state: BalancerState, vip: VirtualIp, scenario: FailureScena
     row_state, status_text = _virtual_ip_status(state, vip, masters, has_standby=bool(standby))
     return TopologyRow(
         key=f"balancer/vip/{vip.name}",
+        object_path=virtual_ip_path(vip.name),
         layer=Layer.CLIENT_ACCESS,
         name=", ".join(vip.ips) or vip.name,
         members=tuple(_router_member(state, router, successor) for router in vip.routers),
@@ -103,6 +105,7 @@ def _haproxy_row(state: BalancerState, running: int) -> TopologyRow:
         status_text = ""
     return TopologyRow(
         key="balancer/hosts",
+        object_path=HAPROXY_PATH,
         layer=Layer.CLIENT_ACCESS,
         name="HAProxy",
         members=tuple(map(_host_member, state.hosts)),
@@ -143,6 +146,7 @@ def _backend_row(
     ports = ", ".join(dict.fromkeys(":" + bind.rpartition(":")[2] for bind in balancer.binds if ":" in bind))
     return TopologyRow(
         key=f"balancer/backend/{balancer.name}",
+        object_path=balancer_path(balancer.name),
         layer=Layer.CLIENT_ACCESS,
         name=balancer.name,
         members=tuple(map(_server_member, balancer.servers)),

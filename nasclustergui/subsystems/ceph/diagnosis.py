@@ -16,6 +16,7 @@ from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.ceph.check_texts import osds_with_nodes
 from nasclustergui.subsystems.ceph.endpoints import osd_probes
 from nasclustergui.subsystems.ceph.model import CephState, Osd
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 
 CONTACT_TIMEOUT = 3.0  # Seconds
 
@@ -90,6 +91,7 @@ def _silent_osds_problem(state: CephState, node: str, osds: Sequence[Osd]) -> Pr
         advice=tuple(advice),
         action=Action("ceph.osds", subject=str(osds[0].id), label=_("Show details")),
         subject=node or "Ceph",
+        object_paths=tuple(ceph_path("osds", osd.id) for osd in osds),
         urgency=Urgency.SERVICE_OUTAGE,
         hidden_by_outage_of=node,
         silenced_with_nodes=(node,) if node else (),
@@ -108,6 +110,7 @@ def _cut_problem(node: str, sources: Sequence[str], osds: Sequence[Osd]) -> Prob
         advice=(_("Check the firewall rules and the network between these nodes, for the ports from 6800 up."),),
         action=Action("ceph.osds", subject=str(osds[0].id), label=_("Show details")),
         subject=node or "Ceph",
+        object_paths=tuple(ceph_path("osds", osd.id) for osd in osds),
         urgency=Urgency.SERVICE_OUTAGE,
     )
 

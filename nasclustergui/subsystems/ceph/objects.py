@@ -2,27 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.object_status import members_and_nodes
 from nasclustergui.core.objects import (
     ClusterObject,
     node_paths,
     open_row_action_id,
 )
+from nasclustergui.core.probes import Endpoint
 from nasclustergui.subsystems.ceph import badges, columns
+from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.cephfs.columns import file_system_badge
 from nasclustergui.subsystems.ceph.gateways.columns import gateway_badge, gateway_key
 from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways
 from nasclustergui.subsystems.ceph.model import CephState, Pool
 from nasclustergui.subsystems.ceph.object_paths import ceph_path
-from nasclustergui.subsystems.ceph.pools.groups import OBJECT_STORE_KEY, PoolGroup, grouped_pools
+from nasclustergui.subsystems.ceph.pools.groups import OBJECT_STORE_KEY, PoolGroup, grouped_pools, pool_status_path
 from nasclustergui.subsystems.ceph.s3.actions import BUCKETS_TAB, USERS_TAB
 from nasclustergui.subsystems.ceph.s3.columns import access_badge, user_badge
 
 _GATEWAYS_TAB = "gateways"
+OBJECT_STORE_PATH = ceph_path("pools", OBJECT_STORE_KEY)
 
 
 def open_action_id(tab: str, row_key: str | int) -> str:
@@ -121,3 +126,36 @@ def _s3_objects(state: CephState) -> Iterator[ClusterObject]:
             depends_on=[*pools, *(gateway.path for gateway in gateways), *owner],
             is_stale=is_stale,
         )
+
+
+def problem_objects(state: CephState, problem: Problem) -> Iterator[str]:
+    match problem.key.split("/")[1:]:
+        case ["cephfs", name, *_]:
+            yield ceph_path(FILE_SYSTEMS_TAB, name)
+        case ["s3", *_]:
+            yield OBJECT_STORE_PATH
+        case ["images", pool]:
+            yield from _pools_and_groups(state, [pool])
+        case ["rule", rule, _]:
+            yield from _pools_and_groups(state, [pool.name for pool in state.pools if pool.crush_rule == rule])
+        case ["blocked"]:
+            yield from _pools_and_groups(state, [pool.name for pool in state.pools if is_blocked(state, pool)])
+
+
+def endpoint_objects(state: CephState, endpoint: Endpoint, failed_nodes: Sequence[str]) -> Iterator[str]:
+    match endpoint.key.split("/")[1:]:
+        case ["pool", *_]:
+            yield from _pools_and_groups(state, [endpoint.name])
+        case ["s3"] | ["gateway", *_]:
+            yield OBJECT_STORE_PATH
+            failed = (gateway for gateway in all_gateways(state) if gateway.node in failed_nodes)
+            yield from (ceph_path(_GATEWAYS_TAB, gateway_key(gateway)) for gateway in failed)
+        case _:
+            yield from members_and_nodes(endpoint.key, failed_nodes)
+
+
+def _pools_and_groups(state: CephState, names: Sequence[str]) -> Iterator[str]:
+    yield from _pool_paths(names)
+    for item in grouped_pools(state):
+        if isinstance(item, PoolGroup) and any(pool.name in names for pool in item.pools):
+            yield pool_status_path(item)

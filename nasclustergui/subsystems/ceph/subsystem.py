@@ -43,8 +43,10 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     dashboards = lazy_hook("dashboards")
     metrics_endpoints = lazy_hook("dashboards")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
+    endpoint_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
-    print_status = lazy_hook("status_text")
+    print_status_tables = lazy_hook("status_text")
 
     def create_manager(self, cluster: Cluster) -> CephManager:
         from nasclustergui.subsystems.ceph.manager import CephManager

@@ -12,6 +12,8 @@ from nasclustergui.subsystems.ceph.actions import row_actions
 from nasclustergui.subsystems.ceph.descriptions import describe_row
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
+from nasclustergui.subsystems.ceph.pools.groups import PoolGroup, pool_status_path
 from nasclustergui.subsystems.ceph.search import tab_titles
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.row_details import RowDescription
@@ -55,6 +57,11 @@ class CephTable(ActionTable):
         super().show_state(state, error)
         if state is not None:
             self.tree.set_placeholder(_("Unknown") if error else self.placeholder_text(state))
+
+    def object_path(self, row: Row) -> str:
+        if isinstance(row.data, PoolGroup):
+            return pool_status_path(row.data)
+        return "" if row.data is None else ceph_path(self.tab, row.key)
 
     def describe_row(self, row: Row) -> RowDescription:
         return describe_row(self.state, self.tab, row)

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.ceph import badges, health
 from nasclustergui.subsystems.ceph.availability import osd_ids_on, pool_availability
 from nasclustergui.subsystems.ceph.impact import osds_on_failed_disks
 from nasclustergui.subsystems.ceph.model import CephState, Monitor, Osd, Pool
-from nasclustergui.subsystems.ceph.pools.groups import PoolGroup, PoolOrGroup, grouped_pools, pools_of
+from nasclustergui.subsystems.ceph.pools.groups import PoolGroup, PoolOrGroup, grouped_pools, pool_status_path, pools_of
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
@@ -36,6 +36,7 @@ def _pool_row(
     badge = badges.worst_badge(_badge_after_loss(state, pool, lost) for pool in pools)
     return TopologyRow(
         key=f"ceph/{item.key}" if isinstance(item, PoolGroup) else f"ceph/pool/{item.name}",
+        object_path=pool_status_path(item),
         layer=Layer.STORAGE,
         name=item.name,
         members=tuple(member for osd_id, member in members.items() if osd_id in osd_ids),

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
+from nasclustergui.core.object_status import members_and_nodes
 from nasclustergui.core.objects import (
     ClusterObject,
     node_paths,
@@ -28,3 +30,11 @@ def cluster_objects(state: ConsulState) -> Iterator[ClusterObject]:
             depends_on=node_paths(state.display_name(instance.node) for instance in service.instances),
             is_stale=not state.has_leader,
         )
+
+
+def problem_objects(state: ConsulState, problem: Problem) -> Iterator[str]:
+    match problem.key.split("/")[1:]:
+        case ["service", name]:
+            yield registered_service_path(StoreKind.CONSUL, name)
+        case ["port" | "sync" | "unlisted" | "check", node, *_]:
+            yield from members_and_nodes("consul", [node])

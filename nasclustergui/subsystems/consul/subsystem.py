@@ -44,6 +44,7 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     outage_text = lazy_hook("node_status")
     health_summary = lazy_hook("wording")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("keys.search")
     print_status = lazy_hook("status_text")

@@ -17,6 +17,7 @@ def topology_rows(state: ConsulState, scenario: FailureScenario) -> Iterator[Top
     row_state, status_text = _row_status(state, scenario)
     yield TopologyRow(
         key="consul/agents",
+        object_path="consul",
         layer=Layer.COORDINATION,
         name="Consul",
         members=(*map(_server_member, state.servers), *map(_client_member, clients)),

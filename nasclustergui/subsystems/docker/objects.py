@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import (
     ClusterObject,
@@ -12,6 +13,7 @@ from nasclustergui.core.objects import (
     open_row_action_id,
     swarm_service_path,
 )
+from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.docker.badges import (
     OBJECT_ICONS,
@@ -79,3 +81,19 @@ def _containers(state: DockerState) -> Iterator[ClusterObject]:
                 depends_on=[node_path(engine.node)],
                 is_stale=bool(engine.error),
             )
+
+
+def problem_objects(state: DockerState, problem: Problem) -> Iterator[str]:
+    return _objects_of_key(problem.key)
+
+
+def endpoint_objects(state: DockerState, endpoint: Endpoint, failed_nodes: Sequence[str]) -> Iterator[str]:
+    return _objects_of_key(endpoint.key)
+
+
+def _objects_of_key(key: str) -> Iterator[str]:
+    match key.split("/")[1:]:
+        case ["service", name, *_]:
+            yield swarm_service_path(name)
+        case ["container" | "engine" | "bind", node, name, *_]:
+            yield container_path(node, name)

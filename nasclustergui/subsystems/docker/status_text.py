@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.console.table import pick_by_json_names, print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
@@ -29,11 +30,17 @@ def status_json(state: DockerState | None) -> JsonRow:
     return {"docker": summary | {f"{kind}s": list_rows(state, kind) for kind in ("node", "service", "container")}}
 
 
-def print_status(state: DockerState | None, error: NasError | None) -> None:
+def print_status_tables(state: DockerState | None, error: NasError | None, health: ObjectHealth) -> None:
     """Print the services, if there are any."""
     if state is not None and state.services:
         print_line()
-        print_table(format_table(list_rows(state, "service")))
+        rows = list_rows(state, "service")
+        print_table(health.add_to_table(format_table(rows), row_paths(rows, "service")))
+
+
+def row_paths(rows: Sequence[JsonRow], kind: str) -> list[str]:
+    """Return the object paths of the services or containers from `list_rows`."""
+    return [f"docker/{kind}/{row['name']}" for row in rows]
 
 
 def list_rows(state: DockerState, kind: str) -> list[JsonRow]:

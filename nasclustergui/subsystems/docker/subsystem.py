@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
+from nasclustergui.core.objects import swarm_service_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_count, short_time
 from nasclustergui.machines.model import NodeState
@@ -36,12 +37,14 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     read_rename_steps = lazy_hook("address_change")
     topology_rows = lazy_hook("topology")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
+    endpoint_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     endpoint_resources = ("docker/service", "docker/swarm")
     read_rebuild_steps = lazy_hook("rebuild")
     lifecycle_steps = lazy_hook("lifecycle")
     status_json = lazy_hook("status_text")
-    print_status = lazy_hook("status_text")
+    print_status_tables = lazy_hook("status_text")
     endpoints = lazy_hook("endpoints")
     diagnose = lazy_hook("endpoints")
     check_reboot = lazy_hook("reboot")
@@ -180,9 +183,16 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     def overview_tiles(self, state: DockerState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         if state is None or not state.services:
             return ()
-        healthy = sum(not health.is_degraded(state, service) for service in state.services)
+        healthy = tuple(swarm_service_path(item.name) for item in state.services if not health.is_degraded(state, item))
         total = len(state.services)
-        tile = OverviewTile("container", _("Services"), str(healthy), _("of {total} healthy").format(total=total))
+        tile = OverviewTile(
+            "container",
+            _("Services"),
+            str(len(healthy)),
+            _("of {total} healthy").format(total=total),
+            object_path="docker/service",
+            healthy_paths=healthy,
+        )
         if error is not None or not state.queried_manager:
             footer = _("as of {time}").format(time=short_time(state.swarm_read_at))
             return (tile._replace(tooltip_detail=footer, display_state="stale", stale=True),)

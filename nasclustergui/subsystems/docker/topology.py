@@ -20,6 +20,7 @@ def topology_rows(state: DockerState, scenario: FailureScenario) -> Iterator[Top
     count = len(state.services)
     row = TopologyRow(
         key="docker/swarm",
+        object_path="docker",
         layer=Layer.CONTAINERS,
         name="Swarm",
         members=tuple(map(_member, state.members)),

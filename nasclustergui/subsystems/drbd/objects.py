@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
+from nasclustergui.core.object_status import members_and_nodes
 from nasclustergui.core.objects import (
     ClusterObject,
     node_paths,
     open_row_action_id,
 )
+from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.drbd.health import main_finding
 from nasclustergui.subsystems.drbd.model import DrbdState
@@ -31,3 +34,12 @@ def cluster_objects(state: DrbdState) -> Iterator[ClusterObject]:
             status=(finding.severity.name.lower(), finding.status.label),
             depends_on=node_paths(replica.node for replica in resource.replicas),
         )
+
+
+def problem_objects(state: DrbdState, problem: Problem) -> Iterator[str]:
+    if problem.key.startswith(f"drbd/{problem.subject}/"):
+        yield drbd_resource_path(problem.subject)
+
+
+def endpoint_objects(state: DrbdState, endpoint: Endpoint, failed_nodes: Sequence[str]) -> Iterator[str]:
+    return members_and_nodes(drbd_resource_path(endpoint.key.split("/")[1]), failed_nodes)

@@ -10,8 +10,9 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystem import NodeComponent, OverviewTile
 from nasclustergui.subsystems.drbd.facts import kernel_module_text
-from nasclustergui.subsystems.drbd.health import healthy_count, problems
+from nasclustergui.subsystems.drbd.health import healthy_count, healthy_resources, problems
 from nasclustergui.subsystems.drbd.model import DrbdState, Presence, Replica, Resource
+from nasclustergui.subsystems.drbd.objects import drbd_resource_path
 from nasclustergui.subsystems.drbd.status import replica_badge
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -21,7 +22,8 @@ def overview_tiles(state: DrbdState | None, error: NasError | None) -> tuple[Ove
     if state is None:
         return (tile._replace(tooltip_detail=_("no data yet"), display_state=DisplayState.UNKNOWN),)
     unit = _("of {total} healthy").format(total=len(state.resources))
-    tile = tile._replace(value=str(healthy_count(state)), unit=unit, display_state=DisplayState.OK)
+    healthy = tuple(drbd_resource_path(resource.name) for resource in healthy_resources(state))
+    tile = tile._replace(value=str(len(healthy)), healthy_paths=healthy, unit=unit, display_state=DisplayState.OK)
     if worst := next(iter(problems(state)), None):
         tile = tile._replace(tooltip_detail=worst.title, display_state=worst.severity.name.lower())
     return (tile._replace(display_state=DisplayState.STALE) if error else tile,)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from nasclustergui.console.object_health import UNASSESSED, ObjectHealth
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.codec import to_json_data
@@ -13,6 +14,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.drbd.columns import ResourceRow, resource_columns
 from nasclustergui.subsystems.drbd.health import findings, main_finding
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource, slowest_progress
+from nasclustergui.subsystems.drbd.objects import drbd_resource_path
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
@@ -46,10 +48,11 @@ def _replica_json(resource: Resource, replica: Replica) -> dict[str, Any]:
     }
 
 
-def resources_table(resources: Iterable[Resource]) -> list[tuple[str, ...]]:
+def resources_table(resources: Iterable[Resource], health: ObjectHealth = UNASSESSED) -> list[tuple[str, ...]]:
     rows = list(_flatten(map(ResourceRow, resources)))
     name_column, *other_columns = resource_columns()
-    return build_text_rows([name_column._replace(value=ResourceRow.key), *other_columns], rows)
+    table = build_text_rows([name_column._replace(value=ResourceRow.key), *other_columns], rows)
+    return health.add_to_table(table, [drbd_resource_path(row.key()) for row in rows])
 
 
 def _flatten(rows: Iterable[ResourceRow]) -> Iterator[ResourceRow]:
@@ -58,11 +61,11 @@ def _flatten(rows: Iterable[ResourceRow]) -> Iterator[ResourceRow]:
         yield from _flatten(row.children())
 
 
-def print_status(state: DrbdState | None, error: NasError | None) -> None:
+def print_status_tables(state: DrbdState | None, error: NasError | None, health: ObjectHealth) -> None:
     print_line()
     if state is None:
         print_line(_("DRBD: unknown. {error}").format(error=error or ""))
     elif state.resources:
-        print_table(resources_table(state.resources))
+        print_table(resources_table(state.resources, health))
     else:
         print_line(_("No DRBD resources"))

@@ -32,6 +32,8 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     switchover_steps = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
+    endpoint_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     lifecycle_steps = lazy_hook("lifecycle")
     read_rebuild_steps = lazy_hook("rebuild.read")
@@ -42,7 +44,7 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     health_summary = lazy_hook("overview")
     version = lazy_hook("overview")
     drifts = lazy_hook("drift")
-    print_status = lazy_hook("status_text")
+    print_status_tables = lazy_hook("status_text")
 
     def create_manager(self, cluster: Cluster) -> DrbdManager:
         from nasclustergui.subsystems.drbd.manager import DrbdManager

@@ -11,6 +11,7 @@ from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow
 from nasclustergui.subsystems.drbd.health import main_finding
 from nasclustergui.subsystems.drbd.impact import resource_effects
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource
+from nasclustergui.subsystems.drbd.objects import drbd_resource_path
 from nasclustergui.subsystems.drbd.status import ResourceStatus, replica_badge
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -20,6 +21,7 @@ def topology_rows(state: DrbdState, scenario: FailureScenario) -> Iterator[Topol
         severity, status_text = _status(resource, scenario)
         yield TopologyRow(
             key=f"drbd/{resource.name}",
+            object_path=drbd_resource_path(resource.name),
             layer=Layer.STORAGE,
             name=resource.name,
             members=tuple(_member(resource, replica) for replica in resource.replicas),

@@ -55,6 +55,8 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     endpoints = lazy_hook("endpoints")
     topology_rows = lazy_hook("topology")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
+    endpoint_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
 

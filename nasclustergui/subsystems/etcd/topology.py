@@ -17,6 +17,7 @@ def topology_rows(state: EtcdState, scenario: FailureScenario) -> Iterator[Topol
     count = len(state.members)
     yield TopologyRow(
         key="etcd/members",
+        object_path="etcd",
         layer=Layer.COORDINATION,
         name="etcd",
         members=tuple(map(_member, state.members)),

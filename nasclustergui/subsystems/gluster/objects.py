@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import ClusterObject, node_paths, open_row_action_id, volume_path
 from nasclustergui.core.resource_paths import resource_path
@@ -50,3 +51,8 @@ def cluster_objects(state: GlusterState) -> Iterator[ClusterObject]:
                 depends_on=node_paths([brick.node]),
                 is_stale=is_stale,
             )
+
+
+def problem_objects(state: GlusterState, problem: Problem) -> Iterator[str]:
+    if problem.key.startswith(f"gluster/{problem.subject}/"):
+        yield volume_path(problem.subject)

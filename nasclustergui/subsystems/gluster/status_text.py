@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from nasclustergui.console.object_health import UNASSESSED, ObjectHealth
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import volume_path
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH, format_size, short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume, VolumeStatus
@@ -22,12 +24,12 @@ def status_json(state: GlusterState | None) -> dict[str, Any]:
     }
 
 
-def print_status(state: GlusterState | None, error: NasError | None) -> None:
+def print_status_tables(state: GlusterState | None, error: NasError | None, health: ObjectHealth) -> None:
     print_line()
     if state is None:
         print_line(_("Volumes: unknown. {error}").format(error=error or ""))
         return
-    print_volume_table(state.volumes)
+    print_volume_table(state.volumes, health)
     print_unreported_bricks(state.volumes)
     if state.status_error and state.status_read_at:
         print_line(
@@ -37,7 +39,7 @@ def print_status(state: GlusterState | None, error: NasError | None) -> None:
         print_line(f"{_('The brick status has not been read yet.')} {state.status_error}")
 
 
-def print_volume_table(volumes: Sequence[Volume]) -> None:
+def print_volume_table(volumes: Sequence[Volume], health: ObjectHealth = UNASSESSED) -> None:
     header = (_("Volume"), _("Type"), _("Status"), _("Bricks online"), _("Pending heal"), _("Size"), _("Free"))
     status_labels = {
         VolumeStatus.CREATED: _("Created"),
@@ -56,7 +58,11 @@ def print_volume_table(volumes: Sequence[Volume]) -> None:
         )
         for volume in volumes
     )
-    print_table([header, *lines])
+    print_table(health.add_to_table([header, *lines], volume_paths(volumes)))
+
+
+def volume_paths(volumes: Sequence[Volume]) -> list[str]:
+    return [volume_path(volume.name) for volume in volumes]
 
 
 def _peer_data(peer: Peer) -> dict[str, Any]:

@@ -74,12 +74,13 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     topology_rows = lazy_hook("topology")
     capacities = lazy_hook("topology")
     status_json = lazy_hook("status_text")
-    print_status = lazy_hook("status_text")
+    print_status_tables = lazy_hook("status_text")
     read_corrections = lazy_hook("corrections")
     read_node_needs = lazy_hook("desired")
     read_lifecycle_steps = lazy_hook("desired")
     drifts = lazy_hook("drift")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     search_sources = lazy_hook("search")
     diagnose = lazy_hook("diagnosis")
@@ -201,7 +202,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return frozenset(peer.node for peer in state.peers if peer.connected)
 
     def overview_tiles(self, state: GlusterState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
-        storage = OverviewTile("database", _("Storage"), DASH)
+        storage = OverviewTile("database", _("Storage"), DASH, object_path="storage")
         volumes = OverviewTile("layers", _("Volumes"), DASH)
         if state is None:
             return tuple(

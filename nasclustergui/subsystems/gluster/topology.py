@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
+from nasclustergui.core.objects import volume_path
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import format_percent
@@ -67,6 +68,7 @@ def _volume_rows(volume: Volume, impact: VolumeImpact | None, scenario: FailureS
             row_state, status_text = _brick_set_status(volume, bricks, impact.sets[index] if impact else None)
         yield TopologyRow(
             key=f"gluster/{volume.name}/{index + 1}",
+            object_path=volume_path(volume.name),
             layer=Layer.STORAGE,
             name=volume.name,
             members=tuple(members),

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.core.events import Problem
+from nasclustergui.core.object_status import members_and_nodes
 from nasclustergui.core.objects import (
     ClusterObject,
     node_path,
@@ -57,3 +59,11 @@ def dependency_paths(state: K3sState, item: KubeObject) -> list[str]:
         needed.append(workload.ref)
     needed += (ObjectRef(Kind.VOLUME_CLAIM, item.namespace, claim) for pod in entry.pods for claim in pod.claims)
     return [*map(kube_object_path, needed), *node_paths(entry.nodes)]
+
+
+def problem_objects(state: K3sState, problem: Problem) -> Iterator[str]:
+    match problem.key.split("/")[1:]:
+        case ["object", kind, namespace, name]:
+            yield kube_object_path(ObjectRef(kind, namespace, name))
+        case ["certificates" | "server", node]:
+            yield from members_and_nodes("k3s", [node])

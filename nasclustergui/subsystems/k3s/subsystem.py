@@ -39,6 +39,7 @@ class K3sSubsystem(Subsystem["K3sState", "K3sManager"]):
     dashboards = lazy_hook("dashboards")
     metrics_endpoints = lazy_hook("dashboards")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     outage_text = lazy_hook("node_status")
     overview_tiles = lazy_hook("overview")

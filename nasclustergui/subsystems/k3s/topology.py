@@ -31,6 +31,7 @@ def topology_rows(state: K3sState, scenario: FailureScenario) -> Iterator[Topolo
         status_text = ""
     yield TopologyRow(
         key="k3s/cluster",
+        object_path="k3s",
         layer=Layer.CONTAINERS,
         name="K3s",
         members=members,

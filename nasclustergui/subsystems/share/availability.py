@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
 
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.probes import ProbesState
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.domain.faults import name_service_fault
 from nasclustergui.subsystems.share.model import (
@@ -194,14 +192,6 @@ def is_share_full(state: ShareState, share: SmbShare) -> bool:
     return is_writable and (is_at_limit or any(directory and directory.is_full for directory in directories))
 
 
-def with_probe_results(state: ShareState | None, probes: ProbesState) -> ShareState | None:
-    if state is None:
-        return None
-    down = {status.endpoint.key for status in probes.endpoints if status.is_down}
-    failing = tuple(share.name for share in state.shares if f"share/smb/{share.name}" in down)
-    return replace(state, failing_shares=failing) if failing else state
-
-
 def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[str] = ()) -> Status:
     """Return the share's status, or what it would be without the `failed_nodes`."""
     serving = [name for name in serving_nodes(state, share) if name not in failed_nodes]
@@ -213,8 +203,6 @@ def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[st
         return DisplayState.CRITICAL, _("Full")
     if reached_connection_limit(state, share):
         return DisplayState.CRITICAL, _("At its limit")
-    if share.name in state.failing_shares:
-        return DisplayState.CRITICAL, _("Access fails")
     if len(serving) < len(share.nodes):
         return DisplayState.WARNING, _("Degraded")
     return DisplayState.OK, _("{n} of {total} nodes").format(n=len(serving), total=len(share.nodes))

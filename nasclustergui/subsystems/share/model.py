@@ -531,7 +531,7 @@ class ShareState:
     Attributes:
         ctdb: None if it responds on no node.
         uses_round_trips: The profile's `round_trips`. Plans then also create what round trips need.
-        failing_shares: The SMB shares whose probes show that clients are not served. Set only for display.
+        failing_shares: Unused. Stored states of earlier releases have it.
     """
 
     nodes: tuple[ShareNode, ...] = ()

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
+from nasclustergui.core.object_status import members_and_nodes
 from nasclustergui.core.objects import (
     ClusterObject,
     nfs_export_path,
@@ -14,14 +16,18 @@ from nasclustergui.core.objects import (
     smb_share_path,
     volume_path,
 )
+from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.subsystems.share.availability import share_status
+from nasclustergui.subsystems.share.availability import share_failure_reason, share_status
 from nasclustergui.subsystems.share.guards import accounts_read_error, config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 from nasclustergui.subsystems.share.users.columns import account_status
 from nasclustergui.subsystems.share.users.model import ClusterAccount, shares_referencing_account, smb_groups, smb_users
+
+SAMBA_PATH = "share/smb"
+NFS_PATH = "share/nfs"
 
 
 def account_path(samba_name: str) -> str:
@@ -93,3 +99,35 @@ def _accounts(state: ShareState, accounts: list[ClusterAccount]) -> Iterator[Clu
             depends_on=[] if account.is_group else [groups[name] for name in account.memberships if name in groups],
             is_stale=is_stale,
         )
+
+
+def problem_objects(state: ShareState, problem: Problem) -> Iterator[str]:
+    match problem.key.split("/")[1:]:
+        case ["smb", "faults", name] if name == problem.subject:
+            yield from members_and_nodes(SAMBA_PATH, [name])
+            for node in (node for node in state.nodes if node.name == name):
+                served = (share for share in state.shares if name in share.nodes)
+                yield from (smb_share_path(share.name) for share in served if share_failure_reason(node, share))
+        case ["smb", name, *_] if name == problem.subject:
+            yield smb_share_path(name)
+        case ["volumes", _, "no-snapshots" | "versions", *_]:  # The current files are not affected.
+            yield SAMBA_PATH
+        case ["volumes", volume, *_]:
+            yield from (smb_share_path(share.name) for share in state.shares if share.volume == volume)
+        case ["nfs", "export", _]:
+            yield nfs_export_path(problem.subject)
+        case ["nfs", *_]:
+            yield from members_and_nodes(NFS_PATH, problem.silenced_with_nodes)
+        case ["nodes", name, *_]:
+            yield from members_and_nodes(SAMBA_PATH, [name])
+        case ["ctdb", *_]:
+            yield from (SAMBA_PATH, "share/addresses")
+        case _:
+            yield SAMBA_PATH
+
+
+def endpoint_objects(state: ShareState, endpoint: Endpoint, failed_nodes: Sequence[str]) -> Iterator[str]:
+    is_nfs = endpoint.key.startswith(NFS_PATH)
+    yield nfs_export_path(endpoint.name) if is_nfs else smb_share_path(endpoint.name)
+    if failed_nodes:
+        yield from members_and_nodes(NFS_PATH if is_nfs else SAMBA_PATH, failed_nodes)

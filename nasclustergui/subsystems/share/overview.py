@@ -6,10 +6,11 @@ from collections.abc import Iterator
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.objects import smb_share_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystem import NodeComponent, OverviewTile
-from nasclustergui.subsystems.share.availability import displayed_node_status, serving_nodes
+from nasclustergui.subsystems.share.availability import displayed_node_status, serving_nodes, share_status
 from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
 from nasclustergui.subsystems.share.texts import session_count_text
@@ -29,11 +30,13 @@ def overview_tiles(state: ShareState | None, error: NasError | None) -> tuple[Ov
         )
     worst = next(iter(problems(state)), None)
     display_state = worst.severity.name.lower() if worst else DisplayState.OK
+    healthy = [share for share in state.shares if share_status(state, share)[0] is DisplayState.OK]
     tile = OverviewTile(
         icon="share-2",
         title=_("SMB shares"),
-        value=str(_available_count(state)),
-        unit=_("of {total} available").format(total=len(state.shares)),
+        value=str(len(healthy)),
+        healthy_paths=tuple(smb_share_path(share.name) for share in healthy),
+        unit=_("of {total} healthy").format(total=len(state.shares)),
         tooltip_detail=worst.title if worst else session_count_text(len(state.sessions)),
         display_state=DisplayState.STALE if error else display_state,
         stale=error is not None,

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from typing import Any
 
+from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.core.object_status import member_path
 from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns, node_json
 from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.columns import export_columns, export_rows
+from nasclustergui.subsystems.share.nfs.columns import export_rows, export_table
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
-from nasclustergui.subsystems.share.smb.columns import share_columns, share_json
+from nasclustergui.subsystems.share.objects import SAMBA_PATH
+from nasclustergui.subsystems.share.smb.columns import share_json, share_table
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
@@ -26,15 +29,17 @@ def state_json(state: ShareState) -> dict[str, Any]:
     }
 
 
-def print_status(state: ShareState | None, error: NasError | None) -> None:
+def print_status_tables(state: ShareState | None, error: NasError | None, health: ObjectHealth) -> None:
     print_line()
     if state is None:
         print_line(_("Shares: unknown. {error}").format(error=error or ""))
         return
-    print_table(build_text_rows(node_columns(state), node_names(state)))
+    name_column, *other_columns = node_columns(state)
+    nodes = build_text_rows([name_column._replace(title=_("Share node")), *other_columns], node_names(state))
+    print_table(health.add_to_table(nodes, [member_path(SAMBA_PATH, name) for name in node_names(state)]))
     if state.shares:
         print_line()
-        print_table(build_text_rows(share_columns(state), state.shares))
+        print_table(share_table(state, state.shares, health))
     if exports := export_rows(state):
         print_line()
-        print_table(build_text_rows(export_columns(), exports))
+        print_table(export_table(exports, health))

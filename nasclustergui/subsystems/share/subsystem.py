@@ -42,6 +42,8 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")
     cluster_objects = lazy_hook("objects")
+    problem_objects = lazy_hook("objects")
+    endpoint_objects = lazy_hook("objects")
     search_items = lazy_hook("search")
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("overview")
@@ -51,8 +53,7 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     overview_tiles = lazy_hook("overview")
     health_summary = lazy_hook("overview")
     version = lazy_hook("overview")
-    with_probe_results = lazy_hook("availability")
-    print_status = lazy_hook("status_text")
+    print_status_tables = lazy_hook("status_text")
 
     drifts = lazy_hook("nfs.drift")
     plan_consequence = lazy_hook("volume_users")

@@ -11,12 +11,14 @@ from shiboken6 import isValid
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.object_status import NO_FAULTS
 from nasclustergui.core.units import short_time
 from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.pages.action_bar import buttons_and_menu
 from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.pages.tabs import Tab, TabView
 from nasclustergui.ui.qt_translations import with_shortcut
+from nasclustergui.ui.status_feed import StatusFeed, connect_to_feed
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.badge import Badge, Icon
 from nasclustergui.ui.widgets.banner import Banner
@@ -40,14 +42,36 @@ class ObjectTitle(QWidget):
         self.subtitle = ElidedLabel("", "caption", "text_muted")
         self.setLayout(row(self.name, self.badge, self.subtitle, FLEXIBLE_SPACE, gap=8))
         self.badge.hide()
+        self._status_feed: StatusFeed | None = None
+        self._path = ""
+        self._own_status = ("", "")
+        self._own_subtitle = ""
 
-    def set_title(self, name: str, state: str = "", status: str = "", subtitle: str = "") -> None:
-        """`state` is the `DisplayState` of the badge and `status` its text; without them there is no badge."""
+    def set_title(self, name: str, state: str = "", status: str = "", subtitle: str = "", path: str = "") -> None:
+        """`state` is the `DisplayState` of the badge and `status` its text; without them there is no badge.
+
+        With the `path` of the object, the badge follows its problems too.
+        """
         self.name.set_text(name)
+        self._path = path
+        self._own_status = (state, status)
+        self._own_subtitle = subtitle
+        self._update_status()
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        if self._path:
+            self._update_status()
+
+    def _update_status(self) -> None:
+        if self._path and self._status_feed is None:
+            self._status_feed = connect_to_feed(self, self._update_status)
+        statuses = NO_FAULTS if self._status_feed is None else self._status_feed.statuses
+        state, status, reason = statuses.status_of(self._path, *self._own_status)
         self.badge.setVisible(bool(state and status))
         if state:
             self.badge.set_state(state, status, tinted_background=state not in (DisplayState.OK, DisplayState.STOPPED))
-        self.subtitle.set_text(subtitle)
+        self.subtitle.set_text(" · ".join(filter(None, (reason, self._own_subtitle))))
 
 
 class DetailsPane(Panel):

@@ -55,6 +55,8 @@ class ActionTable(ActionSection):
         super().__init__(reader)
         self.state: Any = None
         self.tree = tree
+        if type(self).object_path is not ActionTable.object_path:
+            tree.object_path_of = self.object_path
         self._profile = profile
         self._rows_factory = rows_factory
         self._blocked_reason = loading_text
@@ -94,6 +96,10 @@ class ActionTable(ActionSection):
     def describe_row(self, row: Row) -> RowDescription:
         """Return what the row's detail page shows besides its cells."""
         return RowDescription()
+
+    def object_path(self, row: Row) -> str:
+        """Return the path of the object whose status the row shows, or ""."""
+        return ""
 
     def create_row_tabs(self, row: Row) -> Sequence[Tab]:
         """Return the tabs that follow the summary on the row's detail page."""

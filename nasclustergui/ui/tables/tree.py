@@ -35,10 +35,12 @@ from PySide6.QtWidgets import QAbstractItemView, QFrame, QMenu, QStyleOptionView
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
+from nasclustergui.ui.status_feed import StatusFeed, connect_to_feed
 from nasclustergui.ui.tables.cell import NUMERIC_KINDS, Row, cell_text
 from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
 from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.model import TreeModel
+from nasclustergui.ui.tables.row_status import with_object_status
 from nasclustergui.ui.tables.table_menu import TableMenu
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import role_color
@@ -62,6 +64,8 @@ class Tree(QTreeView):
         headers: The title and suggested width of each column.
         opens_details: Whether `row_activated` opens a detail page. The context menu then starts with Open.
         is_updating: Whether the rows are being replaced, during which the selection must be left alone.
+        object_path_of: Returns the path of a row's object, or "". If set, each row shows the status of its object.
+        source_rows: The rows as they were passed to `update_rows`.
         columns: Sizes the columns and remembers the user's choices.
         table_menu: The menu for columns, sorting and export.
 
@@ -115,6 +119,9 @@ class Tree(QTreeView):
         self.headers = tuple(headers)
         self.opens_details = False
         self.is_updating = False
+        self.object_path_of: Callable[[Row], str] | None = None
+        self.source_rows: Sequence[Row] = ()
+        self._status_feed: StatusFeed | None = None
         self._flat = flat
         self._configure(multi_select)  # Before there is a model, or each setting would trigger a layout
         self._placeholder = ""
@@ -177,6 +184,8 @@ class Tree(QTreeView):
 
     def update_rows(self, rows: Sequence[Row]) -> None:
         """Show these rows, updating only what changed."""
+        self.source_rows = rows
+        rows = self._rows_with_statuses()
         was_empty = not self._model.item_count()
         self.is_updating = True
         try:
@@ -192,6 +201,18 @@ class Tree(QTreeView):
         else:
             self._schedule_measuring(max(_MEASURE_DELAY_MS, self._measure_cooldown.remainingTime()))
         self.rows_updated.emit()
+
+    def _rows_with_statuses(self) -> Sequence[Row]:
+        if self.object_path_of is None:
+            return self.source_rows
+        feed = self._status_feed = self._status_feed or connect_to_feed(self, self._update_statuses)
+        if feed is None or not feed.statuses.faults:
+            return self.source_rows
+        return [with_object_status(row, self.object_path_of, feed.statuses) for row in self.source_rows]
+
+    def _update_statuses(self) -> None:
+        if self.source_rows and not self.is_updating:
+            self.update_rows(self.source_rows)
 
     @property
     def tree_model(self) -> TreeModel:
@@ -304,6 +325,8 @@ class Tree(QTreeView):
 
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
+        if self.object_path_of is not None and self._status_feed is None:
+            self._update_statuses()
         self.columns.on_shown()
 
     def minimumSizeHint(self) -> QSize:

@@ -39,7 +39,7 @@ def test_directory_is_played_as_one_recording(file: str, capsys: pytest.CaptureF
     assert main(["--recording", str(Path(file).parent), "gluster", "volume", "list"]) == Exit.OK
     said = capsys.readouterr()
     assert "data" in said.out
-    assert "Recording at 12 Mar 03:30:00" in said.err
+    assert "Recording at 12 Mar 03:30:00" in said.err.replace(" 2026", "")
 
 
 def test_check_exits_with_status_of_selected_time(file: str, capsys: pytest.CaptureFixture[str]) -> None:

@@ -87,6 +87,7 @@ def test_json_contains_all_known_values() -> None:
     data = status_data(state())
     assert (data["cluster"], data["leader"], data["read_at"]) == ("lab", "node1", 101.0)
     assert data["nodes"][0] == {
+        "health": {"state": "warn", "problems": []},  # It holds the last replicas.
         "name": "node1",
         "address": "10.0.0.1",
         "role": "manager",
@@ -199,7 +200,7 @@ def test_text_output_without_etcd(capsys: pytest.CaptureFixture[str]) -> None:
     show_status(replace(state(), states_by_subsystem={}), as_json=False)
     out = capsys.readouterr().out
     assert "etcd leader" not in out
-    assert any(line.rstrip().endswith("Disk") for line in out.splitlines())
+    assert any(line.split()[-2:] == ["Disk", "Problem"] for line in out.splitlines())
 
 
 def test_text_output(capsys: pytest.CaptureFixture[str]) -> None:

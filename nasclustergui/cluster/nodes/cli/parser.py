@@ -16,7 +16,10 @@ SEVERITIES = ("debug", "info", "notice", "warning", "error", "critical")
 
 
 def add_node_commands(commands: CommandGroup) -> None:
-    commands.add_command("list", _("list the nodes with their role, status and load"), "cli.status:list_nodes")
+    listing = commands.add_command(
+        "list", _("list the nodes with their role, status and load"), "cli.status:list_nodes"
+    )
+    listing.add_argument("--no-probes", action="store_true", help=_("do not check client access, which is faster"))
     _with_node_argument(
         commands.add_command(
             "show",

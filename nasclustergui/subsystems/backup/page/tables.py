@@ -63,6 +63,9 @@ class JobsTable(ActionTable):
         self.details = self.row_details.create_pane()
         self.details_pane = self.details
 
+    def object_path(self, row: Row) -> str:
+        return job_path(row.key)
+
     def describe_row(self, row: Row) -> RowDescription:
         assert isinstance(row.data, JobStatus)
         return RowDescription(_("Backup job"), job_path(row.key), columns.job_facts(self.state, row.data))

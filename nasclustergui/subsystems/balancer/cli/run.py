@@ -9,6 +9,7 @@ from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import assess_health
 from nasclustergui.console.objects import print_objects, select_objects
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_by_json_names, print_result
@@ -25,6 +26,7 @@ from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.edits import read_spec
 from nasclustergui.subsystems.balancer.health import nodes_holding_vip
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
+from nasclustergui.subsystems.balancer.objects import balancer_path
 from nasclustergui.subsystems.balancer.presets import free_router_id, preset
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, VirtualIpSpec
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
@@ -44,13 +46,23 @@ def list_balancers(session: Session, options: Namespace) -> Exit:
     for host in state.hosts:
         if host.error:
             print_stderr(host.error)
+    health = assess_health(options, BALANCER.id, state)
     data = [status_text.to_json(balancer) for balancer in state.balancers]
-    return print_result(options, data, status_text.balancers_table(state.balancers), _("There are no load balancers."))
+    data = health.add_to_json(data, [balancer_path(balancer.name) for balancer in state.balancers])
+    return print_result(
+        options, data, status_text.balancers_table(state.balancers, health), _("There are no load balancers.")
+    )
 
 
 def show(session: Session, options: Namespace) -> Exit:
-    balancer = plans.require_balancer(read_state(session), options.name)
-    return print_result(options, status_text.to_json(balancer), status_text.servers_table(balancer))
+    state = read_state(session)
+    balancer = plans.require_balancer(state, options.name)
+    health = assess_health(options, BALANCER.id, state)
+    path = balancer_path(balancer.name)
+    for fault in () if options.json else health.statuses.faults.get(path, ()):
+        print_stderr(fault.title)
+    (data,) = health.add_to_json([status_text.to_json(balancer)], [path])
+    return print_result(options, data, status_text.servers_table(balancer))
 
 
 def list_vips(session: Session, options: Namespace) -> Exit:

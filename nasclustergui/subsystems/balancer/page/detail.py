@@ -83,7 +83,13 @@ class BalancerDetail(DetailPage):
         assert balancer is not None
         stale = error is not None or current is None
         badge = balancer_badge(balancer)
-        self.set_title(self.name, DisplayState.STALE if stale else badge.state, badge.label, balancer.address)
+        self.set_title(
+            self.name,
+            DisplayState.STALE if stale else badge.state,
+            badge.label,
+            balancer.address,
+            path=balancer_path(self.name),
+        )
         self.show_freshness(exists=current is not None, error=error)
         self.servers_section.set_state(state, error)
         self.action_set.update()

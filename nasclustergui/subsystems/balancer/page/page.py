@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 
 from PySide6.QtCore import Qt
@@ -11,6 +11,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Problem
 from nasclustergui.core.history import MetricHistory
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -43,7 +44,7 @@ from nasclustergui.ui.pages.menus import ActionsButton, MenuEntry, MenuGroups
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import as_widget, col
+from nasclustergui.ui.widgets.parts import ProblemBanner, as_widget, col
 
 
 class BalancerPage(ServicePage):
@@ -77,10 +78,14 @@ class BalancerPage(ServicePage):
         self.banner = BalancerBanner()
         # The window routes this page's actions back to `run_action`.
         self.banner.action_requested.connect(self.command_requested)
+        self.probe_banner = ProblemBanner()
+        self.probe_banner.action_requested.connect(self.command_requested)
         self.traffic = TrafficPane(self.body.tree, self.history)
         self.body.details_pane = self.traffic
         tabs = [Tab("balancers", _("Load balancers"), self.body)]
-        self.set_page_layout(PageLayout(_("Load balancers"), tabs, banners=[self.banner, self._cards]))
+        self.set_page_layout(
+            PageLayout(_("Load balancers"), tabs, banners=[self.banner, self.probe_banner, self._cards])
+        )
         self.page_layout.view_changed.connect(self._update_cards_visibility)
         self._cards.hide()
         self.traffic.hide()
@@ -111,6 +116,10 @@ class BalancerPage(ServicePage):
         self._update_detail()
         if isinstance(self.body.dialog, HaproxyStatisticsDialog):
             self.body.dialog.show_state(self.body.state, self.body.blocked_reason())
+
+    def set_problems(self, problems: Sequence[Problem]) -> None:
+        super().set_problems(problems)
+        self.probe_banner.show_problem(next((item for item in problems if item.key.startswith("probes/")), None))
 
     def on_playback_seek(self) -> None:
         self._needs_recorded_traffic = True

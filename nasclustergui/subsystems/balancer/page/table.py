@@ -110,6 +110,7 @@ class BalancersSection(ActionSection):
         self._create_first_button = self.page_actions.create_button("create")
         actions = [action for action in tree_actions() if action.id != "open" or not is_detail]
         self.action_set = ActionSet(self, actions, self.tree, handlers=handlers)
+        self.tree.object_path_of = lambda row: balancer_path(row.key)
         self.row_details = RowDetails(self.tree, _describe_server, self.action_set, open_own_page=self._open_balancer)
         menu = DragStripMenu(self.nodes, "server", lambda node: self._drop_feedback(self.tree.current_key(), node))
         menu.triggered.connect(

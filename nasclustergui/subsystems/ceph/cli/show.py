@@ -6,6 +6,7 @@ from argparse import Namespace
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import assess_health
 from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.codec import to_json_data
@@ -17,7 +18,9 @@ from nasclustergui.subsystems.ceph import badges, columns, status_text
 from nasclustergui.subsystems.ceph.cephfs.columns import file_system_columns
 from nasclustergui.subsystems.ceph.check_texts import check_advice
 from nasclustergui.subsystems.ceph.model import CephState, Osd
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.pools.description import pool_figures
+from nasclustergui.subsystems.ceph.pools.groups import pool_status_path
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.ceph.validation import require_pool
 from nasclustergui.ui.tables.columns import Column, build_text_rows
@@ -73,28 +76,35 @@ def list_file_systems(session: Session, options: Namespace) -> Exit:
 
 
 def list_osds(session: Session, options: Namespace) -> Exit:
-    osds = sorted(read_state(session).osds, key=lambda osd: (osd.rack, osd.host, osd.id))
+    state = read_state(session)
+    osds = sorted(state.osds, key=lambda osd: (osd.rack, osd.host, osd.id))
     location: list[Column[Osd]] = [
         Column(_("Rack"), lambda osd: osd.rack or None),
         Column(_("Host"), lambda osd: osd.host or None),
     ]
     table = build_text_rows([*location, *columns.osd_columns()], osds)
-    return print_result(options, to_json_data(osds), table, _("No entries."))
+    osd_health = assess_health(options, "ceph", state)
+    paths = [ceph_path("osds", osd.id) for osd in osds]
+    data = osd_health.add_to_json(to_json_data(osds), paths)
+    return print_result(options, data, osd_health.add_to_table(table, paths), _("No entries."))
 
 
 def list_pools(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     data = [status_text.pool_json(state, pool) for pool in state.pools]
-    return print_result(options, data, status_text.pool_table(state, state.pools), _("No entries."))
+    pool_health = assess_health(options, "ceph", state)
+    data = pool_health.add_to_json(data, list(map(pool_status_path, state.pools)))
+    return print_result(options, data, status_text.pool_table(state, state.pools, pool_health), _("No entries."))
 
 
 def show_pool(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     pool = require_pool(state, options.pool)
+    pool_health = assess_health(options, "ceph", state)
     if options.json:
-        print_json(status_text.pool_json(state, pool))
+        print_json(pool_health.add_to_json([status_text.pool_json(state, pool)], [pool_status_path(pool)])[0])
         return Exit.OK
-    print_table(status_text.pool_table(state, [pool]))
+    print_table(status_text.pool_table(state, [pool], pool_health))
     print_line()
     for figure in pool_figures(state, pool):
         print_line(f"{figure.name}: {figure.value}")

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState, Pool
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.pools.gateway_roles import GatewayPoolRole, gateway_role
 
 OBJECT_STORE_KEY = "rgw:pools"
@@ -110,3 +111,11 @@ def _object_store_group(state: CephState) -> PoolGroup | None:
         pools=pools,
         data_pools=tuple(pool for pool in pools if gateway_role(pool) in data_roles) or pools,
     )
+
+
+def pool_status_path(item: PoolOrGroup) -> str:
+    """Return the path of the object whose status a pool or group shows. A file system's pools show that of CephFS."""
+    if not isinstance(item, PoolGroup):
+        return ceph_path("pools", item.name)
+    kind, _colon, name = item.key.partition(":")
+    return ceph_path(kind, name) if kind == "cephfs" else ceph_path("pools", item.key)

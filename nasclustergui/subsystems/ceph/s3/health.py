@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.gateways.daemons import has_setup_name
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.s3.missing_pools import missing_pool_problems
 from nasclustergui.subsystems.ceph.s3.model import Bucket, ObjectStore, PublicAccess, S3User
 from nasclustergui.subsystems.ceph.s3.omap_pools import omap_pool_problems
@@ -57,6 +58,10 @@ def _problem(
         advice=(advice,),
         action=Action(f"ceph.{tab}", subject=next(iter(names), ""), label=_("Show details")),
         subject="S3",
+        object_paths=tuple(
+            ceph_path("buckets", item.name) if isinstance(item, Bucket) else ceph_path("s3-users", item.id)
+            for item in items
+        ),
     )
 
 

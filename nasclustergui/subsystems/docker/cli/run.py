@@ -10,6 +10,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import UNASSESSED, assess_health
 from nasclustergui.console.objects import print_objects, select_objects
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result, print_table
@@ -64,7 +65,10 @@ def list_objects(session: Session, options: Namespace) -> Exit:
         raise ServiceDown(_("No Swarm manager is responding."))
     is_complete = not any(engine.error for engine in state.engines)
     rows = select_objects(options, rows, lambda row: row["name"], is_complete=is_complete)
-    return print_objects(options, rows, status_text.format_table(rows), _("No entries."))
+    health = assess_health(options, "docker", state) if options.kind in ("service", "container") else UNASSESSED
+    paths = status_text.row_paths(rows, options.kind)
+    table = health.add_to_table(status_text.format_table(rows), paths)
+    return print_objects(options, health.add_to_json(rows, paths), table, _("No entries."))
 
 
 def show(session: Session, options: Namespace) -> Exit:

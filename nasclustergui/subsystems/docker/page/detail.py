@@ -124,7 +124,9 @@ class ServiceDetail(DetailPage):
         """Show the service's row of the Services tab, and any error that prevents a newer state."""
         service = state.services_by_name[self.name]
         status = service_row.cells[rows.STATUS_COLUMN]
-        self.set_title(self.name, status.state, status.text, subtitle=service.spec.image)
+        self.set_title(
+            self.name, status.state, status.text, subtitle=service.spec.image, path=swarm_service_path(self.name)
+        )
         self.show_freshness(exists=True, error=error, read_at=state.read_at)
         self.summary.show_service(state, service_row)
         self.tasks_table.show_state(state, error)

@@ -6,10 +6,13 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.objects import swarm_service_path
 from nasclustergui.subsystems.docker.actions import REGISTRY_LOGIN_DIALOG, UNLOCK_DIALOG
 from nasclustergui.subsystems.docker.model import SwarmService
+from nasclustergui.subsystems.docker.objects import container_path
 from nasclustergui.subsystems.docker.page.descriptions import describe_row
 from nasclustergui.subsystems.docker.plans import require_manager_node
+from nasclustergui.subsystems.docker.row_data import NodeContainer
 from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.cell import Row
@@ -30,6 +33,11 @@ class DockerTable(ActionTable):
     def row_arguments(self, key: str) -> Sequence[str]:
         """Split a row key, such as "NODE/CONTAINER", into the arguments of its action."""
         return key.strip().split("/")
+
+    def object_path(self, row: Row) -> str:
+        if isinstance(row.data, NodeContainer):
+            return container_path(row.data.node, row.data.container.name)
+        return swarm_service_path(row.data.name) if isinstance(row.data, SwarmService) else ""
 
     def describe_row(self, row: Row) -> RowDescription:
         return describe_row(self.state, row)

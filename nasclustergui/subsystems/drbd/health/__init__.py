@@ -32,8 +32,12 @@ def main_finding(resource: Resource) -> ResourceFinding:
     return next(iter(findings(resource)), ResourceFinding(ResourceStatus.HEALTHY, Severity.OK, title=""))
 
 
+def healthy_resources(state: DrbdState) -> list[Resource]:
+    return [resource for resource in state.resources if main_finding(resource).severity <= Severity.INFO]
+
+
 def healthy_count(state: DrbdState) -> int:
-    return sum(main_finding(resource).severity <= Severity.INFO for resource in state.resources)
+    return len(healthy_resources(state))
 
 
 def problems(state: DrbdState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:

@@ -42,6 +42,9 @@ class ResourcesTable(ActionTable):
     def selected(self) -> ResourceRow | None:
         return self.tree.current_item(ResourceRow)
 
+    def object_path(self, row: Row) -> str:
+        return drbd_resource_path(row.key)
+
     def describe_row(self, row: Row) -> RowDescription:
         item = row.data
         assert isinstance(item, ResourceRow)

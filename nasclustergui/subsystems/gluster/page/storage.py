@@ -12,6 +12,7 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.objects import volume_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION, VolumeAction, disabled_reasons, share_actions
@@ -43,6 +44,7 @@ from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import MenuEntry, MenuItem, Submenu, build_row_menu
 from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.pages.row_description import status_cell
 from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.pages.tabs import Tab, TableTab
@@ -119,6 +121,8 @@ class StoragePage(ServicePage):
     def _connect(self) -> None:
         self.volume_stack.retry_requested.connect(lambda: self.command_requested.emit("gluster.read"))
         self.tree.current_row_changed.connect(lambda _key: self._show_details())
+        self.tree.rows_updated.connect(self._show_badge)
+        self.tree.object_path_of = lambda row: volume_path(row.key)
         self.row_details = RowDetails(
             self.tree, _describe_row, menu=self._menu_groups, open_own_page=self._open_own_page
         )
@@ -385,7 +389,9 @@ class StoragePage(ServicePage):
         if self._state is None:
             self.badge_changed.emit(1 if self._error else 0, "stale")
             return
-        states = (state for name, state in self.row_cache.badge_states().items() if name not in self._silenced)
+        names = (volume.name for volume in self._state.volumes if volume.name not in self._silenced)
+        rows = filter(None, map(self.tree.tree_model.row_by_key, names))
+        states = (status_cell(row, is_stale=False).state for row in rows)
         unhealthy = [state for state in states if state in ("critical", "warn", "stale", "unknown")]
         self.badge_changed.emit(
             len(unhealthy), min(unhealthy, key=lambda state: theme.STATE_SORT_RANK[state], default="ok")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QBoxLayout
 
+from nasclustergui.core.objects import volume_path
 from nasclustergui.subsystems.gluster.actions import VolumeAction, has_failed_disk, volume_actions
 from nasclustergui.subsystems.gluster.brick_badge import brick_badge
 from nasclustergui.subsystems.gluster.model import Brick, VolumeStatus
@@ -82,7 +83,8 @@ class VolumeDetailsPane(DetailsPane):
             is_stale = started and view.stale_label
             badge = StatusBadge(DisplayState.STALE, view.stale_label) if is_stale else brick_badge(brick, started)
             columns = volume_facts.brick_fact_columns(brick)
-        self.set_title(volume.name if brick is None else brick.name, badge.state, badge.label)
+        path = volume_path(volume.name) if brick is None else ""
+        self.set_title(volume.name if brick is None else brick.name, badge.state, badge.label, path=path)
         self.banner.show_volume(view)
         for grid, facts in zip(self._grids, columns, strict=True):
             grid.show_facts(facts, stale=bool(view.stale_label))

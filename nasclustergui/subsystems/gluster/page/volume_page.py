@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import volume_path
 from nasclustergui.subsystems.gluster.labels import volume_type_label
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData, section_tabs
@@ -61,7 +62,13 @@ class VolumePage(DetailPage):
         assert view.volume is not None
         self._view = view
         badge = displayed_volume_badge(view.volume, view.stale_label, view.state.peers)
-        self.set_title(view.volume.name, badge.state, badge.label, volume_type_label(view.volume))
+        self.set_title(
+            view.volume.name,
+            badge.state,
+            badge.label,
+            volume_type_label(view.volume),
+            path=volume_path(view.volume.name),
+        )
         if not view.read_only_reason:  # Otherwise the banner of the GlusterFS page says how old the values are.
             self.show_freshness(exists=True)
         self.tabs.setEnabled(True)

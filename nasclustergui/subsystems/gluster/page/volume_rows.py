@@ -363,10 +363,6 @@ class VolumeRowCache:
         self._cache = cache
         return [cache[name].row for name in sorted(cache, key=str.casefold)]
 
-    def badge_states(self) -> dict[str, str]:
-        """Return the badge state of each volume in the rows built last."""
-        return {name: row.cells[STATUS_COLUMN].state for name, (_inputs, row) in self._cache.items()}
-
     def clear(self) -> None:
         """Clear the cache, for example after a change of language or theme."""
         self._cache.clear()

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
+from nasclustergui.console.object_health import ObjectHealth, assess_health
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import pick_by_json_names, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
@@ -44,7 +45,7 @@ from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.placement import resolve_host
-from nasclustergui.subsystems.gluster.status_text import print_volume_table, volume_json
+from nasclustergui.subsystems.gluster.status_text import print_volume_table, volume_json, volume_paths
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.volumes import plans
 
@@ -54,10 +55,11 @@ def run(session: Session, options: Namespace) -> Exit:
         state = run_without_progress("", session.require_manager(GLUSTER).read)
         if options.action == "show":
             return _show_info(state, options)
+        health = assess_health(options, GLUSTER.id, state)
         if options.json:
-            print_json(list(map(volume_json, state.volumes)))
+            print_json(health.add_to_json(list(map(volume_json, state.volumes)), volume_paths(state.volumes)))
         else:
-            print_volume_table(state.volumes)
+            print_volume_table(state.volumes, health)
         return Exit.OK
     if options.action in ("create", "add-brick"):
         return run_plan_command(session, _plan_with_bricks(session, options), options)
@@ -271,8 +273,10 @@ def _show_info(state: GlusterState, options: Namespace) -> Exit:
     """Show one volume, or all of them as `gluster volume info` does."""
     shows_all = options.name == "all"
     volumes = state.volumes if shows_all else (require_volume(state, options.name),)
+    health = assess_health(options, GLUSTER.id, state)
     if options.json:
         data = [volume_json(volume) | {"options": dict(volume.options)} for volume in volumes]
+        data = health.add_to_json(data, volume_paths(volumes))
         print_json(data if shows_all else data[0])
         return Exit.OK
     if not volumes:
@@ -280,12 +284,12 @@ def _show_info(state: GlusterState, options: Namespace) -> Exit:
     for index, volume in enumerate(volumes):
         if index:
             print_line()
-        _print_volume(volume)
+        _print_volume(volume, health)
     return Exit.OK
 
 
-def _print_volume(volume: Volume) -> None:
-    print_volume_table((volume,))
+def _print_volume(volume: Volume, health: ObjectHealth) -> None:
+    print_volume_table((volume,), health)
     status_labels = {True: _("online"), False: _("offline"), None: _("unknown")}
     for number, brick_set in enumerate(volume.brick_sets, 1):
         print_line(_("Set {number}").format(number=number))

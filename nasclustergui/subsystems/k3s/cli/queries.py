@@ -9,6 +9,7 @@ from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import UNASSESSED, assess_health
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_json, print_line, print_stderr
 from nasclustergui.core.i18n import _
@@ -17,6 +18,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.k3s.logs import PodLogLine, PodLogQuery, read_logs
 from nasclustergui.subsystems.k3s.lookup import find_object
 from nasclustergui.subsystems.k3s.model import WORKLOAD_KINDS, K3sState, Kind, ObjectRef
+from nasclustergui.subsystems.k3s.objects import kube_object_path
 from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, read_recorded_detail
 from nasclustergui.subsystems.k3s.redaction import format_yaml, redact
 from nasclustergui.subsystems.k3s.status_text import entry_json, list_entries, text_table
@@ -39,7 +41,11 @@ def list_objects(session: Session, options: Namespace) -> Exit:
         state.require_object(ObjectRef(Kind.NAMESPACE, namespace="", name=options.namespace).key)
     listing = TableKind(options.listing)
     entries = list_entries(state, listing, options.namespace)
-    return print_result(options, list(map(entry_json, entries)), text_table(listing, entries), _("No entries."))
+    has_endpoints = any(entry.kube_object.kind in (Kind.SERVICE, Kind.INGRESS) for entry in entries)
+    health = assess_health(options, "k3s", state) if has_endpoints else UNASSESSED
+    paths = [kube_object_path(entry.kube_object.ref) for entry in entries]
+    data = health.add_to_json(list(map(entry_json, entries)), paths)
+    return print_result(options, data, health.add_to_table(text_table(listing, entries), paths), _("No entries."))
 
 
 def show_object(session: Session, options: Namespace) -> Exit:

@@ -12,6 +12,7 @@ from nasclustergui.subsystems.k3s.actions import row_actions
 from nasclustergui.subsystems.k3s.logs import PodLogQuery, read_logs
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState, ObjectRef
+from nasclustergui.subsystems.k3s.objects import kube_object_path
 from nasclustergui.subsystems.k3s.page.summary import ObjectSummary
 from nasclustergui.subsystems.k3s.page.table import K3sTable
 from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, read_recorded_detail
@@ -116,6 +117,7 @@ class ObjectDetail(DetailPage):
             state=DisplayState.STALE if stale else entry.diagnosis.display_state,
             status=entry.diagnosis.status_label,
             subtitle=self.ref.kind,
+            path=kube_object_path(self.ref),
         )
         self.show_freshness(exists, error, known.read_at)
         self.summary.show_entry(known, entry, self._listing, stale=stale)

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.k3s.actions import row_actions
 from nasclustergui.subsystems.k3s.model import K3sState, KubeObject
+from nasclustergui.subsystems.k3s.objects import kube_object_path
 from nasclustergui.subsystems.k3s.page.rows import RowBuilder
 from nasclustergui.subsystems.k3s.page.summary import detail_facts
 from nasclustergui.subsystems.k3s.tables import TableKind, tab_titles, table_entry
@@ -44,6 +45,9 @@ class K3sTable(ActionTable):
         self.namespace_combo = combo([(_("All namespaces"), "")], _("Namespace"))
         if listing is not TableKind.NODES:
             self.filter_controls = [self.namespace_combo]
+
+    def object_path(self, row: Row) -> str:
+        return kube_object_path(row.data.ref) if isinstance(row.data, KubeObject) else ""
 
     def describe_row(self, row: Row) -> RowDescription:
         assert isinstance(row.data, KubeObject)

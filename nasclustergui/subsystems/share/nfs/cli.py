@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import ObjectHealth, assess_health
 from nasclustergui.console.objects import is_show_command, print_objects, select_objects
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
@@ -18,14 +19,19 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs import plans
-from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
+from nasclustergui.subsystems.share.nfs.columns import (
+    ExportRow,
+    export_rows,
+    export_table,
+    mount_command,
+)
 from nasclustergui.subsystems.share.nfs.directory import plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.facts import read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
 from nasclustergui.subsystems.share.nfs.validation import split_clients
-from nasclustergui.ui.tables.columns import Column, build_text_rows
+from nasclustergui.ui.tables.columns import Column
 
 
 def list_exports(session: Session, options: Namespace) -> Exit:
@@ -33,21 +39,22 @@ def list_exports(session: Session, options: Namespace) -> Exit:
     for server in state.nfs.servers:
         if server.error:
             print_stderr(server.error)
+    health = assess_health(options, "share", state)
     if is_show_command(options):
-        return _show_export(state, options)
-    rows = build_text_rows(export_columns(), export_rows(state))
-    print_result(options, nfs_json(state), rows, empty_text=_("No NFS exports"))
+        return _show_export(state, options, health)
+    rows = export_table(export_rows(state), health)
+    print_result(options, nfs_json(state, health), rows, empty_text=_("No NFS exports"))
     return Exit.OK
 
 
-def _show_export(state: ShareState, options: Namespace) -> Exit:
+def _show_export(state: ShareState, options: Namespace, health: ObjectHealth) -> Exit:
     is_complete = not any(server.error for server in state.nfs.servers)
-    data = select_objects(options, nfs_json(state)["exports"], itemgetter("name"), is_complete=is_complete)
+    data = select_objects(options, nfs_json(state, health)["exports"], itemgetter("name"), is_complete=is_complete)
     rows = [row for row in export_rows(state) if row.export and row.export.name == options.shown_name]
     command_column: Column[ExportRow] = Column(
         _("Mount command"), lambda row: row.export and mount_command(state, row.export)
     )
-    return print_objects(options, data, build_text_rows([*export_columns(), command_column], rows))
+    return print_objects(options, data, export_table(rows, health, command_column))
 
 
 def set_up(session: Session, options: Namespace) -> Exit:

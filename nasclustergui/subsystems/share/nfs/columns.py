@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
 from zlib import crc32
 
+from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import nfs_export_path
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash, UnmanagedExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
-from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_text_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
@@ -97,3 +100,8 @@ def mount_command(state: ShareState, export: NfsExport) -> str:
     host = f"[{address}]" if ":" in address else address
     options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock,noacl"
     return f"mount -t nfs -o hard,{options},lookupcache=none {host}:{export.path} /mnt"
+
+
+def export_table(rows: Sequence[ExportRow], health: ObjectHealth, *extra: Column[ExportRow]) -> list[tuple[str, ...]]:
+    paths = [nfs_export_path(row.path) for row in rows]
+    return health.add_to_table(build_text_rows([*export_columns(), *extra], rows), paths)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
@@ -49,6 +49,7 @@ def _unloaded_problem(node: str, paths: list[str]) -> Problem:
     title = _("NFS-Ganesha on {node} has not loaded these exports: {exports}")
     return Problem(
         key=f"share/nfs/unloaded/{node}",
+        urgency=Urgency.SERVICE_OUTAGE,
         severity=Severity.CRITICAL,
         title=title.format(node=node, exports=summarize_names(paths)),
         text=_("They are in its configuration, but clients cannot mount them."),

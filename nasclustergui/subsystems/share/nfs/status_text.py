@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from typing import Any
 
+from nasclustergui.console.object_health import UNASSESSED, ObjectHealth
 from nasclustergui.core.codec import to_json_data
+from nasclustergui.core.objects import nfs_export_path
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import mount_command
 
 
-def nfs_json(state: ShareState) -> dict[str, Any]:
+def nfs_json(state: ShareState, health: ObjectHealth = UNASSESSED) -> dict[str, Any]:
     nfs = state.nfs
     exports = [
         to_json_data(export) | {"served_by": nfs.serving_nodes(export), "mount_command": mount_command(state, export)}
         for export in nfs.exports
     ]
+    exports = health.add_to_json(exports, [nfs_export_path(export.path) for export in nfs.exports])
     servers = [
         {
             "node": server.node,

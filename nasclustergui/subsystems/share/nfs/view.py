@@ -50,6 +50,9 @@ class ExportsTable(ShareStateTable[ExportRow]):
     def item_key(self, item: ExportRow) -> str:
         return item.path
 
+    def object_path(self, row: Row) -> str:
+        return nfs_export_path(row.key)
+
     def describe_row(self, row: Row) -> RowDescription:
         assert isinstance(row.data, ExportRow)
         export = row.data.export

@@ -9,15 +9,17 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import assess_health
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import smb_share_path
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
-from nasclustergui.subsystems.share.smb.columns import share_columns, share_json
+from nasclustergui.subsystems.share.smb.columns import share_json, share_table
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import size_limit
@@ -30,13 +32,14 @@ from nasclustergui.subsystems.share.smb.plans import (
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
-from nasclustergui.ui.tables.columns import build_text_rows
 
 
 def list_shares(session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
+    health = assess_health(options, "share", state)
     data = [share_json(state, share) for share in state.shares]
-    print_result(options, data, build_text_rows(share_columns(state), state.shares), empty_text=_("No SMB shares"))
+    data = health.add_to_json(data, [smb_share_path(share.name) for share in state.shares])
+    print_result(options, data, share_table(state, state.shares, health), empty_text=_("No SMB shares"))
     return print_problems(state, options)
 
 
@@ -45,11 +48,13 @@ def show(session: Session, options: Namespace) -> Exit:
     share = state.require_share(options.name)
     addresses = server_addresses(state, share, session.profile)
     texts = connection_texts(share, addresses[0])
+    health = assess_health(options, "share", state)
     if options.json:
         connect = {system.lower(): text for system, text in texts.items()}
-        print_json(share_json(state, share) | {"addresses": addresses, "connect": connect})
+        (data,) = health.add_to_json([share_json(state, share)], [smb_share_path(share.name)])
+        print_json(data | {"addresses": addresses, "connect": connect})
         return Exit.OK
-    print_table(build_text_rows(share_columns(state), [share]))
+    print_table(share_table(state, [share], health))
     if size_limit(share):
         print_line(f"{_('Size limit')}: {usage_text(state, share)}")
     print_line()

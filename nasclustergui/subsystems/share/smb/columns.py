@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any
 
+from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.objects import smb_share_path
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.size_limits.usage import used_bytes
 from nasclustergui.subsystems.share.smb.parameters import parse_list, share_purpose, share_spec
-from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_text_rows
 
 
 def share_columns(state: ShareState) -> list[Column[SmbShare]]:
@@ -25,6 +27,11 @@ def share_columns(state: ShareState) -> list[Column[SmbShare]]:
         Column(_("Networks"), _networks_text, width=130, hide_below_width=950),
         Column(pgettext("SMB", "Sessions"), partial(_session_count, state), ColumnKind.COUNT),
     ]
+
+
+def share_table(state: ShareState, shares: Sequence[SmbShare], health: ObjectHealth) -> list[tuple[str, ...]]:
+    paths = [smb_share_path(share.name) for share in shares]
+    return health.add_to_table(build_text_rows(share_columns(state), shares), paths)
 
 
 def share_json(state: ShareState, share: SmbShare) -> dict[str, Any]:

@@ -62,6 +62,9 @@ class SharesTable(ShareStateTable[SmbShare]):
         text = _("A share offers a directory of a volume to Windows, macOS and Linux clients.")
         return "share-2", _("No SMB shares"), text, [self._create_button]
 
+    def object_path(self, row: Row) -> str:
+        return smb_share_path(row.key)
+
     def describe_row(self, row: Row) -> RowDescription:
         assert isinstance(row.data, SmbShare)
         return RowDescription(_("SMB share"), smb_share_path(row.key), _share_facts(self.state, row.data))

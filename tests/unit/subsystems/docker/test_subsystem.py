@@ -12,6 +12,7 @@ from typing import Any, cast
 import pytest
 
 from nasclustergui.cluster import verdict
+from nasclustergui.console.object_health import UNASSESSED
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
@@ -127,8 +128,8 @@ def test_subsystem_is_invisible_without_docker(capsys: pytest.CaptureFixture[str
         assert DOCKER.setup_suggestion(state, ()) is None
         assert DOCKER.outage_text(state, NodeState("node1", "", connection_state=LinkState.LOST), ("node1",)) == ""
         assert DOCKER.status_json(state) == {"docker": None}
-        DOCKER.print_status(state, None)
-    DOCKER.print_status(None, NasError("no node answers"))
+        DOCKER.print_status_tables(state, None, UNASSESSED)
+    DOCKER.print_status_tables(None, NasError("no node answers"), UNASSESSED)
     assert capsys.readouterr().out == ""
 
 
@@ -333,7 +334,7 @@ def test_status_data_has_counts_and_no_secrets(capsys: pytest.CaptureFixture[str
     assert found["services"][0]["running"] == 3
     assert "MODE=live" not in str(found)
     assert DOCKER.status_json(no_quorum())["docker"]["quorum"] is False
-    DOCKER.print_status(busy(), None)
+    DOCKER.print_status_tables(busy(), None, UNASSESSED)
     assert "shop_worker" in capsys.readouterr().out
     assert member(1).name == found["nodes"][0]["name"]
 

@@ -11,13 +11,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.probes import (
-    Endpoint,
-    EndpointStatus,
-    Observation,
     Probe,
-    ProbeOutcome,
-    ProbeResult,
-    ProbesState,
 )
 from nasclustergui.subsystems.share.availability import share_status
 from nasclustergui.subsystems.share.model import PoolVolume, ShareDirectory, ShareState, SmbShare
@@ -135,15 +129,6 @@ def test_quota_of_the_directory_explains_a_failure() -> None:
     causes = probes(OFFICE, "smb/team", "shares.access")[0].explained_by
     assert {"gluster/files/writes/", "gluster/files/quota/team"} <= set(causes)
     assert not "gluster/files/quota/sales".startswith(causes)
-
-
-def test_share_whose_probe_fails_is_not_shown_as_served() -> None:
-    probe = probes(OFFICE, "smb/team", "shares.access")[0]
-    result = ProbeResult(probe, at=1.0, observations=(Observation("node1", ProbeOutcome.FAILED),))
-    endpoint = Endpoint(key="share/smb/team", kind="SMB share", name="team", probes=(probe,))
-    state = SHARE.with_probe_results(OFFICE, ProbesState((EndpointStatus(endpoint, (result,)),)))
-    assert share_status(state, state.require_share("team"))[1] == "Access fails"
-    assert share_status(state, state.require_share("sales"))[1] == "3 of 3 nodes"
 
 
 def test_share_without_space_is_full() -> None:

@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.object_health import assess_health
 from nasclustergui.console.table import print_message, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line, print_stderr, write_bytes
 from nasclustergui.core.codec import to_json_data
@@ -18,12 +19,14 @@ from nasclustergui.core.text import printable
 from nasclustergui.core.units import short_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.cephfs import columns
+from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.cephfs.model import CephFsDirectory, FileSystemContents
 from nasclustergui.subsystems.ceph.cephfs.mounting import keyring_text, mount_instructions
 from nasclustergui.subsystems.ceph.cephfs.read import read_secret
 from nasclustergui.subsystems.ceph.cephfs.validation import require_file_system, require_key
 from nasclustergui.subsystems.ceph.cli.show import read_state
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState, DaemonKind
+from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.ui.tables.columns import Column, build_text_rows
 
@@ -50,7 +53,9 @@ def list_file_systems(session: Session, options: Namespace) -> Exit:
     state = read_state(session, with_listings=True)
     data = [_file_system_json(state, file_system) for file_system in state.file_systems]
     table = build_text_rows(columns.file_system_columns(state), state.file_systems)
-    return print_result(options, data, table, _("No entries."))
+    health = assess_health(options, "ceph", state)
+    paths = [ceph_path(FILE_SYSTEMS_TAB, file_system.name) for file_system in state.file_systems]
+    return print_result(options, health.add_to_json(data, paths), health.add_to_table(table, paths), _("No entries."))
 
 
 def show_file_system(session: Session, options: Namespace) -> Exit:

@@ -54,6 +54,7 @@ class MembersSection(EtcdSection):
         self._pending_selection = ""
         self.tree = build_table(_("etcd members"), member_columns(EtcdState()), flat=True)
         self._create_actions()
+        self.tree.object_path_of = lambda row: _describe_member(row).path
         self.row_details = RowDetails(self.tree, _describe_member, self.member_actions)
         self.card = self.row_details.create_pane()
         self.details_pane = self.card
