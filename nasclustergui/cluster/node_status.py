@@ -18,7 +18,7 @@ STATES_BY_SEVERITY = ("critical", "warn", "drain", "busy")
 class NodeStatusLabel:
     """A display state such as "warn", which selects icon and colour, with its label.
 
-    `detail` optionally continues the label, as in "Brick offline" + "of data, set 2".
+    `detail` optionally continues the label, as in "Brick offline" + "in volume data".
     """
 
     display_state: str

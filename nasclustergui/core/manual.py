@@ -135,6 +135,14 @@ def find_topic(topic: str, language: str) -> ManualLocation | None:
     return ManualLocation(translated, english.section_number(anchor) if is_same_outline else 0)
 
 
+def topic_of(location: ManualLocation) -> str:
+    """Return the topic for which `find_topic` gives this place."""
+    english = _page_of_topic(location.page.topic, "en")
+    if english is None or len(english.sections) != len(location.page.sections):
+        return location.page.topic
+    return f"{english.topic}#{english.sections[location.section].anchor}"
+
+
 def _page_of_topic(topic: str, language: str) -> ManualPage | None:
     return next((page for page in manual_pages(language) if page.topic == topic), None)
 

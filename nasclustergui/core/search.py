@@ -42,6 +42,7 @@ class SearchItem(NamedTuple):
         row_action_id: The declared action to start in the view that `action_id` shows; see `actions.action_items`.
         row_key: The row that this action is for; empty to ask the user.
         description: A sentence that is shown below the title, unless there is an `unavailable_reason`.
+        field_labels: The untranslated labels of the fields in the form that it opens. They find it too.
     """
 
     title: str
@@ -56,6 +57,7 @@ class SearchItem(NamedTuple):
     row_action_id: str = ""
     row_key: str = ""
     description: str = ""
+    field_labels: tuple[str, ...] = ()
 
     @property
     def key(self) -> str:

@@ -230,7 +230,7 @@ def _collapsed_layer_rows(key: str, rows: Sequence[TopologyRow]) -> Iterator[Gri
     summary = TopologyRow(
         key=f"{key}/summary",
         layer=rows[0].layer,
-        name=ngettext("{n} collapsed row", "{n} collapsed rows", len(quiet)).format(n=len(quiet)),
+        name=ngettext("{n} without problems", "{n} without problems", len(quiet)).format(n=len(quiet)),
         members=tuple(member for row in quiet for member in row.members),
         type_label=", ".join(counts),
         state="ok" if healthy else quiet[0].state,

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from nasclustergui.console.object_health import ObjectHealth
     from nasclustergui.core.dashboards import GrafanaDashboard, MetricsEndpoint
     from nasclustergui.core.probes import ProbesState
+    from nasclustergui.machines.model import NodesState
 
 
 class OverviewTile(NamedTuple):
@@ -95,6 +96,13 @@ class OverviewHooks(Generic[S]):
     def capacities(self, state: S) -> Iterable[Capacity]:
         """Return the used and total space of each volume or pool."""
         return ()
+
+    def total_capacity(self, state: S | None, nodes: NodesState) -> Capacity | None:
+        """Return its part of the cluster's usable space, counting shared disks once, or None if it provides none.
+
+        The state is None before the first reading. `warning` says what the sizes leave out.
+        """
+        return None
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         """Return the charts for the Metrics page, grouped by a heading such as "Volumes"."""

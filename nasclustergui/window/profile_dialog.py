@@ -62,6 +62,7 @@ class ProfileDialog(DialogFrame):
         self.discard_button = button(_("Discard"), "danger-quiet", on_click=self._discard)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.save_button = button(_("Save cluster"), "primary", "check", on_click=self.accept)
+        self.submit_on_enter(self.save_button)
         self._icon = Icon("info", "text_muted")
         self.hint: Label = Label("", "caption", "text_secondary", wrap=True)
         self.discard_button.hide()

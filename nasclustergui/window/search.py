@@ -9,6 +9,7 @@ from PySide6.QtCore import QObject, QTimer, Signal
 
 from nasclustergui.cluster.add_service.search import page_keywords
 from nasclustergui.cluster.search.index import SearchIndex, SearchResults
+from nasclustergui.cluster.search.manual import MANUAL_ACTION_PREFIX, with_manual_sections
 from nasclustergui.cluster.search.sources import index_source, remote_sources, sources_from_state
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import _, join_sentences
@@ -232,7 +233,14 @@ class SearchController(QObject):
         self._search_job = job
         self._searched = (loader.index.revision, loader.is_complete)
         show = partial(self._show_results, job, text, tuple(loader.loading))
-        self._jobs.submit(self, job, lambda _job: loader.index.search(text, Pacer(job), recent), show)
+        is_complete = loader.is_complete
+
+        def find(_job: Job) -> SearchResults:
+            results = loader.index.search(text, Pacer(job), recent)
+            # An early Enter must not open the manual in place of an item that is still loading.
+            return with_manual_sections(results, text) if is_complete else results
+
+        self._jobs.submit(self, job, find, show)
 
     def _show_results(self, job: Job, text: str, loading: Sequence[str], results: SearchResults) -> None:
         """Show the results unless they are outdated. `loading` are the queries that were running at the start."""
@@ -259,6 +267,8 @@ class SearchController(QObject):
     def open_item(self, item: SearchItem) -> None:
         if item.action_id in self._commands:
             self._commands[item.action_id].run()
+        elif item.action_id.startswith(MANUAL_ACTION_PREFIX):
+            self._window.manual_requested.emit(item.action_id.removeprefix(MANUAL_ACTION_PREFIX))
         elif not item.row_action_id:
             self._window.action_requested.emit(item.action_id)
         elif (workspace := self._current_workspace()) is not None and workspace.run_action(item.action_id):

@@ -47,6 +47,7 @@ def _shortcuts(window: MainWindow) -> Iterator[Shortcut]:
     yield from ((_("Nodes"), action.title, [action.shortcut]) for action in node_actions() if action.shortcut)
     yield _("Tables"), _("Open the selected row"), ["Return"]
     yield _("Detail pages"), _("Back to the list"), ["Alt+Left", "Esc"]
+    yield _("Forms"), _("Submit the form"), ["Return", "Ctrl+Return"]
     yield _("Plans"), _("Run a plan that is not destructive"), ["Ctrl+Return"]
     yield _("Recordings"), _("Play or pause"), ["Ctrl+P"]
 

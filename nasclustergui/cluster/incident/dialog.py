@@ -92,6 +92,7 @@ class IncidentDialog(SmallDialog):
         self.copy_button = button(_("Copy name mapping"), icon="copy", on_click=self._copy)
         self.close_button = button(_("Cancel"), on_click=self.reject)
         self.save_button = button(_("Save…"), "primary", "save", on_click=self._on_save)
+        self.submit_on_enter(self.save_button)
         self._timer = QTimer(self, singleShot=True, interval=DEBOUNCE_MS)
         self.set_body_and_footer(
             self._body(), row(self.copy_button, FLEXIBLE_SPACE, self.close_button, self.save_button)

@@ -8,6 +8,7 @@ from PySide6.QtCore import QSize
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.cluster.overview.total_storage import storage_tile
 from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses
 from nasclustergui.core.units import format_count, short_time
@@ -48,6 +49,8 @@ def _with_status(tile: OverviewTile, path: str, statuses: ObjectStatuses) -> Ove
 
 def _tiles_with_versions(state: ClusterState, statuses: ObjectStatuses) -> Iterator[tuple[OverviewTile, str]]:
     yield _with_status(nodes_tile(state), "node", statuses), ""
+    if (storage := storage_tile(state)) is not None:
+        yield storage, ""
     for subsystem in configured_subsystems(state.profile):
         if subsystem.has_state:
             subsystem_state = state.state_of(subsystem)

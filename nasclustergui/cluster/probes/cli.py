@@ -50,7 +50,7 @@ def _print_report(state: ClusterState, problems: Sequence[Problem]) -> None:
     else:
         print_endpoints(state.probes)
         print_line()
-        print_line(join_sentences(probes_summary(state.probes)))
+        print_line(join_sentences(probes_summary(state.probes, with_levels=True)))
     for problem in problems:
         print_line(f"  - {problem.title}: {problem.text}")
         for advice in problem.advice:

@@ -55,7 +55,7 @@ class ProbesPage(Page):
         ]
         self.tree = Tree(headers, right_aligned=[3], hide_below_width={4: 900}, accessible_name=_("Endpoints"))
         self.stack = ContentStack(self.tree, _("Probing the endpoints"))
-        self.setup_button = button(_("Set up round trips…"), "primary", "heart-pulse", on_click=self.create_new)
+        self.setup_button = button(_("Set up write tests…"), "primary", "heart-pulse", on_click=self.create_new)
         self.open_button = button(_("Show endpoint"), icon="external-link", small=True, on_click=self._open_endpoint)
         action_bar = ActionBar([self.open_button], menu=self._menu_groups)
         table = TableTab(self.tree, N_("Filter endpoints"), action_bar, body=self.stack)
@@ -115,7 +115,7 @@ class ProbesPage(Page):
             [self.open_button],
             [
                 MenuEntry("undo-2", _("Forget which services were reached"), self._forget_reached),
-                MenuEntry("trash-2", _("Remove round trips…"), remove, self._setup_blocker(), destructive=True),
+                MenuEntry("trash-2", _("Remove write tests…"), remove, self._setup_blocker(), destructive=True),
             ],
         ]
 

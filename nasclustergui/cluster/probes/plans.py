@@ -29,7 +29,7 @@ def plan_enable_round_trips(facts: RoundTripSteps) -> Plan:
         _("They write up to 200 kB under reserved names, read it back and delete it. Users' data is not touched."),
     )
     return Plan(
-        title=_("Set up round trips"),
+        title=_("Set up write tests"),
         cluster=facts.profile.name,
         steps=tuple(steps),
         consequences=(*facts.subsystem_steps.consequences, writes),
@@ -54,7 +54,7 @@ def plan_disable_round_trips(facts: RoundTripSteps) -> Plan:
         _("This applies to all administrators. The probes for contact and access continue."),
     )
     return Plan(
-        title=_("Remove round trips"),
+        title=_("Remove write tests"),
         cluster=facts.profile.name,
         steps=tuple(steps),
         consequences=(blind_spot, *facts.subsystem_steps.consequences),

@@ -104,8 +104,8 @@ def evidence_text(results: Sequence[ProbeResult]) -> str:
     failed_from = [item.vantage for item in failures]
     works_from = [item.vantage for item in observations if item.succeeded and item.vantage not in failed_from]
     detail = next((item.detail for item in failures if item.detail), "")
-    failed = _("The probe from {places} failed: {detail}") if detail else _("The probe from {places} failed.")
-    works = _("It succeeded from {places}.").format(places=vantage_names(works_from)) if works_from else ""
+    failed = _("It fails when tried from {places}: {detail}") if detail else _("It fails when tried from {places}.")
+    works = _("It works from {places}.").format(places=vantage_names(works_from)) if works_from else ""
     return join_sentences(failed.format(places=vantage_names(failed_from), detail=detail), works)
 
 
@@ -163,8 +163,8 @@ def _checked_from_text(observations: Sequence[Observation]) -> str:
     return join_sentences(_("Checked from {places}.").format(places=places) if places else "", *dict.fromkeys(reasons))
 
 
-def probes_summary(state: ProbesState) -> str:
-    """Say how many endpoints serve clients and at which levels that was checked. Return "" if there are none."""
+def probes_summary(state: ProbesState, *, with_levels: bool = False) -> str:
+    """Say how many endpoints serve clients, or "" if there are none. `with_levels` adds how that was checked."""
     if not state.endpoints:
         return ""
     serving = [status for status in state.endpoints if status.level is not None and not status.is_down]
@@ -177,7 +177,7 @@ def probes_summary(state: ProbesState) -> str:
         ProbeLevel.ROUND_TRIP: _("{n} by round trip"),
     }
     counts = {level: sum(status.level is level for status in serving) for level in reversed(ProbeLevel)}
-    parts = [level_names[level].format(n=count) for level, count in counts.items() if count]
+    parts = [level_names[level].format(n=count) for level, count in counts.items() if count and with_levels]
     if unchecked:
         parts.append(_("{n} not checked").format(n=unchecked))
     summary = text.format(count=len(serving), n=total)

@@ -107,7 +107,7 @@ def _best_matches(blocks: Sequence[_Block], query: Query, pacer: Pacer) -> Searc
                 best.append((rank, total, item))
         best = heapq.nsmallest(MAX_RESULTS, best)
     is_corrected = any(len(term.spellings) > 1 for term in query.terms)
-    return SearchResults([item for _rank, _position, item in best], total, is_corrected)
+    return SearchResults([query.with_matching_field(item) for _rank, _position, item in best], total, is_corrected)
 
 
 def _suggestions(blocks: Sequence[_Block], recent: Sequence[str], pacer: Pacer) -> SearchResults:

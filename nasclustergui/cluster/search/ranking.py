@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from nasclustergui.cluster.search.words import normalize
+from nasclustergui.core.i18n import _, language
 from nasclustergui.core.search import SearchItem, SearchKind
 
 # Points for each word of the query, by where it is found. A name is the item's title or subject.
@@ -15,6 +16,7 @@ WHOLE_WORD_IN_NAME = 10
 WORD_START_IN_NAME = 8
 WHOLE_KEYWORD = 7
 KEYWORD_START = 5
+FIELD_WORD_START = 4
 INSIDE_NAME = 3
 CORRECTION_PENALTY = 2
 # Points for the item as a whole
@@ -28,10 +30,16 @@ _normalize_repeated = lru_cache(maxsize=2048)(normalize)
 
 
 def searchable_text(item: SearchItem) -> str:
-    """Return the normalized title, subject and keywords on one line, separated by "|". Spaces surround every word."""
+    """Return the normalized title, subject, keywords and fields, separated by "|". Spaces surround every word."""
     subject = _normalize_repeated(item.parent_name)
     keywords = _normalize_repeated(f"{item.category} {item.keywords}")
-    return f" {normalize(item.title)} | {subject} | {keywords} "
+    fields = " ".join(_label_words(label, language()) for label in item.field_labels) if item.field_labels else ""
+    return f" {normalize(item.title)} | {subject} | {keywords} | {fields} "
+
+
+@lru_cache(maxsize=2048)
+def _label_words(label: str, _language: str) -> str:
+    return " ".join(map(normalize, dict.fromkeys((label, _(label)))))
 
 
 class Spelling(NamedTuple):
@@ -56,7 +64,7 @@ class Term:
         self.spellings = [Spelling(part, f" {part}", f" {part} ", penalty) for part, penalty in penalties.items()]
         self.pattern = re.compile("|".join(map(re.escape, penalties)))
 
-    def points(self, names: str, keywords: str) -> int:
+    def points(self, names: str, keywords: str, fields: str = "") -> int:
         """Return the points of the best spelling, or 0 if none matches."""
         best = 0
         for spelling in self.spellings:
@@ -64,6 +72,8 @@ class Term:
                 points = WHOLE_WORD_IN_NAME if spelling.whole in names else WORD_START_IN_NAME
             elif spelling.start in keywords:
                 points = WHOLE_KEYWORD if spelling.whole in keywords else KEYWORD_START
+            elif spelling.start in fields:
+                points = FIELD_WORD_START
             elif spelling.part in names and not spelling.penalty:
                 points = INSIDE_NAME
             else:
@@ -83,10 +93,10 @@ class Query:
 
     def rank(self, item: SearchItem, text: str) -> Rank | None:
         """Return the item's sort key, or None if it does not match. `text` is its `searchable_text`."""
-        names, _bar, keywords = text.rpartition("|")
+        names, keywords, fields = text.rsplit("|", 2)
         score = 0
         for term in self.terms:
-            points = term.points(names, keywords)
+            points = term.points(names, keywords, fields)
             if not points:
                 return None
             score += points
@@ -100,3 +110,17 @@ class Query:
         # A shorter title is closer to what was typed. Items found by other fields keep the order of their menus.
         title_length = len(title) if self._any_term.search(title) else 0
         return -score, item.kind, item.destructive, title_length, bool(item.unavailable_reason)
+
+    def with_matching_field(self, item: SearchItem) -> SearchItem:
+        """Name the field by which an item was found, since its title would not explain the match."""
+        names, keywords, _fields = searchable_text(item).rsplit("|", 2)
+        terms = [term for term in self.terms if not term.points(names, keywords)]
+        if not terms:
+            return item
+
+        def rank(label: str) -> tuple[int, int]:
+            words = f" {_label_words(label, language())} "
+            return -sum(term.points(names="", keywords=words) for term in terms), len(label)
+
+        label = min(item.field_labels, key=rank)
+        return item._replace(description=_("Its form has the field “{label}”.").format(label=_(label)))

@@ -177,6 +177,7 @@ class MergeDialog(DialogFrame):
         self.mine_button = button(_("Save mine…"), "normal", on_click=partial(self._decide, None, True))
         self.mine_button.setVisible(is_unmergeable)
         self.review_button = button(_("Review plan…"), "primary", "list-checks", on_click=self.accept)
+        self.submit_on_enter(self.review_button)
         self.review_button.setVisible(not is_unmergeable)
         texts = (_("Use mine"), _("Use theirs"), _("Use both"), _("Use base"))
         self.side_buttons = {

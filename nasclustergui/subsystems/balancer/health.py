@@ -58,9 +58,10 @@ def is_down_anywhere(server: BackendServer) -> bool:
 
 
 def describe_check(check: str) -> str:
-    """Describe a failed health check: "L7STS 503" becomes "status 503"."""
+    """Describe the result of a health check: "L7STS 503" becomes "status 503"."""
     code, _blank, status = check.partition(" ")
     texts = {
+        **dict.fromkeys(("L4OK", "L6OK", "L7OK", "L7OKC"), _("check passed")),
         "L4CON": _("connection refused"),
         "L4TOUT": _("connection timeout"),
         "L6RSP": _("TLS error"),

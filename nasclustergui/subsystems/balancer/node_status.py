@@ -8,6 +8,7 @@ from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.balancer import health
+from nasclustergui.subsystems.balancer.health import describe_check
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, HaproxyNode, ServerStatus
 
 
@@ -69,7 +70,7 @@ def _server_component(balancer: Balancer, server: BackendServer) -> NodeComponen
         name=balancer.name,
         icon="arrow-left-right",
         key=f"balancer/{balancer.name}/{server.name}",
-        row_status=(state, text, server.check_status),
+        row_status=(state, text, describe_check(server.check_status)),
         outage_affects_users=balancer.serving_servers == (server,),
         unresponsive=server.status is ServerStatus.DOWN,
         # Its service may well be off. A restarted HAProxy then reports it as down until its state is restored.

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
-from nasclustergui.subsystems.balancer.health import nodes_holding_vip
+from nasclustergui.subsystems.balancer.health import describe_check, nodes_holding_vip
 from nasclustergui.subsystems.balancer.listeners import haproxy_listens_on_vip, host_part
 from nasclustergui.subsystems.balancer.model import (
     BackendServer,
@@ -178,6 +178,6 @@ def _server_member(server: BackendServer) -> TopologyMember:
         server.node or host_part(server.address) or server.name,
         state,
         label,
-        detail=" ".join(filter(None, (server.name, server.address, server.check_status))),
+        detail=" ".join(filter(None, (server.name, server.address, describe_check(server.check_status)))),
         icon="circle-dot" if server.backup else "",
     )

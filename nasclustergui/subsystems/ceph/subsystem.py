@@ -38,6 +38,7 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     node_components = lazy_hook("node_components")
     topology_rows = lazy_hook("topology")
     capacities = lazy_hook("topology")
+    total_capacity = lazy_hook("topology")
     overview_tiles = lazy_hook("topology")
     charts = lazy_hook("charts")
     dashboards = lazy_hook("dashboards")

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import DASH, format_count
+from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystem import Capacity, OverviewTile
 from nasclustergui.subsystems.ceph import badges, health
 from nasclustergui.subsystems.ceph.availability import osd_ids_on, pool_availability
@@ -100,6 +101,15 @@ def _monitor_member(monitor: Monitor) -> TopologyMember:
 def capacities(state: CephState) -> Iterator[Capacity]:
     for item in grouped_pools(state):
         yield Capacity(item.name, item.stored, item.capacity, _open_action_id(item), usage_chart_id="ceph.used")
+
+
+def total_capacity(state: CephState | None, _nodes: NodesState) -> Capacity:
+    """Pools share their free space, so only that of the roomiest one counts."""
+    pools = grouped_pools(state) if state else []
+    if state is None or any(pool.capacity is None for pool in pools):
+        return Capacity("Ceph", used=None, total=None)
+    used = sum(pool.stored or 0 for pool in pools)
+    return Capacity("Ceph", used, used + max((pool.available_bytes or 0 for pool in pools), default=0))
 
 
 def overview_tiles(state: CephState | None, error: NasError | None) -> tuple[OverviewTile, ...]:

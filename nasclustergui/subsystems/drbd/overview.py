@@ -8,7 +8,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH
-from nasclustergui.subsystem import NodeComponent, OverviewTile
+from nasclustergui.machines.model import NodesState
+from nasclustergui.subsystem import Capacity, NodeComponent, OverviewTile
 from nasclustergui.subsystems.drbd.facts import kernel_module_text
 from nasclustergui.subsystems.drbd.health import healthy_count, healthy_resources, problems
 from nasclustergui.subsystems.drbd.model import DrbdState, Presence, Replica, Resource
@@ -27,6 +28,21 @@ def overview_tiles(state: DrbdState | None, error: NasError | None) -> tuple[Ove
     if worst := next(iter(problems(state)), None):
         tile = tile._replace(tooltip_detail=worst.title, display_state=worst.severity.name.lower())
     return (tile._replace(display_state=DisplayState.STALE) if error else tile,)
+
+
+def total_capacity(state: DrbdState | None, nodes: NodesState) -> Capacity:
+    """Count each resource once. Only a mounted file system reports free space, so the rest counts as used."""
+    if state is None:
+        return Capacity("DRBD", used=None, total=None)
+    free_by_device = {(node.name, item.device): item.free for node in nodes.nodes for item in node.filesystems}
+    free = sum(
+        free_by_device.get((replica.node, volume.device), 0)
+        for resource in state.resources
+        for replica in resource.primaries[:1]
+        for volume in replica.volumes
+    )
+    total = sum(resource.size for resource in state.resources)
+    return Capacity("DRBD", max(0, total - free), total)
 
 
 def health_summary(state: DrbdState) -> str:

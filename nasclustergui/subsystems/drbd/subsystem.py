@@ -40,6 +40,7 @@ class DrbdSubsystem(Subsystem["DrbdState", "DrbdManager"]):
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("overview")
     online_nodes = lazy_hook("overview")
+    total_capacity = lazy_hook("overview")
     overview_tiles = lazy_hook("overview")
     health_summary = lazy_hook("overview")
     version = lazy_hook("overview")

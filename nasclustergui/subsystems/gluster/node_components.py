@@ -70,7 +70,8 @@ def _status_badges(node: str, started: Sequence[HostedBrick], dependent: Sequenc
 
 
 def _volumes_suffix(volumes: Sequence[str]) -> str:
-    return _("of {volumes}").format(volumes=", ".join(dict.fromkeys(volumes)))
+    names = dict.fromkeys(volumes)
+    return ngettext("in volume {names}", "in volumes {names}", len(names)).format(names=", ".join(names))
 
 
 def _dependent_volumes(started: Sequence[HostedBrick], node: str) -> tuple[str, ...]:

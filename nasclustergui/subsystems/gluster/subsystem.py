@@ -37,11 +37,11 @@ from nasclustergui.subsystems.gluster.node_components import (
 if TYPE_CHECKING:
     from nasclustergui.subsystems.gluster.manager import GlusterManager
 
-from nasclustergui.core.units import DASH, format_size_pair
+from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
 from nasclustergui.subsystems.gluster.safety import outage_node_combinations
-from nasclustergui.subsystems.gluster.space import combined_space, health_cache_key
+from nasclustergui.subsystems.gluster.space import health_cache_key
 
 _ENDPOINT_VERBS = ("start", "stop", "add-brick", "remove-brick", "replace-brick", "reset-brick")
 
@@ -73,6 +73,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     read_rename_steps = lazy_hook("address_change")
     topology_rows = lazy_hook("topology")
     capacities = lazy_hook("topology")
+    total_capacity = lazy_hook("topology")
     status_json = lazy_hook("status_text")
     print_status_tables = lazy_hook("status_text")
     read_corrections = lazy_hook("corrections")
@@ -202,15 +203,11 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return frozenset(peer.node for peer in state.peers if peer.connected)
 
     def overview_tiles(self, state: GlusterState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
-        storage = OverviewTile("database", _("Storage"), DASH, object_path="storage")
         volumes = OverviewTile("layers", _("Volumes"), DASH)
         if state is None:
-            return tuple(
-                tile._replace(tooltip_detail=_("no data yet"), display_state="unknown") for tile in (storage, volumes)
-            )
+            return (volumes._replace(tooltip_detail=_("no data yet"), display_state="unknown"),)
         started = [volume for volume in state.volumes if volume.status is VolumeStatus.STARTED]
-        read_failed = error is not None
-        return _storage_tile(storage, state, started, read_failed), _volumes_tile(volumes, state, started, read_failed)
+        return (_volumes_tile(volumes, state, started, read_failed=error is not None),)
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def traffic_series(name: str) -> Callable[[GlusterState], dict[str, float]]:
@@ -284,38 +281,6 @@ def _used_percent_values(state: GlusterState) -> dict[str, float]:
             100 * (1 - free / size) if size and free is not None and not state.status_error else nan
         )
     return percentages
-
-
-def _storage_tile(tile: OverviewTile, state: GlusterState, started: list[Volume], read_failed: bool) -> OverviewTile:
-    """Fill in the storage tile. Only started volumes report sizes; the footer counts those that were not read."""
-    if not state.volumes:
-        return tile._replace(tooltip_detail=_("no volumes yet"))
-    if not started:
-        return tile._replace(tooltip_detail=_("no volume started"))
-    space = combined_space(started)
-    if space is None:
-        return tile._replace(tooltip_detail=_("sizes unavailable"), display_state="unknown")
-    total, free = space
-    used, capacity = format_size_pair(total - free, total)
-    missing = sum(volume.usable_bytes is None or volume.available_bytes is None for volume in started)
-    footer = (
-        ngettext("size of {n} volume unknown", "size of {n} volumes unknown", missing).format(n=missing)
-        if missing
-        else ""
-    )
-    stale = read_failed or bool(state.status_error)
-    if stale:
-        footer = _("as of {time}").format(time=short_time(state.status_read_at or state.read_at))
-    level = (total - free) / total if total else 0.0
-    unit = _("of {size}").format(size=capacity)
-    return tile._replace(
-        value=used,
-        unit=unit,
-        tooltip_detail=footer,
-        display_state="stale" if footer else "",
-        fill_fraction=level,
-        stale=stale,
-    )
 
 
 def _volumes_tile(tile: OverviewTile, state: GlusterState, started: list[Volume], read_failed: bool) -> OverviewTile:

@@ -8,18 +8,24 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.objects import volume_path
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import format_percent
+from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystem import Capacity
 from nasclustergui.subsystems.gluster.brick_badge import suspicion_badge
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.subsystems.gluster.safety import Availability, BrickSetImpact, VolumeImpact, node_loss_impact
-from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set_usage, health_cache_key
+from nasclustergui.subsystems.gluster.space import (
+    NEARLY_FULL_FRACTION,
+    combined_space,
+    fullest_set_usage,
+    health_cache_key,
+)
 
 
 def _topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[TopologyRow]:
@@ -187,3 +193,17 @@ def _full_set_warning(volume: Volume) -> str:
     if usage is None or not usage.nearly_full:
         return ""
     return _("One set of bricks is {percent} full").format(percent=format_percent(100 * usage.used_fraction))
+
+
+def total_capacity(state: GlusterState | None, _nodes: NodesState) -> Capacity:
+    """Count the started volumes, because the others report no sizes."""
+    started = [volume for volume in state.volumes if volume.status is VolumeStatus.STARTED] if state else []
+    space = combined_space(started) if started else (0, 0)
+    if state is None or space is None:
+        return Capacity("GlusterFS", used=None, total=None)
+    total, free = space
+    missing = sum(volume.usable_bytes is None or volume.available_bytes is None for volume in started)
+    warning = ngettext("size of {n} volume unknown", "size of {n} volumes unknown", missing).format(n=missing)
+    return Capacity(
+        "GlusterFS", total - free, total, warning=warning if missing else "", stale=bool(state.status_error)
+    )

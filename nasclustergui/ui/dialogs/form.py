@@ -61,6 +61,7 @@ class ProposalDialog(DialogFrame):
         super().__init__(title, description, profile, size, parent=parent)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.review_button = button(_("Review plan…"), "primary", "list-checks", on_click=self.accept)
+        self.submit_on_enter(self.review_button)
 
     def make_plan(self) -> Plan:
         """Build the plan from the dialog's input. Raises NasError."""

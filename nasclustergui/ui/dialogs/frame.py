@@ -9,8 +9,8 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QEvent, QSize, Qt
-from PySide6.QtGui import QResizeEvent, QShowEvent
-from PySide6.QtWidgets import QDialog, QLayout, QWidget
+from PySide6.QtGui import QKeyEvent, QKeySequence, QResizeEvent, QShortcut, QShowEvent
+from PySide6.QtWidgets import QAbstractItemView, QDialog, QLayout, QPushButton, QWidget
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.i18n import _
@@ -45,6 +45,7 @@ class DialogFrame(QDialog):
 
     _unscrolled_body: QWidget | None = None
     _footer: QLayout | None = None
+    _submit_buttons: tuple[Button, ...] = ()
 
     def __init__(
         self,
@@ -92,6 +93,35 @@ class DialogFrame(QDialog):
             layout.setSizeConstraint(QLayout.SizeConstraint.SetNoConstraint)
         self.fit_to_content()
         self.setWindowFlag(Qt.WindowType.WindowMaximizeButtonHint, True)
+
+    def submit_on_enter(self, *buttons: Button) -> None:
+        """Let Enter press the first of these buttons that is shown. Ctrl+Enter does so in tables and text areas too."""
+        self._submit_buttons = buttons
+        shortcut = QShortcut(self)
+        shortcut.setKeys([QKeySequence("Ctrl+Return"), QKeySequence("Ctrl+Enter")])
+        shortcut.setAutoRepeat(False)
+        shortcut.activated.connect(self._press_submit_button)
+
+    def keyPressEvent(self, event: QKeyEvent) -> None:
+        focused = self.focusWidget()
+        if not self._submit_buttons or event.key() not in (Qt.Key.Key_Return, Qt.Key.Key_Enter):
+            super().keyPressEvent(event)
+        elif event.modifiers() & Qt.KeyboardModifier.ControlModifier:
+            event.accept()  # The shortcut handles it.
+        elif event.isAutoRepeat() or self._is_in_table(focused):  # The key may have opened the form, or ended an edit.
+            event.accept()
+        elif isinstance(focused, QPushButton):
+            focused.click()
+        else:
+            self._press_submit_button()
+
+    def _is_in_table(self, widget: QWidget | None) -> bool:
+        views = self.findChildren(QAbstractItemView)
+        return widget is not None and any(view is widget or view.isAncestorOf(widget) for view in views)
+
+    def _press_submit_button(self) -> None:
+        if shown := [candidate for candidate in self._submit_buttons if candidate.isVisibleTo(self)]:
+            shown[0].click()
 
     def fit_to_content(self) -> None:
         """Resize to the preferred size, or to fit the content, but never beyond the screen."""

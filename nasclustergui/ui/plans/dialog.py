@@ -142,6 +142,7 @@ class PlanDialog(DialogFrame):
         self.steps.folding_changed.connect(self._on_folding_changed)
         self.steps.installEventFilter(self)
         shortcut = QShortcut(QKeySequence(Qt.Modifier.CTRL | Qt.Key.Key_Return), self)
+        shortcut.setAutoRepeat(False)  # The same keys submit the form before it.
         shortcut.activated.connect(self._on_ctrl_return)
         self._set_initial_focus()
 

@@ -57,13 +57,13 @@ def test_user_choice_wins_but_never_hides_a_fault() -> None:
     topology = Topology(nodes(6, "AB"), rows=(row,))
     assert column_names(topology, 10, {"rack/B": False}) == ["0", "2", "4", "3", "2 more"]
     assert column_names(topology, 1, {"rack/A": True}) == ["0", "2", "4", "3", "2 more"]
-    assert row_names([row, volume_row("logs")], {"layer/storage": False}) == ["Storage", "data", "1 collapsed row"]
+    assert row_names([row, volume_row("logs")], {"layer/storage": False}) == ["Storage", "data", "1 without problems"]
 
 
 def test_large_layer_shows_its_faults_and_a_summary() -> None:
     rows = [volume_row(f"v{n}") for n in range(20)]
     rows += [volume_row("old", "stale"), volume_row("down", "critical"), volume_row("off", "stopped")]
-    assert row_names(rows) == ["Storage", "down", "old", "21 collapsed rows"]
+    assert row_names(rows) == ["Storage", "down", "old", "21 without problems"]
     assert TopologyGrid(Topology(rows=tuple(rows)), 1, 100, {}).rows[-1].content.type_label == "20 healthy, 1 stopped"
     assert len(row_names(rows, {"layer/storage": True})) == 24
 
@@ -72,7 +72,7 @@ def test_healthy_rows_collapse_to_bring_a_fault_into_view() -> None:
     rows = [volume_row(f"v{n}") for n in range(6)]
     assert len(row_names(rows, max_rows=4)) == 7
     rows.append(volume_row("down", "critical"))
-    assert row_names(rows, max_rows=4) == ["Storage", "down", "6 collapsed rows"]
+    assert row_names(rows, max_rows=4) == ["Storage", "down", "6 without problems"]
     assert len(row_names(rows, {"layer/storage": True}, max_rows=4)) == 8
 
 

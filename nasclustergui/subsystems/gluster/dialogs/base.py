@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from PySide6.QtCore import QSize
-from PySide6.QtGui import QKeySequence, QShortcut
 from PySide6.QtWidgets import QLayout, QWidget
 
 from nasclustergui.core.errors import InvalidInput, NasError
@@ -49,7 +48,6 @@ class FooterPlanDialog(ProposalDialog):
         self._error_text = ""
         self._hint_icon = Icon("info", "text_muted")
         self.hint = ElidedLabel("", "body", "text_secondary")
-        QShortcut(QKeySequence("Ctrl+Return"), self).activated.connect(self.accept)
 
     def create_footer(self, *extra_buttons: QWidget) -> QLayout:
         """Create the footer. `extra_buttons` are placed before the standard ones."""

@@ -65,7 +65,8 @@ def _users_text(share: SmbShare) -> str:
     has_write_list = bool(share.parameter_value("write list"))  # It overrides the read list.
     reader_text = _("{name} (read-only unless in the write list)") if has_write_list else _("{name} (read-only)")
     readers = (reader_text.format(name=name) for name in spec.readers)
-    text = ", ".join([*(name for name in spec.users or [everyone] if name not in spec.readers), *readers])
+    users = [_("the user of the same name") if name == "%S" else name for name in spec.users]
+    text = ", ".join([*(name for name in users or [everyone] if name not in spec.readers), *readers])
     excluded = ", ".join(parse_list(share.parameter_value("invalid users")))
     return _("{users}, except {names}").format(users=text, names=excluded) if excluded else text
 

@@ -39,8 +39,8 @@ def test_a_failure_that_no_rule_explains_is_critical() -> None:
     verdict = verdict_of(probed_cluster(share("team", result(smb_probe(1)), blocked_port())))
     assert (verdict.severity, verdict.title) == (Severity.CRITICAL, "SMB at 10.20.0.202 on node2 cannot be reached")
     assert verdict.text == (
-        "Clients are affected: SMB share team. The probe from this workstation failed: Connection timed out. "
-        "It succeeded from node2."
+        "Clients are affected: SMB share team. It fails when tried from this workstation: Connection timed out. "
+        "It works from node2."
     )
     assert "firewall rules and the network for port 445" in verdict.most_urgent_problem.advice[0]
 
@@ -50,8 +50,8 @@ def test_healthy_says_what_it_rests_on() -> None:
         probed_cluster(share("team", result(directory_probe(1))), share("scans", result(smb_probe(1))))
     )
     assert verdict.severity is Severity.OK
-    assert verdict.text.startswith("2 of 2 endpoints respond (1 by access, 1 by contact)")
-    assert probes_summary(office().probes) == "2 of 4 endpoints respond (2 by contact, 1 not checked)"
+    assert verdict.text.startswith("2 of 2 endpoints respond · ")
+    assert probes_summary(office().probes, with_levels=True) == "2 of 4 endpoints respond (2 by contact, 1 not checked)"
 
 
 def test_not_healthy_before_the_first_round() -> None:

@@ -132,7 +132,7 @@ def test_events_between_two_readings() -> None:
 def test_node_components_and_topology_rows() -> None:
     rows = {(part.node, part.name): part for part in BALANCER.node_components(busy(), PROFILE)}
     assert rows["node3", "web-ui"].status_text == "web-ui down"
-    assert rows["node3", "web-ui"].row_status == ("critical", "Down", "L7STS 503")
+    assert rows["node3", "web-ui"].row_status == ("critical", "Down", "status 503")
     assert rows["node6", "smb"].row_status[1] == "Draining"
     assert rows["node2", "10.20.0.100/24"].is_virtual_ip
     assert rows["node1", "HAProxy"].outage_affects_users

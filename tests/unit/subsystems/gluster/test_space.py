@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.labels import volume_badge
 from nasclustergui.subsystems.gluster.model import Volume, VolumeType
@@ -34,7 +35,7 @@ def test_volumes_on_same_disks_are_not_summed() -> None:
     assert combined_space([one, two]) == (100 * GIB, 80 * GIB)
     found = state(one, two)
     assert "20.0 of 100.0 GiB used" in pool_summary(found).replace("\u00a0", " ")
-    assert GLUSTER.overview_tiles(found, None)[0].fill_fraction == pytest.approx(0.2)
+    assert GLUSTER.total_capacity(found, NodesState()).used_fraction == pytest.approx(0.2)
 
 
 def test_nearly_full_warning_names_brick_with_least_free_space() -> None:

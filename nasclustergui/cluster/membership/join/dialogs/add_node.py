@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from PySide6.QtCore import QSize, Qt, Signal
-from PySide6.QtGui import QKeySequence, QShortcut
+from PySide6.QtCore import QSize, Signal
 from PySide6.QtWidgets import QComboBox, QLineEdit, QSpinBox, QWidget
 
 from nasclustergui.cluster.membership.join.dialogs.common import CheckList, InspectionDialog, report_summary
@@ -65,7 +64,6 @@ class AddNodeDialog(InspectionDialog):
         self._build()
         self.form.edited.connect(self._on_edited)
         self.runner.check_finished.connect(self._on_findings)
-        QShortcut(QKeySequence(Qt.Modifier.CTRL | Qt.Key.Key_Return), self).activated.connect(self._on_ctrl_return)
         self._refresh()
         self.form.host.setFocus()
 
@@ -81,6 +79,7 @@ class AddNodeDialog(InspectionDialog):
             _("Verify host key…"), "primary", "fingerprint", on_click=self._request_key_review
         )
         self.add_button = button(_("Add to profile"), "primary", "plus", on_click=self._add)
+        self.submit_on_enter(self.add_button, self.check_button)
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         buttons = (self.stop_button, self.cancel_button, self.check_button, self.host_key_button, self.add_button)
         self.lay_out(body, *buttons)
@@ -131,12 +130,6 @@ class AddNodeDialog(InspectionDialog):
     def fail(self, error: Exception) -> None:
         self._refresh()
         show_error(self, error)
-
-    def _on_ctrl_return(self) -> None:
-        if self.add_button.isVisible():
-            self._add()
-        elif self.check_button.isVisible() and self.check_button.isEnabled():
-            self.start()
 
     def _refresh(self) -> None:
         running = self.runner.running

@@ -161,7 +161,7 @@ def test_inaccessible_volume_is_offline_and_arbiter_is_not_a_replica() -> None:
     found = rows(state)
     assert text_of(found["media"], STATE).startswith("Offline")
     assert text_of(found["vm-images/0"], STATE) == "Arbiter offline"
-    _room, tile = GLUSTER.overview_tiles(state, None)
+    (tile,) = GLUSTER.overview_tiles(state, None)
     assert (tile.tooltip_detail, tile.display_state) == ("files inaccessible: media", "critical")
 
 

@@ -287,7 +287,7 @@ def test_escape_closes_empty_dialog_immediately(page: StoragePage, dialog: Creat
     assert dialog.isHidden()
 
 
-def test_enter_in_field_does_not_close_dialog(dialog: CreateVolumeDialog) -> None:
+def test_enter_does_not_submit_incomplete_dialog(dialog: CreateVolumeDialog) -> None:
     QTest.keyClicks(dialog.form.name, "projects")
     QTest.keyClick(dialog.form.name, Key.Key_Return)
     assert dialog.isVisible()

@@ -1,0 +1,41 @@
+"""The tile with the usable space of all storage systems."""
+
+from __future__ import annotations
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import DASH, format_size_pair, short_time
+from nasclustergui.registry import configured_subsystems
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import Capacity, OverviewTile
+
+
+def storage_tile(state: ClusterState) -> OverviewTile | None:
+    """Return None if the cluster has no storage system. The tooltip has a line for each."""
+    parts = []
+    for subsystem in configured_subsystems(state.profile):
+        if (part := subsystem.total_capacity(state.state_of(subsystem), state.nodes)) is None:
+            continue
+        if subsystem.id in state.read_errors and subsystem.id in state.read_at:
+            as_of = _("as of {time}").format(time=short_time(state.read_at[subsystem.id]))
+            part = part._replace(stale=True, warning=as_of)
+        parts.append(part)
+    if not parts:
+        return None
+    is_stale = any(part.stale for part in parts)
+    tile = OverviewTile(
+        "database", _("Storage"), DASH, tooltip_detail="\n".join(map(_part_text, parts)), stale=is_stale
+    )
+    if is_stale or any(part.total is None or part.warning for part in parts):
+        tile = tile._replace(display_state="stale" if is_stale else "unknown")
+    if total := sum(part.total or 0 for part in parts):
+        used, size = format_size_pair(sum(part.used or 0 for part in parts), total)
+        tile = tile._replace(value=used, unit=_("of {size}").format(size=size))
+    return tile
+
+
+def _part_text(part: Capacity) -> str:
+    if part.used is None or part.total is None:
+        return f"{part.name}: {_('sizes unavailable')}"
+    used, size = format_size_pair(part.used, part.total)
+    remark = part.warning or (_("stale") if part.stale else "")
+    return ", ".join(filter(None, (f"{part.name}: {used} {_('of {size}').format(size=size)}", remark)))
