@@ -1,24 +1,30 @@
-"""The commands `node disk list`, `node disk prepare` and `node disk wipe`."""
+"""The commands `node disk list`, `node disk status`, `node disk prepare` and `node disk wipe`."""
 
 from __future__ import annotations
 
 from argparse import Namespace
+from dataclasses import replace
 from functools import partial
 
+from nasclustergui.cluster.disks.inventory import ClusterDisk, cluster_disks, disk_columns, unlisted_nodes
 from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import print_table
-from nasclustergui.console.terminal import print_json
+from nasclustergui.console.table import print_result, print_table
+from nasclustergui.console.terminal import print_json, print_stderr
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.units import DASH, format_size
 from nasclustergui.machines.block_devices.model import BrickDiskSpec, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.plans import plan_prepare_disks, plan_wipe_disk
 from nasclustergui.machines.block_devices.text import describe_contents, state_label
+from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.session.session import Session
+from nasclustergui.session.state import ClusterState
+from nasclustergui.ui.tables.columns import Column, build_text_rows
 
 
 def list_disks(session: Session, options: Namespace) -> Exit:
@@ -35,6 +41,29 @@ def list_disks(session: Session, options: Namespace) -> Exit:
         header = (_("Node"), _("Disk"), _("Size"), _("Serial number"), _("Status"), _("Contents"))
         print_table([header, *(_disk_line(node, device) for node, device in disks)])
     return report_node_errors(errors, options)
+
+
+def show_status(session: Session, options: Namespace) -> Exit:
+    """Print the health of all disks. Return FAILED if one is failing."""
+    inspector = session.nodes_manager.inspector
+
+    def read(job: Job) -> ClusterState:
+        state = session.read_all(job)
+        inspector.read_all([node.name for node in state.nodes.nodes if node.online], job)
+        details = {node.name: inspector.cached_details(node.name) or MachineDetails() for node in state.nodes.nodes}
+        return replace(state, machine_details=details)
+
+    state = run_without_progress("disks", read)
+    disks = cluster_disks(state)
+    errors = {name: _("The disks of {nodes} have not been read.").format(nodes=name) for name in unlisted_nodes(state)}
+    errors |= {name: error for name, item in state.machine_details.items() if (error := item.error or item.smart_error)}
+    columns: list[Column[ClusterDisk]] = [*disk_columns(), Column(_("Details"), lambda disk: disk.findings or None)]
+    data = {"disks": list(map(_health_data, disks)), "errors": errors}
+    print_result(options, data, build_text_rows(columns, disks), _("No entries."))
+    for read_error in state.read_errors.values():  # What that service keeps on the disks is missing.
+        print_stderr(str(read_error))
+    status = report_node_errors(errors, options)
+    return Exit.FAILED if any(disk.status[0] == "critical" for disk in disks) else status
 
 
 def prepare(session: Session, options: Namespace) -> Exit:
@@ -82,4 +111,20 @@ def _disk_data(node: str, device: SurveyedDevice) -> dict[str, object]:
         "state": device.state.value,
         "volumes": list(device.volumes),
         "evidence": [{"kind": finding.kind.value, "detail": finding.detail} for finding in device.findings],
+    }
+
+
+def _health_data(disk: ClusterDisk) -> dict[str, object]:
+    return {
+        "node": disk.node,
+        "device": disk.device.path,
+        "size": disk.device.size,
+        "model": disk.device.model,
+        "serial": disk.device.serial,
+        "status": disk.status[0],
+        "findings": disk.findings,
+        "celsius": disk.smart.celsius,
+        "wear_percent": disk.smart.wear,
+        "mounts": list(disk.device.mounts),
+        "used_by": list(disk.used_by),
     }

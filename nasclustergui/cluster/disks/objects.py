@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import ClusterObject, node_path, open_row_action_id
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.details.model import BlockDevice, MachineFacts
+from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
@@ -33,6 +34,13 @@ def has_io_errors(device: BlockDevice, facts: MachineFacts) -> bool:
     return any(item.has_io_errors and item.mount in device.mounts for item in facts.filesystems or ())
 
 
+def disk_status(device: BlockDevice, facts: MachineFacts | None, smart: SmartData | None) -> tuple[str, ...]:
+    """Return the display state and its label, or () if nothing is known."""
+    if facts is not None and has_io_errors(device, facts):
+        return "critical", _("I/O errors")
+    return health_label(smart) if smart is not None else ()
+
+
 class NodeStorage:
     """The disks of one node. A file system stands in for its disk while that is unknown."""
 
@@ -50,7 +58,8 @@ class NodeStorage:
     def objects(self) -> Iterator[ClusterObject]:
         for device in self._devices:
             name = device.path.removeprefix("/dev/")
-            yield self._object(disk_row_key(device.path), name, _("Disk"), self._disk_status(device))
+            status = disk_status(device, self._facts, self._smart.get(device.path))
+            yield self._object(disk_row_key(device.path), name, _("Disk"), status)
         for mount in self._mounts.difference(*(device.mounts for device in self._devices)):
             status = ("critical", _("I/O errors")) if mount in self._failed_mounts else ()
             yield self._object(mount_row_key(mount), mount, _("File system"), status)
@@ -62,12 +71,6 @@ class NodeStorage:
             return []
         keys = [disk_row_key(device.path) for device in self._devices if mount in device.mounts]
         return [storage_path(self._node.name, key) for key in keys or [mount_row_key(mount)]]
-
-    def _disk_status(self, device: BlockDevice) -> tuple[str, ...]:
-        if self._facts is not None and has_io_errors(device, self._facts):
-            return "critical", _("I/O errors")
-        smart = self._smart.get(device.path)
-        return health_label(smart) if smart is not None else ()
 
     def _object(self, row_key: str, name: str, category: str, status: tuple[str, ...]) -> ClusterObject:
         node = self._node.name

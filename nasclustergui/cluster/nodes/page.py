@@ -8,6 +8,8 @@ from PySide6.QtCore import Signal
 from PySide6.QtGui import QKeySequence, QShortcut, QShowEvent
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.cluster.disks.inventory import SHOW_DISKS_ACTION
+from nasclustergui.cluster.disks.inventory_view import ClusterDisksTab
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.nodes.charts import NodeCharts
 from nasclustergui.cluster.nodes.detail import NodePage, NodePane
@@ -81,7 +83,8 @@ class NodesPage(Page):
         table = TableTab(self.tree, N_("Filter nodes"), action_bar=self.action_bar, details=self.detail)
         self.ups_banner = Banner(DisplayState.INFO, _("UPS"))
         self.ups_banner.hide()
-        self.set_page_layout(PageLayout(_("Nodes"), [Tab("nodes", _("Nodes"), table)], banners=[self.ups_banner]))
+        tabs = [Tab("nodes", _("Nodes"), table), Tab("disks", _("Disks"), lambda: self.disks_tab)]
+        self.set_page_layout(PageLayout(_("Nodes"), tabs, banners=[self.ups_banner]))
         self.filter = self.page_layout.tabs.filter_field
         self.set_subtitle(_("Roles, bricks and resource usage of each node"))
         self._connect()
@@ -102,6 +105,7 @@ class NodesPage(Page):
         self.row_details = RowDetails(self.tree, _describe_component, open_own_page=self._open_own_page)
         self.tree.properties_requested.connect(self._open_selected)
         self.tree.set_context_menu_factory(lambda _row: build_row_menu(self.tree, self.menu_groups()))
+        self.page_layout.tabs.tab_changed.connect(self._on_tab_changed)
         self.page_layout.detail_closed.connect(self._on_detail_closed)
         self.detail.connect_button.clicked.connect(lambda: self.reconnect_requested.emit(self.detail.node))
         self._connect_view(self.detail.reboot_check_bar, self.detail.charts)
@@ -133,6 +137,20 @@ class NodesPage(Page):
         if self._live_checks is not None:
             page.summary.reboot_check_bar.use_checks(self._live_checks, self.detail.reboot_check_bar.get_lock_status)
         return page
+
+    @cached_property
+    def disks_tab(self) -> ClusterDisksTab:
+        return ClusterDisksTab(self._read_disks)
+
+    def _on_tab_changed(self) -> None:
+        if self.page_layout.tabs.current_id == "disks":
+            self._read_disks()
+        if self._state is not None:
+            self._show(self._state)
+
+    def _read_disks(self) -> None:
+        if self._monitor is not None:
+            self._monitor.poll_all()
 
     # ---- Called by the window
 
@@ -179,6 +197,9 @@ class NodesPage(Page):
         tabs = {"node.open": SUMMARY_TAB} | {f"nodes.{tab_id}": tab_id for tab_id in MACHINE_TABS}
         if action == "nodes.add":
             self.create_new()
+        elif action == SHOW_DISKS_ACTION:
+            self.page_layout.close_detail()
+            self.page_layout.tabs.show_tab("disks")
         elif action_id in tabs:
             return self.open_node(name, tabs[action_id])
         elif action_id == "nodes.show":
@@ -195,6 +216,7 @@ class NodesPage(Page):
     def select_node(self, name: str) -> None:
         """Show the table with this node selected, clearing a filter that hides it."""
         self.page_layout.close_detail()
+        self.page_layout.tabs.show_tab("nodes")
         if self._state is not None and not self.isVisible():
             self._show(self._state)
         if not self.tree.select_key(name):
@@ -205,7 +227,7 @@ class NodesPage(Page):
         """Open a node's page. Return False if there is no such node."""
         if self._state is None or self._state.nodes.node(name) is None:
             return False
-        if name != self.selected_node():
+        if name != self.selected_node() or self.page_layout.tabs.current_id != "nodes":
             self.select_node(name)
         self._opened_node = name
         self._show_node()
@@ -250,6 +272,9 @@ class NodesPage(Page):
 
     def _show(self, state: ClusterState) -> None:
         show_ups(self.ups_banner, state)
+        if self.page_layout.tabs.current_id == "disks":
+            self.disks_tab.show_state(state)
+            return
         nodes = state.nodes.nodes
         self.tree.update_rows(node_rows(state))
         text = ngettext("{n} node, {online} online", "{n} nodes, {online} online", len(nodes))
@@ -293,7 +318,7 @@ class NodesPage(Page):
         return [[*first, *general], *others]
 
     def _run_node_action(self, action_id: str) -> None:
-        if node := self.selected_node():
+        if self.page_layout.tabs.current_id == "nodes" and (node := self.selected_node()):
             self.command_requested.emit(f"{action_id}:{node}")
 
 

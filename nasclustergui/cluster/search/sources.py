@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.cluster.add_service.search import offer_items
 from nasclustergui.cluster.alerts.actions import SHOW_ALERTS_ACTION, alert_actions
+from nasclustergui.cluster.disks.inventory import SHOW_DISKS_ACTION
 from nasclustergui.cluster.drift.actions import drift_actions
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.protection.actions import SHOW_DATA_ACTION, protection_actions
@@ -52,6 +53,10 @@ def _stateless_items(state: ClusterState, _job: Job) -> Iterator[SearchItem]:
     for subsystem in configured_subsystems(state.profile):
         yield from subsystem.stateless_search_items()
     yield from cluster_action_items(state.profile)
+    keywords = "disks drives smart health serial number temperature wear"
+    yield SearchItem(
+        _("Disks"), SHOW_DISKS_ACTION, SearchKind.PAGE, "hard-drive", parent_name=_("Nodes"), keywords=keywords
+    )
     yield from offer_items(state)
 
 

@@ -15,7 +15,8 @@ from nasclustergui.subsystems.monitoring.model import MonitoringState
 def search_items(state: MonitoringState) -> Iterator[SearchItem]:
     metrics = SearchItem("", "", SearchKind.PAGE, icon="activity", parent_name=_("Metrics"))
     alerts = SearchItem("", "", SearchKind.PAGE, icon="bell", parent_name=_("Alerts"))
-    yield from _tab_items(metrics, "charts", _("Charts"), "graphs cpu memory disk network monitoring")
+    yield from _tab_items(metrics, "charts", _("Charts"), "graphs cpu memory disk usage network monitoring")
+    yield from _tab_items(metrics, "live", _("Live"), "charts graphs real time")
     if not state.nodes:  # Recordings of earlier releases contain only charts
         return
     rule_actions = actions.rule_actions()

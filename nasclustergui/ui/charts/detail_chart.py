@@ -8,10 +8,11 @@ import sys
 import threading
 from collections.abc import Sequence
 from functools import partial
+from itertools import permutations
 from typing import TYPE_CHECKING
 
 import numpy as np
-from PySide6.QtCore import QEvent, QRectF, QSize, Qt
+from PySide6.QtCore import QEvent, QRectF, QSize, Qt, Signal
 from PySide6.QtGui import QKeyEvent, QPainter, QPaintEvent
 from PySide6.QtWidgets import QDialog, QSizePolicy, QVBoxLayout, QWidget
 
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
     from nasclustergui.ui.charts.detail_plot import DetailPlot
 
 _PLOT_MODULE = "nasclustergui.ui.charts.detail_plot"
-_TIME_RANGES = (300.0, 900.0, 3600.0)
+TIME_RANGES = (300.0, 900.0, 3600.0)
 _FOLLOW_TOLERANCE = 0.03  # The view follows new values if it ends within this fraction of its range from the newest
 _IMPORT_POLL_MS = 50
 REFRESH_MS = 1000
@@ -62,9 +63,17 @@ class DetailChart(QWidget):
 
     Left and Right move the cursor, Page Up and Page Down pan, + and − zoom, Home shows everything and End the newest
     values.
+
+    Signals:
+        moved: The user has zoomed or panned.
+        cursor_moved: Carries the Unix time of the cursor, or None.
     """
 
-    def __init__(self, strip: StripChart, title: str) -> None:
+    moved = Signal()
+    cursor_moved = Signal(object)
+
+    def __init__(self, strip: StripChart, title: str, *, has_controls: bool = True) -> None:
+        """Without `has_controls`, the legend and the time ranges are left to the view that holds several charts."""
         super().__init__()
         # Copied, because the strip chart may switch to other series
         self.title = title
@@ -73,20 +82,24 @@ class DetailChart(QWidget):
         self._threshold = strip.threshold
         self._max_gap_seconds = strip.max_gap_seconds  # Samples more than this many seconds apart are not connected
         self.cursor_at: float | None = None
-        self._range_seconds = _TIME_RANGES[1]
+        self._range_seconds = TIME_RANGES[1]
         self._follows_newest = True
         self._is_refreshing = False
         self._plot: DetailPlot | None = None
-        self._values_label: Label = Label("", "body", "text_secondary")
+        self._values_label: Label = Label("", "body", "text_secondary", wrap=not has_controls)
         self._range_buttons = [
             button(format_duration(span), "quiet", small=True, on_click=partial(self.show_newest, span))
-            for span in _TIME_RANGES
+            for span in (TIME_RANGES if has_controls else ())
         ]
         self._plot_layout = QVBoxLayout()
         for range_button in self._range_buttons:
             range_button.setCheckable(True)
         header = row(
-            Label(title, "heading"), fixed_space(12), stretched(_Legend(self.lines)), *self._range_buttons, gap=4
+            Label(title, "heading"),
+            fixed_space(12),
+            stretched(ChartLegend(self.lines if has_controls else ())),
+            *self._range_buttons,
+            gap=4,
         )
         self.setLayout(col(header, self._values_label, stretched(self._plot_layout), gap=6, margins=(16, 12, 16, 12)))
         self.setFocusPolicy(Qt.FocusPolicy.StrongFocus)
@@ -104,6 +117,19 @@ class DetailChart(QWidget):
         self._range_seconds = seconds
         self._follows_newest = True
         self.refresh()
+        self.moved.emit()
+
+    def follow(self, other: DetailChart) -> None:
+        """Show the same time range as the other chart."""
+        self._range_seconds = other._range_seconds
+        self._follows_newest = other._follows_newest
+        self._is_refreshing = True
+        if self._plot is not None:
+            start, end = other.visible_range()
+            first, last = self._data_time_range()
+            self._plot.set_limits(min(first, start), max(last, end))
+            self._plot.set_range(start, end)
+        self._is_refreshing = False
 
     def show_all(self) -> None:
         first, last = self._data_time_range()
@@ -121,7 +147,7 @@ class DetailChart(QWidget):
             else:
                 plot.redraw()
             self._is_refreshing = False
-        for span, range_button in zip(_TIME_RANGES, self._range_buttons, strict=True):
+        for span, range_button in zip(TIME_RANGES, self._range_buttons, strict=False):
             range_button.setChecked(self._follows_newest and abs(span - self._range_seconds) < 1)
         self._show_values()
 
@@ -133,6 +159,11 @@ class DetailChart(QWidget):
         return last - self._range_seconds, last
 
     def set_cursor(self, timestamp: float | None) -> None:
+        """Move the cursor of this chart and of those that are linked to it."""
+        self.show_cursor(timestamp)
+        self.cursor_moved.emit(timestamp)
+
+    def show_cursor(self, timestamp: float | None) -> None:
         """Show the values of the sample nearest to that Unix time; None shows the newest."""
         self.cursor_at = None if timestamp is None else self._nearest(timestamp)
         if self._plot is not None:
@@ -183,6 +214,8 @@ class DetailChart(QWidget):
         self._plot = plot = module.DetailPlot(self.lines, self.quantity, self._threshold, self._max_gap_seconds)
         self._plot_layout.addWidget(plot.widget)
         plot.widget.setFocusPolicy(Qt.FocusPolicy.NoFocus)
+        plot.widget.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Ignored)
+        plot.widget.setAccessibleName(self.title)
         plot.on_range = self._on_range
         plot.on_cursor = self.set_cursor
         self.refresh()
@@ -193,6 +226,7 @@ class DetailChart(QWidget):
         last = self._data_time_range()[1]
         self._range_seconds = end - start
         self._follows_newest = last <= end + self._range_seconds * _FOLLOW_TOLERANCE
+        self.moved.emit()
 
     def _data_time_range(self) -> tuple[float, float]:
         """Return the Unix times of the oldest and newest value of all lines."""
@@ -202,7 +236,7 @@ class DetailChart(QWidget):
         return min(float(times[0]) for times in time_arrays), max(float(times[-1]) for times in time_arrays)
 
     def _times(self) -> np.ndarray[tuple[int], np.dtype[np.float64]]:
-        return self.lines[0].series.times if self.lines else np.empty(0)
+        return max((line.series.times for line in self.lines), key=len, default=np.empty(0))
 
     def _nearest(self, timestamp: float) -> float | None:
         times = self._times()
@@ -241,7 +275,14 @@ class DetailChart(QWidget):
         self.setAccessibleName(_("{metric}, {text}").format(metric=self.title, text=text))
 
 
-class _Legend(QWidget):
+def link_charts(charts: Sequence[DetailChart]) -> None:
+    """Let the charts share their time range and their cursor."""
+    for source, target in permutations(charts, 2):
+        source.moved.connect(partial(target.follow, source))
+        source.cursor_moved.connect(target.show_cursor)
+
+
+class ChartLegend(QWidget):
     """The legend, shown if there is more than one line."""
 
     def __init__(self, lines: Sequence[ChartLine]) -> None:

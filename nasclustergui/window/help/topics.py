@@ -20,6 +20,7 @@ MODULE_TOPICS = {
     "cluster.credentials": "replace-credentials",
     "cluster.discovery": "overview#unchecked-services",
     "cluster.disks": "prepare-disk",
+    "cluster.disks.inventory_view": "nodes#all-disks",
     "cluster.drift": "drift",
     "cluster.impact": "failure-simulation",
     "cluster.incident": "incident-bundle",

@@ -89,6 +89,8 @@ def _add_disk_commands(commands: CommandGroup) -> None:
         "list", _("show which disks are blank and what the others hold"), "cluster.disks.cli:list_disks"
     )
     listing.add_argument("names", nargs="*", metavar="NAME", help=_("nodes of the profile (default: all)"))
+    health_help = _("list the disks of all nodes with their SMART state and what uses them")
+    disks.add_command("status", health_help, "cluster.disks.cli:show_status")
     disk_help = _("a whole disk: its device, serial number or link in /dev/disk/by-id")
     prepare_help = _("format blank disks with XFS and mount them, or finish doing so")
     prepare = disks.add_command("prepare", prepare_help, "cluster.disks.cli:prepare", runs_plan=True)

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, Monitor
 from nasclustergui.subsystems.monitoring.page import tables
 from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.subsystems.monitoring.page.flow import AlertsFlow
+from nasclustergui.subsystems.monitoring.page.live import LiveChartsTab
 from nasclustergui.subsystems.monitoring.page.query import QuerySection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -62,11 +63,13 @@ class MonitoringPage(ServicePage):
             for group, charts in subsystem.charts().items()
         }
         self.charts = ChartsSection(history_reader, jobs, subsystem_charts=subsystem_charts)
+        self.live = LiveChartsTab()
         self.query = QuerySection(reader, jobs)
         self.components = tables.ComponentsTable(reader, profile)
         self.targets = tables.TargetsTable(reader, profile)
         tabs = [
             Tab("charts", _("Charts"), self.charts),
+            Tab("live", _("Live"), self.live),
             Tab("targets", _("Targets"), self.targets),
             Tab("query", _("Query"), self.query),
             Tab("components", _("Components"), self.components),
@@ -78,12 +81,13 @@ class MonitoringPage(ServicePage):
     def set_cluster(self, nodes: NodesState, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Pass the node data on to the charts."""
         self.charts.show_cluster(nodes, series_store, events)
+        self.live.show_nodes([node.name for node in nodes.nodes], series_store)
 
     def set_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
         if (state, error) != self._shown:  # Called after every reading of any subsystem
             self._shown = state, error
             if state is not None:
-                for tab_id in self.tabs.ids[1:]:  # Recordings of earlier releases contain only charts
+                for tab_id in self.tabs.ids[2:]:  # Recordings of earlier releases contain only charts
                     self.tabs.set_tab_visible(tab_id, bool(state.nodes))
                 self.set_subtitle(summary_line(state))
                 self.charts.show_thresholds(state.rules)
@@ -92,8 +96,8 @@ class MonitoringPage(ServicePage):
 
     def create_new(self) -> None:
         section = self.tabs.current_content()
-        assert isinstance(section, Section)
-        section.create_new()
+        if isinstance(section, Section):
+            section.create_new()
 
     def run_action(self, action: str) -> bool:
         """Run an action such as "monitoring.tab:query" or "monitoring.setup"."""

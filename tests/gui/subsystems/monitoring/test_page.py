@@ -89,7 +89,7 @@ def show_alerting(alerts: AlertsPage, state: MonitoringState) -> None:
 
 
 def test_rules_silences_and_receivers_are_under_alerts(page: MonitoringPage, alerts: AlertsPage) -> None:
-    assert page.tabs.ids == ["charts", "targets", "query", "components"]
+    assert page.tabs.ids == ["charts", "live", "targets", "query", "components"]
     show_alerting(alerts, healthy_monitoring())
     for tab_id in ("rules", "silences", "receivers"):
         assert not page.run_action(f"monitoring.tab:{tab_id}")
@@ -148,7 +148,7 @@ def test_old_recording_shows_only_charts(page: MonitoringPage, alerts: AlertsPag
     page.set_state(healthy_monitoring())
     page.tabs.show_tab("targets")
     page.set_state(MonitoringState())
-    assert [page.tabs.bar.isTabVisible(index) for index in range(4)] == [True] + [False] * 3
+    assert [page.tabs.bar.isTabVisible(index) for index in range(5)] == [True] * 2 + [False] * 3
     assert page.charts.isVisible()
     show_alerting(alerts, MonitoringState())
     assert [alerts.tabs.bar.isTabVisible(index) for index in range(4)] == [True] + [False] * 3
