@@ -8,7 +8,7 @@ from __future__ import annotations
 import sys
 from argparse import Namespace
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, contextmanager
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext
 from functools import partial
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
@@ -24,6 +24,9 @@ from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentia
 from nasclustergui.remote.ssh.nodes import SshNodes
 
 if TYPE_CHECKING:
+    from nasclustergui.core.job import Job
+    from nasclustergui.core.plan import Plan
+    from nasclustergui.execution.driver import SideEffectFinder
     from nasclustergui.session.session import Session
 
 # The thread switch interval in seconds, a tenth of Python's default, so that SSH handshakes keep running while the main
@@ -55,6 +58,7 @@ def open_session(options: Namespace) -> Iterator[Session]:
 
         session = Session(profile, credentials, nodes=nodes)
         session.file = file
+        session.executor.observe_plan = partial(_observe_plan, session)
         session.skip_slow_nodes()
     except BaseException:
         nodes.close()
@@ -63,6 +67,14 @@ def open_session(options: Namespace) -> Iterator[Session]:
         yield session
     finally:
         session.close()
+
+
+def _observe_plan(session: Session, plan: Plan, job: Job) -> AbstractContextManager[SideEffectFinder | None]:
+    if not plan.nodes:
+        return nullcontext()
+    from nasclustergui.cluster.side_effects.watch import SideEffectWatch  # Slow to import.
+
+    return SideEffectWatch(session).observe(plan, job)
 
 
 @contextmanager

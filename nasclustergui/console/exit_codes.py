@@ -26,10 +26,16 @@ class Exit(IntEnum):
     LOCKED = 7  # Another administrator holds the cluster lock.
     TAKEN = 8  # With --ensure: the name belongs to something else.
     NOT_IN_EFFECT = 9  # The commands succeeded, but their effect was not observed.
+    NEW_OUTAGE = 10  # All steps are done, but something that served clients before no longer does.
     BUG = 70  # A bug in the application.
     WAIT = 75  # Temporary condition: try again later.
     INTERRUPTED = 130
     TERMINATED = 143
+
+    @property
+    def is_applied(self) -> bool:
+        """Whether a plan that ended with this status has done all of its steps."""
+        return self in (Exit.OK, Exit.NEW_OUTAGE)
 
 
 # The error code for scripts (stable across languages and releases) and the exit status. A subclass that is not listed

@@ -31,6 +31,7 @@ from nasclustergui.core.plan_json import plan_data, plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.core.script import consequence_lines, risk_label, to_script
+from nasclustergui.core.side_effects import NEW_OUTAGE
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.core.units import format_duration
 
@@ -131,6 +132,7 @@ def _run_plan(
             raise cause from error
         if isinstance(error, LockHeld):
             error.hint = f"{error.hint} {_('Use --wait-lock SECONDS to wait for the lock.')}"
+        error.hint = " ".join((error.hint, *job.side_effects.lines())).strip()  # Of a plan that this one followed.
         code = exit_code(error)
         states = {Exit.UNKNOWN: "unknown", Exit.NOT_IN_EFFECT: "not in effect"}
         _print_outcome(plan, outcomes, state=states.get(code, "failed"), options=options, error=error)
@@ -141,8 +143,8 @@ def _run_plan(
         except NasError as error:
             _print_outcome(plan, outcomes, "done", options, error=error)
             return exit_code(error)
-    _print_outcome(plan, outcomes, "done", options, job=job)
-    return Exit.OK
+    _print_outcome(plan, outcomes, job.side_effects.outcome, options, job=job)
+    return Exit.NEW_OUTAGE if job.side_effects.outages else Exit.OK
 
 
 def _print_outcome(
@@ -162,6 +164,8 @@ def _print_outcome(
         if state == "dry run":
             for step_data, step in zip(data["steps"], full_plan.steps, strict=False):
                 step_data["command"] = step.command_text
+        if job is not None:
+            data["side_effects"] = job.side_effects.json_data()
         print_json(data | result | (error_data(error) if error else {}))
         return
     if state == "dry run":
@@ -173,8 +177,11 @@ def _print_outcome(
         print_line(f"{outcome.number}. {outcome.title} ({location_label(outcome.node)}): {_state_label(outcome)}")
     if result and job:
         print_line(job.result_text)
+    for line in job.side_effects.lines() if job else ():
+        print_line(line)
     summaries = {
         "done": _("Done."),
+        NEW_OUTAGE: _("Applied, but there is a new outage."),
         "cancelled": _("Cancelled."),
         "unknown": _("Outcome unknown."),
         "not in effect": _("Applied, but not in effect."),

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.errors import Cancelled
+from nasclustergui.core.side_effects import SideEffects
 
 _job_numbers = itertools.count(1)
 OUTPUT_LINES = 2000
@@ -59,6 +60,7 @@ class Job:
         notices: Notices for the user that are not errors. They are also part of the output.
         result_text: For a job that checks or measures something, the result as text.
         result_data: The same result for scripts, with stable keys.
+        side_effects: For a plan whose steps are done, what has become worse meanwhile.
     """
 
     def __init__(
@@ -94,6 +96,7 @@ class Job:
         self.notices: list[str] = []
         self.result_text = ""
         self.result_data: dict[str, object] = {}
+        self.side_effects = SideEffects()
         self._stop = threading.Event()
         self._cancel_callbacks: list[Callable[[], None]] = []
         self._callbacks_lock = threading.Lock()

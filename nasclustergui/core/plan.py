@@ -263,6 +263,7 @@ class Plan:
             its turn comes; others may change the cluster in between. See `recipe.with_steps_of_chained_plans`.
         accepts_cluster_name: Whether `--confirm` also takes the cluster's name, which earlier releases asked for.
         has_closing_steps: False if it only stops or starts the cluster, whose probes must stay as they are.
+        checks_side_effects: False for plans that stop or start the whole cluster, and for closing steps.
     """
 
     title: str
@@ -283,6 +284,7 @@ class Plan:
     follow_up_recipe: Recipe | None = field(default=None, compare=False, repr=False)
     accepts_cluster_name: bool = field(default=False, compare=False)
     has_closing_steps: bool = field(default=True, compare=False)
+    checks_side_effects: bool = field(default=True, compare=False)
 
     @property
     def risk(self) -> Risk:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import AbstractContextManager
 from typing import Protocol, runtime_checkable
 
 from nasclustergui.core.command import Command, Result
@@ -9,6 +11,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.side_effects import SideEffects
+
+SideEffectFinder = Callable[[], SideEffects]  # Compares the cluster with its state before the plan. Never raises.
+PlanObserver = Callable[[Plan, Job], AbstractContextManager[SideEffectFinder | None]]
 
 
 class Driver(Protocol):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Mapping
-from contextlib import suppress
+from contextlib import ExitStack, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
@@ -21,7 +21,7 @@ from nasclustergui.core.plan_json import plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.text import elide_scripts
-from nasclustergui.execution.driver import Driver, PlanChecker, PlanCloser
+from nasclustergui.execution.driver import Driver, PlanChecker, PlanCloser, PlanObserver
 from nasclustergui.execution.guard import ClusterLockGuard, NullLockHandle
 from nasclustergui.execution.plan_run import PlanRun, PlanRunRecorder, initial_outcomes
 from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
@@ -33,6 +33,9 @@ class Executor:
     """Runs the plans of one profile.
 
     It refuses plans for other clusters, and all plans if the profile is read-only.
+
+    Attributes:
+        observe_plan: Surrounds each plan to find its side effects. The window and the command line set it.
     """
 
     def __init__(
@@ -54,6 +57,7 @@ class Executor:
             closer: Adds the closing steps.
         """
         self.profile = profile
+        self.observe_plan: PlanObserver = lambda _plan, _job: nullcontext()
         self._replan = replan
         self._preflight = preflight
         self._closer = closer
@@ -177,7 +181,10 @@ class Executor:
             if self._guard is not None and plan.takes_cluster_lock
             else NullLockHandle()
         )
-        try:
+        with ExitStack() as cleanup:
+            cleanup.callback(hold.release)
+            # First, so that no time passes between the last check of the plan and its first step.
+            find_side_effects = cleanup.enter_context(self.observe_plan(plan, job))
             plan = refresh(plan, job)
             self.require_runnable(plan, typed_confirmation=confirmed)
             if self._preflight is not None:
@@ -185,10 +192,8 @@ class Executor:
             record = PlanRunRecorder(
                 plan=plan, job=job, profile=self.profile, write_audit_entry=self._audit.write, outcomes=outcomes
             )
-            PlanRun(record, self._drivers, self._shutting_down, hold).run(confirmed.strip())
+            PlanRun(record, self._drivers, self._shutting_down, hold).run(confirmed.strip(), find_side_effects)
             return plan.follow_up_recipe
-        finally:
-            hold.release()
 
     def _check_unchanged(self, plan: Plan, job: Job) -> Plan:
         """Raise PlanChanged if the confirmed plan differs from one built from the current state."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 
@@ -26,8 +26,9 @@ from nasclustergui.core.plan import TOLERATED_FAILURE, Plan, Step
 from nasclustergui.core.plan_json import plan_id, undo_plan_json
 from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.side_effects import SideEffects
 from nasclustergui.core.text import elide_scripts
-from nasclustergui.execution.driver import Driver, ResultDescriber
+from nasclustergui.execution.driver import Driver, ResultDescriber, SideEffectFinder
 from nasclustergui.execution.guard import LockHandle
 from nasclustergui.execution.parallel_steps import ParallelSteps
 from nasclustergui.execution.verification import wait_for_postconditions
@@ -86,9 +87,18 @@ class PlanRunRecorder:
         # `touches` are the resource paths that the plan changes, and `back` is its undo plan.
         self._audit(replace(entry, touches=self.plan.locked_resources, back=self._undo_json))
 
-    def finish(self, outcome: str) -> None:
+    def finish(self, outcome: str, remarks: Sequence[str] = ()) -> None:
         """Log the end of the plan. Its steps are already logged, so a write error only appears in the output."""
-        self._try_audit(replace(self._entry, kind=AuditKind.PLAN_END, outcome=outcome, output=self.job.result_text))
+        output = "\n".join(filter(None, (self.job.result_text, *remarks)))
+        self._try_audit(replace(self._entry, kind=AuditKind.PLAN_END, outcome=outcome, output=output))
+
+    def finish_done(self, effects: SideEffects) -> None:
+        """Log the end of a plan whose steps are all done."""
+        self.job.side_effects = self.job.side_effects.followed_by(effects)
+        remarks = [self.mask(line) for line in effects.lines()]
+        for remark in remarks:
+            self.job.write_output("", remark)
+        self.finish(effects.outcome, remarks)
 
     def begin_step(self, index: int, command: Command, *, undo: bool = False) -> None:
         """Log a command before it is sent. If AuditFailed is raised, it must not be sent."""
@@ -173,7 +183,9 @@ class PlanRun:
         self._lock_check_mutex = threading.Lock()  # Parallel steps check the cluster lock one at a time.
         self._applied_steps: list[int] = []  # The steps whose command took effect, in order.
 
-    def run(self, typed_confirmation: str) -> tuple[StepOutcome, ...]:
+    def run(
+        self, typed_confirmation: str, find_side_effects: SideEffectFinder | None = None
+    ) -> tuple[StepOutcome, ...]:
         """Run all steps. `typed_confirmation` is the name that the user typed, for the audit log."""
         self._record.start(typed_confirmation)
         try:
@@ -188,7 +200,9 @@ class PlanRun:
         except Exception:
             self._record.finish("failed")
             raise
-        self._record.finish("done")
+        if self._plan.follow_up_recipe is None:
+            self._job.cancel_effect_text = ""  # Cancelling no longer rolls anything back.
+        self._record.finish_done(find_side_effects() if find_side_effects else SideEffects())
         return tuple(self._record.outcomes)
 
     def _run_group(self, group: str, steps: Mapping[int, Step]) -> None:

@@ -65,6 +65,11 @@ class ProbeHooks(Generic[S, M]):
     """Hooks for the probes, which do what clients do. They run in worker threads. See docs/design/probes.md."""
 
     @cached_property
+    def has_endpoints(self) -> bool:
+        """Whether the subsystem serves clients."""
+        return overrides(self, ProbeHooks, "endpoints")
+
+    @cached_property
     def has_round_trips(self) -> bool:
         """Whether the subsystem must be read to set up or remove round trips."""
         return overrides(self, ProbeHooks, "probe_setup_steps")

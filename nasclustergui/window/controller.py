@@ -481,10 +481,14 @@ class ClusterController(QObject):
         elif job.state is JobState.CANCELLED:
             severity = Severity.INFO
             title = _("Cancelled: {title}")
+        elif job.side_effects.outages:
+            severity = Severity.CRITICAL
+            title = _("New outage after: {title}")
         else:
             severity = Severity.OK
             title = _("Done: {title}")
-        event = Event(wall_time(), severity, title.format(title=plan.title), str(error or job.result_text))
+        text = " ".join(filter(None, (str(error or job.result_text), *job.side_effects.lines())))
+        event = Event(wall_time(), severity, title.format(title=plan.title), text)
         self.event_log.add(plan_events=(event,))
         self._poll_again(plan)
         self.plan_ended.emit(job, plan, error)

@@ -61,6 +61,10 @@ class PlanToasts:
         """Report a finished plan, with links to the next step and to its undo."""
         reverse_plan = undo_plan(plan)
         undo = [(_("Undo…"), partial(self._propose, reverse_plan))] if reverse_plan is not None else []
+        if job.side_effects.outages:
+            text = _("Applied, but there is a new outage: {title}").format(title=job.side_effects.outages[0].title)
+            self._window.toasts.show(DisplayState.CRITICAL, text, (_("Show"), self._show_jobs), *undo)
+            return
         follow_up = next(filter(None, (subsystem.next_action(plan) for subsystem in subsystems())), None)
         if follow_up is not None:
             text, action = follow_up

@@ -41,6 +41,7 @@ from nasclustergui.cluster.restore.flow import FileRestoreFlow
 from nasclustergui.cluster.s3_setup.flow import S3SetupFlow
 from nasclustergui.cluster.services.flow import FollowServiceFlow
 from nasclustergui.cluster.services.page import ServiceDiscoveryPage
+from nasclustergui.cluster.side_effects.watch import SideEffectWatch
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.clock import wall_time
@@ -236,6 +237,7 @@ class Workspace(QObject):
         self.event_history.start()
         if self.session.playback is None:
             self.availability_log.start()
+            self.session.executor.observe_plan = SideEffectWatch(self.session, lambda: self.controller.state).observe
         self.controller.start()
         self.controller.watch_discovery(self.session.discovery_reader)
         self.controller.watch_probes()

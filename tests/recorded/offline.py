@@ -16,7 +16,7 @@ import socket
 import sys
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from contextlib import contextmanager, nullcontext, redirect_stderr, redirect_stdout
 from dataclasses import replace
 from io import StringIO
 from pathlib import Path
@@ -29,6 +29,7 @@ import pytest
 from nasclustergui import __main__ as program
 from nasclustergui.cli import arguments, session
 from nasclustergui.cluster.reboot import cli as reboot_cli
+from nasclustergui.cluster.side_effects.watch import SideEffectWatch
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
@@ -94,6 +95,9 @@ class Offline:
         whole = functools.cache(arguments.build_parser)  # Building the parser is slow.
         patch.setattr(arguments, "build_parser", lambda json=False, _words=None: whole(json))
         patch.setattr(socket.socket, "connect", Mock(side_effect=OSError("Nothing here may reach out.")))
+        # Two generated states have nothing in common, so comparing them would find outages at random.
+        patch.setattr(session, "_observe_plan", lambda *_arguments: nullcontext())
+        patch.setattr(SideEffectWatch, "observe", lambda *_arguments: nullcontext())
         patch.setattr(SshNodes, "connect_all", Mock())
         patch.setattr(SshNodes, "connect_separately", Mock())
         patch.setattr(MachineInspector, "cached_details", self._fake_reader(MachineInspector.cached_details))

@@ -19,6 +19,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, location_label
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.resource_paths import resources_overlap
+from nasclustergui.core.side_effects import NEW_OUTAGE
 from nasclustergui.core.units import exact_time, format_duration
 from nasclustergui.local.audit_reader import AuditChangeReader, AuditedChange, read_entries_at, verify_log
 from nasclustergui.ui.jobs.runner import JobRunner, is_finished
@@ -30,6 +31,7 @@ OUTCOME_DISPLAY_STATES = {
     "failed": "critical",
     "unknown": "unknown",
     "cancelled": "stopped",
+    NEW_OUTAGE: "critical",
     "not in effect": "critical",  # the commands succeeded, but their expected effect was not observed
 }
 SHELL_SESSION_OUTCOMES = ("opened", "closed")  # terminal sessions have a title but no plan
@@ -140,6 +142,7 @@ def outcome_label(outcome: str) -> str:
         "unknown": _("Unknown"),
         "cancelled": _("Cancelled"),
         "not in effect": _("Not in effect"),
+        NEW_OUTAGE: _("New outage"),
         "left running": _("Left running at exit"),
     }
     return labels.get(outcome, _("No result recorded"))
@@ -167,7 +170,7 @@ def _command_line(entry: Mapping[str, Any]) -> str:
 
 
 def _transcript(entries: Sequence[Mapping[str, Any]]) -> Iterator[str]:
-    """Yield each command, followed by its output if it did not succeed."""
+    """Yield each command, followed by its output if it did not succeed, and then the plan's result."""
     by_command: dict[tuple[str, bool], list[Mapping[str, Any]]] = {}  # The entries of parallel steps are interleaved.
     for entry in entries:
         if entry.get("kind") in ("begin", "result"):
@@ -178,6 +181,9 @@ def _transcript(entries: Sequence[Mapping[str, Any]]) -> Iterator[str]:
         elif entry.get("outcome") != "done":
             yield "  " + outcome_label(str(entry.get("outcome", ""))).upper()
             yield from (f"  {line}" for line in str(entry.get("output", "")).splitlines())
+    for entry in entries:
+        if entry.get("kind") == "end":
+            yield from str(entry.get("output", "")).splitlines()
 
 
 def _summary(change: AuditedChange, entries: Sequence[Mapping[str, Any]]) -> str:
@@ -198,7 +204,7 @@ def _undo_plan(
 ) -> tuple[Plan | None, str]:
     if change.outcome in SHELL_SESSION_OUTCOMES:
         return None, _("Terminal input is not recorded.")
-    if change.outcome != "done":
+    if change.outcome not in ("done", NEW_OUTAGE):
         return None, _("This change cannot be undone because it did not succeed. The commands show how far it got.")
     try:
         plan = from_json(str(entries[0].get("back", "")))  # the first entry stores the undo plan as "back"

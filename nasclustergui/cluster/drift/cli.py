@@ -49,7 +49,7 @@ def drift(session: Session, options: Namespace) -> Exit:
 def _run_with_follow_up(session: Session, plan: Plan, options: Namespace) -> Exit:
     """Run the plan and print the next step, such as confirming a configuration that would otherwise be rolled back."""
     code = run_plan_command(session, plan, options)
-    if code is Exit.OK and not (options.dry_run or options.script):
+    if code.is_applied and not (options.dry_run or options.script):
         for text, _action in filter(None, (item.next_action(plan) for item in subsystems())):
             print_stderr(text)
     return code

@@ -78,6 +78,7 @@ def _plan_power_off(profile: Profile, nodes: Mapping[str, NodePower]) -> Plan:
         cancel_effect_text=_("Stopped services stay stopped. Repeat the shutdown to finish it, or start the cluster."),
         has_closing_steps=False,
         locked_resources=all_resources(),
+        checks_side_effects=False,
         takes_cluster_lock=False,
         icon=ICON,
     )

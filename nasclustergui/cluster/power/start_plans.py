@@ -159,6 +159,7 @@ def _part(facts: PowerFacts, steps: list[Step], follow_up: Recipe | None) -> Pla
         steps=tuple(steps),
         has_closing_steps=False,
         locked_resources=all_resources(),
+        checks_side_effects=False,
         cancel_effect_text=_("Started services keep running. Start the cluster again to continue."),
         takes_cluster_lock=follow_up is None,
         follow_up_recipe=follow_up,

@@ -47,7 +47,7 @@ def rebuild(options: Namespace) -> Exit:
         except AlreadyInEffect as unchanged:
             return print_unchanged(options, str(unchanged))
         status = run_plan_command(session, plan, options)
-    if status is Exit.OK and options.yes:  # The plan was not shown.
+    if status.is_applied and options.yes:  # The plan was not shown.
         for consequence in plan.consequences:
             if consequence.severity >= Severity.WARN:
                 print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")

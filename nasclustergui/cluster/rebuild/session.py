@@ -14,6 +14,7 @@ from nasclustergui.cluster.rebuild.read import describe_node, read_rebuild_facts
 from nasclustergui.cluster.setup.login import SetupCredentials, log_in
 from nasclustergui.cluster.setup.login_keys import prepare_ssh_key_steps
 from nasclustergui.cluster.setup.machine_locks import MachineLocks
+from nasclustergui.cluster.side_effects.watch import SideEffectWatch
 from nasclustergui.core.errors import AlreadyInEffect, HostKeyChanged, HostKeyUnknown, InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
@@ -46,6 +47,7 @@ class RebuildSession(Session):
         self.file = file
         self.machine_locks = MachineLocks(self.user)
         self.drivers.builtin[DRIVER] = RebuildDriver(self)
+        self.executor.observe_plan = SideEffectWatch(self).observe
 
     def log_in(self, fingerprint: str, job: Job) -> None:
         """Log in to the machine. A new host key is stored only if it has this fingerprint. Raises NasError."""

@@ -90,4 +90,5 @@ def plan_needs(needs: Sequence[NodeNeed], cluster: str) -> Plan:
         locked_resources=tuple(dict.fromkeys(resource_path(need.key.partition("/")[0], "@nodes") for need in needs)),
         cancel_effect_text=_("If you cancel, completed steps are kept."),
         icon="git-compare",
+        checks_side_effects=False,
     )

@@ -68,15 +68,21 @@ class Prober:
         )
 
     def probe_once(
-        self, state: ClusterState, job: Job, *, with_standby: bool = False, time_limit: float = MAX_ROUND_SECONDS
+        self,
+        state: ClusterState,
+        job: Job,
+        *,
+        with_standby: bool = False,
+        time_limit: float = MAX_ROUND_SECONDS,
+        select: Callable[[Endpoint], bool] | None = None,
     ) -> ProbesState:
         """Run all probes and wait for them. Those of offline nodes are left out, which saves their timeouts.
 
-        After `time_limit` seconds, the results so far are returned.
+        After `time_limit` seconds, the results so far are returned. `select` limits the endpoints.
         """
         if self._cluster.playback is not None:
             return self._replay()
-        endpoints = find_endpoints(state, with_standby=with_standby)
+        endpoints = tuple(filter(select, find_endpoints(state, with_standby=with_standby)))
         findings = ProbeFindings()
         offline = {node.name for node in state.nodes.nodes if not node.online}
         probes = [probe for probe, _id in subsystems_by_probe(endpoints).values() if probe.node not in offline]

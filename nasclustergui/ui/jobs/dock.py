@@ -105,7 +105,7 @@ class JobsDock(BackgroundWidget):
             self._hides_after_success = False
 
     def _on_finished(self, job: Job) -> None:
-        if job.state is not JobState.DONE:
+        if job.state is not JobState.DONE or any(job.side_effects.lines()):
             self._hides_after_success = False
         elif self._hides_after_success:
             self._hide_timer.start()
@@ -254,9 +254,7 @@ def _progress_cell(job: Job) -> Cell:
         case JobState.RUNNING:
             return _running_cell(job)
         case JobState.DONE:
-            return Cell(
-                _("Done in {time}").format(time=format_duration(job.elapsed)), CellKind.STATE, state=DisplayState.OK
-            )
+            return _done_cell(job)
         case JobState.CANCELLED:
             return Cell(_("Cancelled"), CellKind.STATE, state=DisplayState.STOPPED)
         case _:
@@ -265,6 +263,18 @@ def _progress_cell(job: Job) -> Cell:
             if isinstance(job.error, PostconditionFailed):
                 return Cell(_("Not in effect"), CellKind.STATE, state=DisplayState.CRITICAL, tip=str(job.error))
             return Cell(_("Failed"), CellKind.STATE, state=DisplayState.CRITICAL, tip=str(job.error or ""))
+
+
+def _done_cell(job: Job) -> Cell:
+    effects = job.side_effects
+    tip = "\n".join(effects.lines())
+    if effects.outages:
+        return Cell(_("New outage"), CellKind.STATE, state=DisplayState.CRITICAL, tip=tip)
+    if effects.problems:
+        return Cell(_("Done, with new problems"), CellKind.STATE, state=DisplayState.WARNING, tip=tip)
+    if effects.not_compared:
+        return Cell(_("Done, not fully checked"), CellKind.STATE, state=DisplayState.UNKNOWN, tip=tip)
+    return Cell(_("Done in {time}").format(time=format_duration(job.elapsed)), CellKind.STATE, state=DisplayState.OK)
 
 
 def _running_cell(job: Job) -> Cell:

@@ -19,7 +19,7 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from tests.support.executor_fakes import PROFILE, FakeDriver, fails, plan, refused, step
 
-SHARE_PLAN = plan(step("share"), locked_resources=("share/smb",))
+SHARE_PLAN = plan(step("share"), locked_resources=("share/smb",), checks_side_effects=False)
 PROBES = NodeNeed("monitoring/probes/node1", "Probes", "node1", NeedCause.ENDPOINTS, (step("probes"),))
 STOPPED_SENDER = NodeNeed("logs/collect/node2", "Logs", "node2", NeedCause.NEW_NODE, (step("logs"),))
 

@@ -120,7 +120,7 @@ def drift(session: Session, options: Namespace) -> Exit:
                 nodes=", ".join(data["stale"])
             )
         )
-    if code is Exit.OK and not unchecked:
+    if code.is_applied and not unchecked:
         print_line(_("All HAProxy nodes have the same configuration and have loaded it."))
     return code
 

@@ -80,7 +80,7 @@ def _deploy(session: Session, state: DockerState, stack: ComposeStack, options: 
         _save_source(session, stack, options)
         raise
     status = run_plan_command(session, plan, options)
-    if status in (Exit.OK, Exit.FAILED, Exit.NOT_IN_EFFECT):
+    if status.is_applied or status in (Exit.FAILED, Exit.NOT_IN_EFFECT):
         _save_source(session, stack, options)
     return status
 

@@ -1,0 +1,1 @@
+"""Compares the cluster before and after a plan. See docs/design/plans.md."""

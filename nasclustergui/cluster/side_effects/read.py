@@ -1,0 +1,69 @@
+"""Reads and probes the part of the cluster that a plan can affect. Runs in worker threads."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import closing
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.cluster.credentials.model import DRIVER as CREDENTIALS_DRIVER
+from nasclustergui.cluster.side_effects.scope import can_affect
+from nasclustergui.core.errors import Cancelled, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_outcomes, time_limited_job
+from nasclustergui.core.plan import Plan
+from nasclustergui.session.session import CERTIFICATES_DRIVER, CONNECT_TIMEOUT, Session
+from nasclustergui.session.state import ClusterState
+
+# In seconds. The limits before a plan are short, so that a broken cluster does not hold up its own repair.
+READ_LIMIT_BEFORE = 15.0
+PROBE_LIMIT_BEFORE = 8.0
+READ_LIMIT_AFTER = 30.0
+
+
+def read_before(session: Session, plan: Plan, subsystem_ids: Collection[str], job: Job) -> ClusterState:
+    state = _read_subsystems(session, subsystem_ids, READ_LIMIT_BEFORE, job)
+    probes = session.prober.probe_once(state, job, select=partial(can_affect, plan), time_limit=PROBE_LIMIT_BEFORE)
+    return replace(state, probes=probes)
+
+
+def read_after(session: Session, plan: Plan, before: ClusterState, job: Job) -> ClusterState:
+    """Read again what could be read before, with new connections if the plan has changed how they are made."""
+    has_new_login = any(step.driver in (CERTIFICATES_DRIVER, CREDENTIALS_DRIVER) for step in plan.steps)
+    if has_new_login or session.profile.nodes != before.profile.nodes:
+        with closing(Session(session.read_stored_profile(), session.credentials)) as fresh:
+            return _read_again(fresh, plan, before, job)
+    session.invalidate_cache(plan)
+    return _read_again(session, plan, before, job)
+
+
+def _read_again(session: Session, plan: Plan, before: ClusterState, job: Job) -> ClusterState:
+    state = _read_subsystems(session, before.states_by_subsystem, READ_LIMIT_AFTER, job)
+    # The earlier state of a service that no longer responds still names the endpoints to probe.
+    stale = {name: before.states_by_subsystem[name] for name in state.read_errors}
+    state = replace(state, states_by_subsystem={**stale, **state.states_by_subsystem})
+    return replace(state, probes=session.prober.probe_once(state, job, select=partial(can_affect, plan)))
+
+
+def _read_subsystems(session: Session, subsystem_ids: Collection[str], time_limit: float, job: Job) -> ClusterState:
+    if not session.is_polling:
+        session.nodes.connect_all(wait=CONNECT_TIMEOUT)
+    managers = {name: manager for name, manager in session.managers().items() if name in subsystem_ids}
+
+    def read(name: str, inner: Job) -> object:
+        with time_limited_job(inner, time_limit) as limited:
+            try:
+                return gather_outcomes({name: managers[name].read_once}, limited)[name]
+            except Cancelled:
+                return NasError(_("It did not respond in time."))
+
+    results = gather_outcomes({name: partial(read, name) for name in managers}, job)
+    errors = {name: result for name, result in results.items() if isinstance(result, NasError)}
+    return ClusterState(
+        profile=session.profile,
+        nodes=session.nodes_manager.current_state(),
+        states_by_subsystem={name: result for name, result in results.items() if name not in errors},
+        read_errors=errors,
+    )

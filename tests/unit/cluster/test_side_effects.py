@@ -1,0 +1,151 @@
+"""Which differences before and after a plan are outages, and how they reach the user."""
+
+import json
+from argparse import Namespace
+from dataclasses import replace
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import pytest
+
+from nasclustergui.cluster.side_effects import watch
+from nasclustergui.cluster.side_effects.compare import find_side_effects
+from nasclustergui.cluster.side_effects.scope import can_affect, subsystems_to_compare
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.core.errors import Cancelled, NasError
+from nasclustergui.core.events import Severity
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.core.probes import ProbeResult
+from nasclustergui.core.side_effects import SideEffects
+from nasclustergui.execution.executor import Executor
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.gluster.model import QuotaEnforcement
+from tests.support import cluster_scenes
+from tests.support.executor_fakes import PROFILE, FakeAudit, FakeDriver, plan, step
+from tests.support.probe_states import blocked_port, fails, probed_cluster, result, share, smb_probe
+
+
+def team(*results: ProbeResult) -> ClusterState:
+    return probed_cluster(share("team", *results, depends_on=("gluster/volume/files",)))
+
+
+def changing(*resources: str, severity: Severity = Severity.INFO) -> Plan:
+    return plan(step("a"), locked_resources=resources, consequences=(Consequence(severity, "Note"),))
+
+
+WORKING = team(result(smb_probe(1)), result(smb_probe(2)))
+BROKEN = team(result(smb_probe(1)), blocked_port())
+UNREADABLE = replace(WORKING, read_errors={"gluster": NasError("No response.")})
+CHANGE = changing("gluster/other/bricks")
+
+
+@pytest.mark.parametrize(
+    ("change", "is_outage"),
+    [
+        (changing("gluster/files/settings"), True),
+        (changing("gluster/files/settings", severity=Severity.WARN), False),
+        (changing("gluster/file/settings", severity=Severity.CRITICAL), True),
+        (changing("gluster/peers", severity=Severity.WARN), False),
+        (changing("share/smb", "node/node1/system", severity=Severity.WARN), False),
+        (changing("share", "node/node1", severity=Severity.WARN), True),
+    ],
+)
+def test_warning_covers_only_own_objects_and_hides_nothing(change: Plan, is_outage: bool) -> None:
+    effects = find_side_effects(WORKING, BROKEN, [change])
+    assert (len(effects.outages), len(effects.problems)) == ((1, 0) if is_outage else (0, 1))
+
+
+def test_earlier_failure_is_not_blamed_but_its_spread_is() -> None:
+    assert find_side_effects(BROKEN, BROKEN, [CHANGE]) == SideEffects()
+    assert find_side_effects(BROKEN, team(result(smb_probe(1), fails()), blocked_port()), [CHANGE]).outages
+
+
+def test_deleted_and_created_endpoints_are_no_outages() -> None:
+    assert find_side_effects(WORKING, probed_cluster(), [CHANGE]) == SideEffects()
+    created = find_side_effects(probed_cluster(), BROKEN, [CHANGE])
+    assert (len(created.outages), len(created.problems)) == (0, 1)
+
+
+def test_stopped_quota_daemon_of_another_volume_is_an_outage() -> None:
+    pool = WORKING.states_by_subsystem["gluster"]
+    volume = replace(pool.volumes[0], quota=QuotaEnforcement(nodes_without_daemon=("node1",)))
+    states = {**WORKING.states_by_subsystem, "gluster": replace(pool, volumes=(volume,))}
+    after = replace(WORKING, states_by_subsystem=states)
+    (outage,) = find_side_effects(WORKING, after, [CHANGE]).outages
+    assert outage.key == f"gluster/{volume.name}/writes/quotad"
+    assert find_side_effects(UNREADABLE, after, [CHANGE]) == SideEffects(
+        not_compared=("GlusterFS could not be read before the change: No response.",)
+    )
+
+
+def test_only_what_the_plan_can_affect_is_read() -> None:
+    profile = cluster_scenes.PROFILE
+    assert subsystems_to_compare(CHANGE, profile) == {"gluster"}
+    assert not subsystems_to_compare(plan(step("put", node="")), profile)
+    assert not subsystems_to_compare(plan(replace(step("a"), driver="monitoring")), profile)
+    on_node3 = plan(replace(step("a", node="node3"), driver="nodes"))
+    assert subsystems_to_compare(on_node3, profile) >= {"gluster", "etcd"}
+    assert not can_affect(on_node3, WORKING.probes.endpoints[0].endpoint)
+
+
+class WatchedCluster:
+    """An executor whose readings are scripted. Each look at the clock takes half of the settling time."""
+
+    user = "admin"
+
+    def __init__(self, patch: pytest.MonkeyPatch, *after: object, polled: ClusterState | None = None) -> None:
+        self.read_before = Mock(return_value=WORKING)
+        patch.setattr(watch, "read_before", self.read_before)
+        patch.setattr(watch, "read_after", Mock(side_effect=after))
+        patch.setattr(watch, "SETTLE_INTERVAL", 0)
+        times = [n * watch.SETTLE_TIMEOUT / 2 for n in range(9)]
+        patch.setattr(watch, "time", SimpleNamespace(monotonic=Mock(side_effect=times)))
+        self.audit = FakeAudit()
+        self.executor = Executor({"gluster": FakeDriver()}, self.audit, PROFILE)
+        session = SimpleNamespace(profile=cluster_scenes.PROFILE)
+        self.executor.observe_plan = watch.SideEffectWatch(session, polled and (lambda: polled)).observe
+
+    def run_command(self, *, as_json: bool = False) -> int:
+        options = Namespace(ensure=False, script=False, dry_run=False, confirm="", yes=True, wait_lock=0, json=as_json)
+        return run_plan_command(self, CHANGE, options)
+
+
+@pytest.mark.parametrize(
+    ("after", "status", "text"),
+    [
+        ((BROKEN, BROKEN), 10, "New outage: SMB at"),
+        ((BROKEN, UNREADABLE), 10, "New outage: SMB at"),
+        ((BROKEN, Cancelled()), 10, "cancelled after the last step"),
+        ((UNREADABLE,), 0, "could not be read after the change"),
+    ],
+)
+def test_result_is_printed_and_audited(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], after: tuple[object], status: int, text: str
+) -> None:
+    cluster = WatchedCluster(monkeypatch, *after)
+    assert cluster.run_command() == status
+    assert text in capsys.readouterr().out
+    assert text in cluster.audit.entries[-1].output
+    assert cluster.audit.entries[-1].outcome == ("new outage" if status else "done")
+
+
+def test_transient_outage_is_done(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    assert WatchedCluster(monkeypatch, BROKEN, WORKING).run_command(as_json=True) == 0
+    assert json.loads(capsys.readouterr().out)["side_effects"] == {"outages": [], "problems": [], "not_compared": []}
+
+
+def test_failed_first_reading_does_not_stop_the_plan(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = WatchedCluster(monkeypatch)
+    cluster.read_before.side_effect = NasError("No response.")
+    job = Job("change")
+    cluster.executor.run(CHANGE, job)
+    assert job.side_effects.not_compared == ("No response.",)
+
+
+def test_polled_state_is_used_only_if_it_is_newer_than_the_last_plan(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watch, "MAX_POLL_AGE", float("inf"))
+    cluster = WatchedCluster(monkeypatch, WORKING, WORKING, polled=WORKING)
+    for readings in (0, 1):
+        cluster.executor.run(CHANGE, Job("change"))
+        assert cluster.read_before.call_count == readings
