@@ -7,7 +7,43 @@ import time
 from collections.abc import Callable
 
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
+from nasclustergui.core.masking import mask_secret_patterns
+from nasclustergui.core.units import format_duration
+
+STALL_SECONDS = 60.0
+
+
+class StallReporter:
+    """Adds a notice to the job when a wait has seen no change for a minute, and again after 2, 4, 8 … minutes.
+
+    `find_cause` may read from the cluster. It returns sentences on the cause, or "".
+    """
+
+    def __init__(self, job: Job, find_cause: Callable[[], str] | None = None) -> None:
+        self.cause = ""  # As last found for the current stall.
+        self._job = job
+        self._find_cause = find_cause
+        self._progress: object = None
+        self._changed_at = time.monotonic()
+        self._report_after = STALL_SECONDS
+
+    def update(self, progress: object, description: str) -> None:
+        """Note one poll. `progress` is any value that changes while the work advances."""
+        if progress != self._progress:
+            self._progress = progress
+            self._changed_at = time.monotonic()
+            self._report_after = STALL_SECONDS
+            self.cause = ""
+        elif time.monotonic() - self._changed_at >= self._report_after:
+            try:
+                self.cause = self._find_cause() if self._find_cause else ""
+            except NasError as error:
+                self.cause = _("The cause could not be determined: {error}").format(error=error)
+            title = _("No change for {time}.").format(time=format_duration(self._report_after))
+            self._job.add_notice(mask_secret_patterns(join_sentences(title, description, self.cause)))
+            self._report_after *= 2
 
 
 def wait_for(
@@ -37,6 +73,7 @@ def wait_for(
     started_at = time.monotonic()
     answered_at = started_at
     last_pending = ""
+    stall = StallReporter(job)
     while True:
         is_last_attempt = time.monotonic() - started_at >= timeout
         try:
@@ -56,6 +93,7 @@ def wait_for(
             last_pending = pending
             if reports_progress:
                 job.report_progress(pending)
+        stall.update((last_pending, job.activity_text, job.progress), job.activity_text)
         job.sleep(interval)
 
 

@@ -16,6 +16,7 @@ from nasclustergui.core.postcondition import (
     PostconditionFailed,
     PostconditionUnsatisfiable,
 )
+from nasclustergui.core.waiting import StallReporter
 from nasclustergui.execution.driver import Driver, Verifier
 
 FIRST_PAUSE = 0.25  # Seconds; doubled after each attempt.
@@ -45,6 +46,7 @@ def wait_for_postconditions(
 def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver], job: Job) -> None:
     deadline = time.monotonic() + condition.timeout
     pause = FIRST_PAUSE
+    stall = StallReporter(job)
     while True:
         # A slow attempt that started before the deadline is followed by one more.
         is_last_attempt = time.monotonic() >= deadline
@@ -55,11 +57,13 @@ def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver
         except NasError as error:
             if is_last_attempt:
                 raise _not_verifiable(condition, step, error) from error
+            difference = str(error)
         else:
             if not difference:
                 return
             if is_last_attempt:
                 raise PostconditionFailed(step.title, condition.description, [difference])
+        stall.update(difference, difference)
         job.sleep(pause)
         pause = min(2 * pause, LONGEST_PAUSE)
 

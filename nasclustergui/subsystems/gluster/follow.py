@@ -15,6 +15,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import format_count, format_decimal, format_size
+from nasclustergui.core.waiting import StallReporter
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.heal import parse_crawls
@@ -72,9 +73,10 @@ class TaskProgressWaiter:
                     raise _rebalance_vanished_error(volume)
             job.sleep(_poll_interval(task))
 
-    def wait_for_heal(self, volume: str, full: bool, job: Job) -> None:
+    def wait_for_heal(self, volume: str, full: bool, job: Job, find_cause: Callable[[], str] | None = None) -> None:
         """Wait until no heals are pending. Raises NasError if only split-brain entries remain or the heal stalls."""
         meter = BacklogMeter()
+        stall = StallReporter(job, find_cause)
         error_log = QueryErrorLog(job)
         started_at = wall_time()
         changed_at = self._clock()
@@ -99,7 +101,8 @@ class TaskProgressWaiter:
                 if pending is not None and pending != last_pending:
                     last_pending = pending
                     changed_at = self._clock()
-                _raise_if_heal_stalled(current, self._clock() - changed_at)
+                _raise_if_heal_stalled(current, self._clock() - changed_at, stall.cause)
+            stall.update(last_pending, job.activity_text)
             job.sleep(HEAL_POLL_INTERVAL)
 
     def wait_for_bricks(self, volume: str, job: Job) -> None:
@@ -292,7 +295,7 @@ def split_brain_error(volume: str, count: int) -> NasError:
     return NasError(text.format(n=format_count(count), volume=volume), hint=hint)
 
 
-def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
+def _raise_if_heal_stalled(volume: Volume, seconds: float, cause: str) -> None:
     split = volume.split_brain_count
     if split and volume.heal_pending and volume.heal_pending <= split:
         raise split_brain_error(volume.name, split)
@@ -301,7 +304,7 @@ def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
         if _is_backlog_unknown(volume):
             text = _("The heal backlog of {volume} is unknown, and no progress has been seen for 15 minutes.")
         hint = _("Check for offline bricks, and see /var/log/glusterfs/glustershd.log on their nodes.")
-        raise NasError(text.format(volume=volume.name), hint=hint)
+        raise NasError(text.format(volume=volume.name), hint=cause or hint)
 
 
 def _as_sentence(error: NasError) -> str:

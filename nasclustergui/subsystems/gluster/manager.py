@@ -312,7 +312,12 @@ class GlusterManager(Manager[GlusterState]):
                 case WaitFor.REBALANCE_FINISHED:
                     follower.wait_for_rebalance(volume, job)
                 case WaitFor.HEAL_FINISHED:
-                    follower.wait_for_heal(volume, full=bool(step.driver_args.get("full")), job=job)
+                    from nasclustergui.subsystems.gluster.heal.stall import find_stall_cause
+
+                    find_cause = partial(find_stall_cause, self.pool, volume, job)
+                    follower.wait_for_heal(
+                        volume, full=bool(step.driver_args.get("full")), job=job, find_cause=find_cause
+                    )
                 case WaitFor.BRICKS_ONLINE:
                     follower.wait_for_bricks(volume, job)
                 case other if other in task_waiters_by_name():

@@ -70,3 +70,19 @@ def test_cancellation_ends_the_wait():
     job.cancel()
     with pytest.raises(Cancelled):
         wait_for(lambda: "pending", job)
+
+
+def test_stall_is_reported_at_doubling_intervals(job):
+    wait_for(Mock(side_effect=["3 left", "2 left", *["1 left"] * 8, ""]), job, interval=30)
+    assert [" ".join(notice.split()) for notice in job.notices] == [f"No change for {n} min. 1 left." for n in (1, 2)]
+
+
+def test_stall_names_its_cause_and_survives_a_failed_diagnosis(job):
+    stall = waiting.StallReporter(job, Mock(side_effect=[DOWN, "The daemon is off."]))
+    for _poll in range(3):
+        stall.update(33, "33 entries")
+        job.sleep(60)
+    assert "could not be determined: down" in job.notices[0]
+    assert job.notices[1].endswith("33 entries. The daemon is off.")
+    stall.update(32, "32 entries")
+    assert not stall.cause

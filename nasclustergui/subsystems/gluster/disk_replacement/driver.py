@@ -6,6 +6,7 @@ import time
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError, OutcomeUnknown, UnexpectedOutput
@@ -13,7 +14,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import format_count
-from nasclustergui.core.waiting import wait_for, wait_for_progress
+from nasclustergui.core.waiting import StallReporter, wait_for, wait_for_progress
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks.only_copy import count_pending_heals_on_disks
@@ -29,6 +30,7 @@ from nasclustergui.subsystems.gluster.follow import (
     QueryErrorLog,
     split_brain_error,
 )
+from nasclustergui.subsystems.gluster.heal.stall import find_stall_cause
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.pool import Pool, TaskWaiter, query_in_parallel, shell_command
 
@@ -67,6 +69,7 @@ def follow_disk_heal(pool: Pool, step: Step, job: Job) -> None:
     follower = _BrickHealFollower(pool=pool, volume=name, brick=brick, full=bool(step.driver_args.get("full")), job=job)
     while not follower.poll():
         follower.retrigger_if_idle(step.node)
+        follower.report_if_stalled()
         job.sleep(HEAL_POLL_INTERVAL)
     job.write_output("", _("The set of {brick} has no pending heals.").format(brick=brick))
 
@@ -79,6 +82,7 @@ class _BrickHealFollower:
         self._full = full
         self._job = job
         self._error_log = QueryErrorLog(job)
+        self._stall = StallReporter(job, partial(find_stall_cause, pool, volume, job))
         self._meter = BrickHealMeter(brick)
         self._started_at = wall_time()
         self._clean_polls = 0
@@ -107,6 +111,9 @@ class _BrickHealFollower:
         return self._is_healed(
             replace(volume, bricks=tuple(newer.get(brick.name, brick) for brick in volume.bricks)), counted
         )
+
+    def report_if_stalled(self) -> None:
+        self._stall.update(self._last_progress, self._job.activity_text)
 
     def retrigger_if_idle(self, node: str) -> None:
         """Trigger an index heal if nothing is being healed.
@@ -157,7 +164,7 @@ class _BrickHealFollower:
         if time.monotonic() - self._progressed_at > HEAL_STALL_TIMEOUT:
             text = _("The heal of {brick} has stalled: nothing was healed for 15 minutes.")
             hint = _("Check for offline bricks, and see /var/log/glusterfs/glustershd.log on their nodes.")
-            raise NasError(text.format(brick=self._brick), hint=hint)
+            raise NasError(text.format(brick=self._brick), hint=self._stall.cause or hint)
 
     def _is_crawling(self, volume: Volume) -> bool:
         """Return whether a full crawl is still running.
