@@ -17,6 +17,7 @@ from nasclustergui.keyvalue.nodes.drain import DrainKeyState, parse_drain, seria
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, DrainMarker
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.monitoring.model import MAINTENANCE_SILENCE_PREFIX
 
 
 @dataclass(frozen=True)
@@ -139,7 +140,7 @@ class NodeMaintenanceProgress:
 
 def silence_id(node: str) -> str:
     """Return the ID of the silence that covers the node during its maintenance."""
-    return f"maintenance-{node}"
+    return MAINTENANCE_SILENCE_PREFIX + node
 
 
 def record_key(node: str) -> str:

@@ -20,6 +20,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.hooks import node_records
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.monitoring.alerts.matchers import is_about_storage
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
 # The key of the problem that offers to resume an unfinished maintenance. It is dropped while one is running.
@@ -121,6 +122,8 @@ def with_maintenance(problems: tuple[Problem, ...], maintenance: RunningMaintena
 def _is_expected(problem: Problem, maintenance: RunningMaintenance) -> bool:
     """Return whether the node's absence alone explains the problem. Clients losing access is never expected."""
     if not maintenance.may_be_down or began_before(problem, maintenance.started_at):
+        return False
+    if is_about_storage(problem.key):
         return False
     if problem.unreachable_node:
         return problem.unreachable_node == maintenance.node

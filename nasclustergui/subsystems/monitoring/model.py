@@ -25,6 +25,7 @@ DEFAULT_RETENTION_DAYS = 15
 GOSSIP_PORT = 9094  # Between the Alertmanagers of the central node and the standby node
 DEFAULT_RECEIVER = "people"  # Part of every Alertmanager configuration that the application writes
 REVISION_PREFIX = "nascluster-revision-"  # Of the unused Alertmanager receiver that identifies a configuration
+MAINTENANCE_SILENCE_PREFIX = "maintenance-"  # The node's name completes the ID.
 SILENCES_FILE = "/var/lib/prometheus/nascluster-prometheus-alertmanager/silences"
 
 Labels = tuple[tuple[str, str], ...]  # Sorted (name, value) pairs
@@ -242,6 +243,11 @@ class Silence(NamedTuple):
     only_in_alertmanager: bool = False
     problem_title: str = ""
     severity: Severity | None = None
+
+    @property
+    def is_for_maintenance(self) -> bool:
+        """Whether a maintenance has added it. It then leaves out the alerts about disks and data."""
+        return self.id.startswith(MAINTENANCE_SILENCE_PREFIX)
 
 
 @stored_as(problem_title="title", problem_key="key", acknowledged_by="by", acknowledged_at="at")

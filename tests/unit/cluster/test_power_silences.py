@@ -1,4 +1,4 @@
-"""The alerts that a start and a node's shutdown silence. The last test runs their commands against Alertmanager."""
+"""The alerts that a start, a node's shutdown and a maintenance silence. The last tests use a real Alertmanager."""
 
 import json
 import shutil
@@ -11,15 +11,21 @@ from urllib.request import urlopen
 
 import pytest
 
+from nasclustergui.cluster.maintenance.model import silence_id
 from nasclustergui.cluster.power.model import NodePower
 from nasclustergui.cluster.power.shutdown_plans import plan_node_shutdown
 from nasclustergui.cluster.power.start_plans import plan_cluster_start
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
+from nasclustergui.core.events import Problem, Severity
 from nasclustergui.subsystems.monitoring.alerts import planned_outages as outages
+from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.suppression import silence_covers
+from nasclustergui.subsystems.monitoring.model import Silence
 from tests.recorded.power_states import RUNNING, STOPPED, power_facts, shutdown_facts
 from tests.support.ssh_server import wait_for
 
+MAINTENANCE = Silence(silence_id("node2"), nodes=("node2",))
 END = outages.end_silences_step("node1")
 
 
@@ -49,6 +55,16 @@ def test_node_is_silenced_once_it_is_off():
     plan = plan_node_shutdown(facts, RebootDecision(("node2",), RebootAnswer.GO, title="", reasons=()))
     titles = [step.title for step in plan.steps]
     assert plan.steps[titles.index("Power off node2") + 1] == outages.silence_node_step("node1", "node2")
+
+
+@pytest.mark.parametrize(
+    ("key", "is_silenced"),
+    [("nodes/node2/link", True), ("nodes/node2/smart//dev/sdb", False), ("monitoring/disk-fills/node2", False)],
+)
+def test_maintenance_does_not_silence_disks(key, is_silenced):
+    problem = Problem(key, Severity.CRITICAL, "Fault")
+    assert silence_covers(MAINTENANCE, problem) is is_silenced
+    assert silence_covers(MAINTENANCE._replace(id="manual"), problem)
 
 
 @pytest.fixture
@@ -100,3 +116,14 @@ def test_only_the_expected_alerts_are_silenced(alertmanager):
     run(END)
     assert len(left := seconds_left()) == 2
     assert max(left) <= outages.RESOLVE_SECONDS
+
+
+@pytest.mark.long
+def test_alerts_about_data_notify_during_a_maintenance(alertmanager):
+    amtool = ("amtool", f"--alertmanager.url=http://{alertmanager}")
+    for rule in ("node-silent", "brick-down", "thin-pool-down"):
+        subprocess.run((*amtool, "alert", "add", rule, "node=node2"), check=True)
+    (matchers,) = matcher_sets(MAINTENANCE)
+    subprocess.run((*amtool, "silence", "add", "--comment=Reboot", *matchers), check=True)
+    with urlopen(f"http://{alertmanager}/api/v2/alerts?silenced=false") as response:
+        assert [alert["labels"]["alertname"] for alert in json.load(response)] == ["thin-pool-down"]

@@ -34,6 +34,17 @@ _LABELS_OF_BACKUP_PROBLEM = {
 _BACKUP_RULES = ("backup-failed", "backup-overdue", "backup-missing", "backup-unusual")
 _RULES_WITHOUT_NODE = ("split-brain", "etcd-no-quorum", "virtual-ip-down", "snapshot-failed", *_BACKUP_RULES)
 _BRICK_PROBLEMS = {"", "set", "down", "server-quorum", "unknown"}  # Problem kinds of a volume with offline bricks
+# The rules and problems of a node that its maintenance does not explain
+_STORAGE_RULES = "disk-full|disk-fills|thin-pool-data|thin-pool-metadata|thin-pool-down|brick-suspect"
+_STORAGE_PROBLEM = re.compile(
+    rf"(monitoring/({_STORAGE_RULES})|nodes/[^/]+/(disk|file-system|smart|array)|gluster/thin-pool)/"
+    r"|gluster/[^/]+/suspect-bricks"
+)
+
+
+def is_about_storage(key: str) -> bool:
+    """Return whether the problem is a full or failing disk, or data that may be lost."""
+    return bool(_STORAGE_PROBLEM.match(key))
 
 
 def alert_labels(key: str) -> dict[str, str]:
@@ -75,6 +86,8 @@ def matcher_sets(silence: Silence) -> list[list[str]]:
         matchers = [f"{name}={quote_promql(value)}" for name, value in labels.items() if value]
         if silence.nodes:
             matchers.append(f"{NODE_LABEL}=~{quote_promql('|'.join(map(re.escape, silence.nodes)))}")
+        if silence.is_for_maintenance:
+            matchers.append(f"alertname!~{quote_promql(_STORAGE_RULES)}")
         sets.append(matchers or ['alertname=~".+"'])
     return sets
 

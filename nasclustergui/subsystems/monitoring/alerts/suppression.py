@@ -8,6 +8,7 @@ from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, missing_silences
+from nasclustergui.subsystems.monitoring.alerts.matchers import is_about_storage
 from nasclustergui.subsystems.monitoring.model import Acknowledgement, MonitoringState, Silence
 
 ACKNOWLEDGEMENT_SECONDS = 86400.0  # Seconds until an acknowledgement expires
@@ -106,6 +107,8 @@ def is_acknowledgement_active(acknowledgement: Acknowledgement, at: float) -> bo
 def silence_covers(silence: Silence, problem: Problem) -> bool:
     """Return whether the silence covers the problem. Silencing a node includes everything on that node."""
     if _has_escalated(silence, problem) or (silence.problem_key_prefixes and not _matches_key(silence, problem.key)):
+        return False
+    if silence.is_for_maintenance and is_about_storage(problem.key):
         return False
     if silence.nodes and not silence.problem_key_prefixes and not {*problem.caused_by_nodes} <= {*silence.nodes}:
         return False  # a node that is not silenced has failed too
