@@ -142,6 +142,7 @@ def _disks() -> Iterator[Plan]:
     yield disks.plan_reset(new_disk, degraded, CLUSTER, phase=disks.ResetPhase.START)
     target = spec_brick(4, disk_states.GONE.path)
     yield disks.plan_replace(new_disk, target, replace(disk_states.GONE, node="node4"), degraded, CLUSTER)
+    yield disks.plan_unmount(disk_states.diagnosis_of(disk_states.BROKEN), degraded, CLUSTER)
     yield disks.plan_restart_brick(disk_states.diagnosis_of(disk_states.HEALTHY), degraded, CLUSTER)
     findings = remedy.VolumeDiagnosis(degraded, disk_states.DOWN, (new_disk,), {})
     yield remedy.plan_remedy(findings, new_disk, remedy.BrickRemedy.HEAL_AND_VERIFY, CLUSTER)

@@ -27,6 +27,7 @@ HEALTHY = BrickStorageState(
 )
 EMPTY = replace(HEALTHY, volume_id="", entry_count=0)
 GONE = replace(EMPTY, directory_state=DirectoryState.ABSENT)
+BROKEN = replace(EMPTY, directory_state=DirectoryState.UNREADABLE, error="Input/output error")
 LINE = "present\t-\t439a56e0fdf940dfb3771b82db75676a\t255\t4096\t137216\t128008\t307200\t305635"
 
 

@@ -123,7 +123,9 @@ def _add_brick_commands(group: CommandGroup) -> None:
         "disk_replacement.cli:failed_disk",
     )
     failed_disk.add_argument("--brick", metavar="NODE:/PATH", default="", help=_("plan the replacement of this brick"))
-    failed_disk.add_argument("--to", metavar="NODE:/PATH", default="", help=_("move the brick to another disk"))
+    remedy = failed_disk.add_mutually_exclusive_group()
+    remedy.add_argument("--unmount", action="store_true", help=_("stop the bricks on the failed disk and unmount it"))
+    remedy.add_argument("--to", metavar="NODE:/PATH", default="", help=_("move the brick to another disk"))
     replace = _add_volume_command(
         group, "replace-brick", _("move a brick to another disk"), "disk_replacement.cli:replace_brick"
     )

@@ -52,14 +52,17 @@ class DiskTree(Tree):
         return disk.usable and disk.key not in self._assigned
 
     def free_count(self) -> int:
-        return sum(map(self.is_free, self._disks.values()))
+        return self._count_unused(self._disks.values())
+
+    def _count_unused(self, disks: Iterable[Disk]) -> int:
+        return sum(self.is_free(disk) and not disk.used_by_volumes for disk in disks)
 
     def current_disk(self) -> Disk | None:
         """Return the current disk, or None if the current row is a node."""
         return self._disks.get(self.current_key())
 
     def _node_row(self, name: str, disks: list[Disk]) -> Row:
-        free = sum(map(self.is_free, disks))
+        free = self._count_unused(disks)
         text = ngettext("{n} free", "{n} free", free).format(n=free) if free else _("none free")
         cells = (
             Cell(name, CellKind.NAME, "server", secondary_text=disks[0].rack, bold=True),

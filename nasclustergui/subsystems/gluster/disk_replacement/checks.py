@@ -65,6 +65,16 @@ class DiskReady(DiskCheck, precondition="disk_ready"):
         return self.describe_disk_change(storage) or ("" if empty else text.format(path=self.path, node=self.node))
 
 
+class DiskMounted(DiskCheck, precondition="disk_mounted"):
+    """The path is on the planned disk, which may have failed."""
+
+    def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
+        mount = inspect_path(pool, self.node, self.path, job).mount
+        if mount is not None and (mount.mount_point, mount.device) == (self.mount_point, self.device):
+            return ""
+        return _("{path} on {node} is not on {device}.").format(path=self.path, node=self.node, device=self.device)
+
+
 @stored_as(bricks="old")
 class OldBrickNotOnlyGoodCopy(NotOnlyGoodCopy, precondition="disk_not_only_copy"):
     """The same check for a step whose argument "bricks" names the replacement."""

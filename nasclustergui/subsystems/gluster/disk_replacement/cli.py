@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from argparse import Namespace
+from collections.abc import Iterator
 from functools import partial
 from typing import Any
 
@@ -18,7 +19,12 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli.pool import raise_if_brick_change_already_applied, run_query
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.plans import ResetPhase, plan_reset
-from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis, diagnose_volume, inspect_destination
+from nasclustergui.subsystems.gluster.disk_replacement.read import (
+    VolumeDiagnosis,
+    diagnose_volume,
+    inspect_destination,
+    resolve_brick_name,
+)
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     BrickDestination,
     BrickRemedy,
@@ -26,7 +32,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     recommend_remedy,
     remedy_label,
 )
-from nasclustergui.subsystems.gluster.disk_replacement.text import disk_status_label
+from nasclustergui.subsystems.gluster.disk_replacement.text import disk_status_label, disk_to_pull_text
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 
 
@@ -34,19 +40,20 @@ def failed_disk(session: Session, options: Namespace) -> Exit:
     """Show the diagnosis.
 
     With --brick, run the recommended plan; with --to as well, move the brick to that location.
+    With --unmount instead, release its failed disk.
     """
     findings, destination = _diagnose(session, options.name, options.brick, options.to)
     if not options.brick:
-        if options.to:
+        if options.to or options.unmount:
             raise InvalidInput(_("Specify which brick to replace."), field="brick", hint="--brick NODE:/PATH")
         return _print_diagnosis(findings, options)
     diagnosis = _require_brick(findings, options.brick)
+    if options.unmount:
+        return _run_remedy(session, options, findings, diagnosis, remedy=BrickRemedy.UNMOUNT, destination=None)
     remedy = BrickRemedy.REPLACE_BRICK if destination else recommend_remedy(findings, diagnosis)
     if remedy is BrickRemedy.REPLACE_BRICK and destination is None:
-        raise InvalidInput(
-            diagnosis.description,
-            hint=_("{advice} To use a disk at another location, add --to.").format(advice=diagnosis.advice),
-        )
+        hint = _("{advice} To use a disk at another location, add --to.").format(advice=diagnosis.advice)
+        raise InvalidInput(diagnosis.description, hint=" ".join((hint, *_swap_advice(diagnosis))))
     return _run_remedy(session, options, findings, diagnosis, remedy=remedy, destination=destination)
 
 
@@ -55,7 +62,8 @@ def replace_brick(session: Session, options: Namespace) -> Exit:
     if options.rest not in ([], ["commit", "force"]):
         raise _unexpected_arguments(options, "gluster volume replace-brick NAME OLD NEW commit force")
     findings, destination = _diagnose(session, options.name, options.old, options.new)
-    raise_if_brick_change_already_applied(options, findings.volume, to_add=[options.new], to_remove=[options.old])
+    old, new = (resolve_brick_name(findings.volume, name) for name in (options.old, options.new))
+    raise_if_brick_change_already_applied(options, findings.volume, to_add=[new], to_remove=[old])
     return _run_remedy(
         session,
         options,
@@ -140,6 +148,13 @@ def _accepted_risks(options: Namespace) -> AcceptedRisks:
     )
 
 
+def _swap_advice(diagnosis: BrickDiagnosis) -> Iterator[str]:
+    if disk_to_pull := disk_to_pull_text(diagnosis):
+        yield disk_to_pull
+    if diagnosis.failed_mount:
+        yield _("To unmount it: --brick {brick} --unmount").format(brick=diagnosis.brick)
+
+
 def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:
     if options.json:
         print_json([_diagnosis_json(findings, diagnosis) for diagnosis in findings.bricks])
@@ -164,6 +179,8 @@ def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:
             print_line(f"  {only_copy.reason}")
         if diagnosis.advice:
             print_line(f"  {diagnosis.advice}")
+        for line in _swap_advice(diagnosis):
+            print_line(f"  {line}")
         print_line(
             "  "
             + _("Recommended: {remedy} (--brick {brick})").format(
@@ -190,5 +207,6 @@ def _diagnosis_json(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dic
         "to_heal": diagnosis.pending_heal_count,
         "mount": storage.mount.mount_point if storage.mount else DASH,
         "device": storage.mount.device if storage.mount else DASH,
+        "disks": diagnosis.physical_disks,
         **pick_by_json_names(storage, "directory volume_id size free"),
     }

@@ -124,6 +124,7 @@ class BrickDiagnosis:
         storage: The state of the brick's directory and file system.
         online: Whether GlusterFS reports the brick process as online; None if unknown.
         pending_heal_count: Number of entries that the rest of the set has pending for this brick; None if unknown.
+        physical_disks: The disks below `failed_mount`, each with its model and serial number, as far as they are known.
     """
 
     volume: str
@@ -135,6 +136,14 @@ class BrickDiagnosis:
     storage: BrickStorageState
     online: bool | None
     pending_heal_count: int | None = None
+    physical_disks: tuple[str, ...] = ()
+
+    @property
+    def failed_mount(self) -> MountEntry | None:
+        """The brick's own file system, if it has failed and is still mounted."""
+        has_failed = self.fault in (BrickFault.DISK_ERRORS, BrickFault.READ_ONLY)
+        is_own = not (self.storage.on_system_disk or self.storage.mount_missing)
+        return self.storage.mount if has_failed and is_own else None
 
     @property
     def failed(self) -> bool:

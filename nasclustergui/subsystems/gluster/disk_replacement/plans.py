@@ -1,20 +1,24 @@
-"""Plans that replace a brick, reset it on a new disk, restart it, or finish and verify its heal.
+"""Plans that replace a brick, reset it on a new disk, restart it, finish its heal, or unmount its failed disk.
 
 `export_success_marker=""` means that a plan exported as a shell script checks only the exit status.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum
 
+from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
+from nasclustergui.core.disks import find_mount_point
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster import commands
@@ -34,15 +38,21 @@ from nasclustergui.subsystems.gluster.checks import (
 )
 from nasclustergui.subsystems.gluster.client_access import admit_peers_steps
 from nasclustergui.subsystems.gluster.disk_replacement import validation
-from nasclustergui.subsystems.gluster.disk_replacement.checks import DiskReady, DiskUnchanged, OldBrickNotOnlyGoodCopy
+from nasclustergui.subsystems.gluster.disk_replacement.checks import (
+    DiskMounted,
+    DiskReady,
+    DiskUnchanged,
+    OldBrickNotOnlyGoodCopy,
+)
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
     BrickFault,
     BrickStorageState,
     DirectoryState,
 )
+from nasclustergui.subsystems.gluster.disk_replacement.text import disk_to_pull_text
 from nasclustergui.subsystems.gluster.layout import BrickSpec, check_bricks
-from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
+from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     brick_resources,
     gluster_step,
@@ -64,6 +74,8 @@ from nasclustergui.subsystems.gluster.quota.safeguards import (
 )
 
 PREPARE_SCRIPT = load_script("gluster", "disk_prepare.sh")
+UNMOUNT_SCRIPT = load_script("gluster", "disk_unmount.sh")
+NOT_MOUNTED_SCRIPT = 'findmnt --nocanonicalize --mountpoint "$1"; [ $? = 1 ]'
 # $1: the path. $2: where the old directory was moved to, or "". Only an empty directory is removed.
 UNDO_PREPARE_SCRIPT = 'rmdir -- "$1" && { [ -z "$2" ] || mv -T -- "$2" "$1"; }'
 
@@ -352,6 +364,71 @@ def plan_heal_and_verify(volume: Volume, brick: str, state: GlusterState, cluste
         undo=undo,
         cancel=cancel,
     )
+
+
+@rebuildable_from_fresh_state
+def plan_unmount(
+    diagnosis: BrickDiagnosis,
+    state: GlusterState,
+    cluster: str,
+    *,
+    only_good_copy: OnlyGoodCopy | None = None,
+    accepted_risks: validation.AcceptedRisks | None = None,
+) -> Plan:
+    """Plan stopping the bricks of all volumes on a failed disk, and unmounting it so that it can be pulled."""
+    own_volume, own_brick = validation.find_diagnosed_brick(state, diagnosis)
+    mount = diagnosis.failed_mount
+    if mount is None:
+        text = _("{brick} has no failed disk to unmount.").format(brick=own_brick.name)
+        raise InvalidInput(text, hint=diagnosis.description)
+    validation.require_not_only_good_copy(only_good_copy, accepted_risks or validation.AcceptedRisks())
+    node = diagnosis.storage.node
+    steps = list(_guard_steps(own_volume, diagnosis))
+    consequences = _data_loss_consequences(only_good_copy)
+    resources = [resource_path("node", node, "mounts")]
+    for volume, set_number, brick in _started_bricks_below(state, node, mount.mount_point):
+        require_no_task(volume)
+        stop = _stop_step(volume, brick.name, pick_command_node(state), only_good_copy if brick == own_brick else None)
+        steps.append(with_preconditions(stop, DiskMounted(node, brick.path, mount.mount_point, mount.device)))
+        offline = Consequence(Severity.WARN, _("{brick} stays offline until it is replaced").format(brick=brick.name))
+        consequences.append(_quorum_loss(volume, brick.name, set_number) or offline)
+        resources += volume_resources(volume.name, "bricks")
+    if disk_to_pull := disk_to_pull_text(diagnosis):
+        consequences.append(Consequence(Severity.INFO, _("Note which disk to pull"), disk_to_pull))
+    # The title keeps the serial number in the audit log, since nothing leads to the disk once it is unmounted.
+    unmount = gluster_step(
+        _("Unmount {path} on {disks}").format(
+            path=mount.mount_point, disks=", ".join(diagnosis.physical_disks) or mount.device
+        ),
+        node,
+        shell_command(UNMOUNT_SCRIPT, mount.mount_point, timeout=120.0),
+        preconditions=[DiskMounted(node, own_brick.path, mount.mount_point, mount.device)],
+        risk=Risk.CAUTION,
+        export_success_marker="",
+    )
+    description = _("Nothing is mounted at {path}").format(path=mount.mount_point)
+    is_unmounted = command_succeeds(description, shell_command(NOT_MOUNTED_SCRIPT, mount.mount_point))
+    return Plan(
+        title=_("Unmount the failed disk of {brick}").format(brick=own_brick.name),
+        cluster=cluster,
+        steps=(*steps, unmount.with_postconditions(is_unmounted)),
+        consequences=tuple(consequences),
+        undo_text=_("Mount the disk and force-start its volumes. A failed disk may not mount again."),
+        confirmation_name=own_volume.name,
+        locked_resources=tuple(resources),
+        icon="hard-drive",
+    )
+
+
+def _started_bricks_below(state: GlusterState, node: str, mount_point: str) -> Iterator[tuple[Volume, int, Brick]]:
+    """Yield each brick with its volume and the number of its set."""
+    for volume in state.volumes:
+        if volume.status is not VolumeStatus.STARTED:
+            continue
+        for set_number, brick_set in enumerate(volume.brick_sets, 1):
+            for brick in brick_set:
+                if brick.node == node and find_mount_point(brick.path, [mount_point]):
+                    yield volume, set_number, brick
 
 
 def _check_volume(volume: Volume) -> None:

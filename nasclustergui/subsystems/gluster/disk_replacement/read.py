@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy, only_good_copies, read_pending_heals
 from nasclustergui.subsystems.gluster.commands.volumes import split_brick
+from nasclustergui.subsystems.gluster.disk_replacement.identity import read_physical_disks
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickDiagnosis,
     BrickFault,
@@ -48,7 +49,15 @@ class VolumeDiagnosis:
         return tuple(sorted(faulty, key=lambda diagnosis: -order.index(diagnosis.fault)))
 
     def for_brick(self, brick: str) -> BrickDiagnosis | None:
-        return next((diagnosis for diagnosis in self.bricks if diagnosis.brick == brick), None)
+        name = resolve_brick_name(self.volume, brick)
+        return next((diagnosis for diagnosis in self.bricks if diagnosis.brick == name), None)
+
+
+def resolve_brick_name(volume: Volume, typed: str) -> str:
+    """Return GlusterFS's name for a brick that may be given with its node's name in the profile."""
+    names = {f"{brick.node}:{brick.path}": brick.name for brick in volume.bricks if brick.node}
+    names |= {brick.name: brick.name for brick in volume.bricks}
+    return names.get(typed.rstrip("/"), typed)
 
 
 def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "") -> VolumeDiagnosis:
@@ -68,6 +77,7 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "
         diagnose_brick(state, volume_info, brick, storages[brick.node_or_host, brick.path])
         for brick in volume_info.bricks
     ]
+    brick_to_replace = resolve_brick_name(volume_info, brick_to_replace)
     candidates = [
         diagnosis.brick
         for diagnosis in diagnoses
@@ -81,10 +91,16 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "
     return VolumeDiagnosis(
         pool_state=state,
         volume=volume_info,
-        bricks=tuple(diagnoses),
+        bricks=tuple(_with_physical_disks(pool, diagnosis, job) for diagnosis in diagnoses),
         only_good_copy_by_brick=only_copies,
         bricks_checked_for_only_copy=frozenset(candidates),
     )
+
+
+def _with_physical_disks(pool: Pool, diagnosis: BrickDiagnosis, job: Job) -> BrickDiagnosis:
+    if (mount := diagnosis.failed_mount) is None:
+        return diagnosis
+    return replace(diagnosis, physical_disks=read_physical_disks(pool, diagnosis.storage.node, mount.device, job))
 
 
 def inspect_destination(

@@ -13,6 +13,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.plans import (
     plan_replace,
     plan_reset,
     plan_restart_brick,
+    plan_unmount,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
@@ -28,6 +29,7 @@ class BrickRemedy(StrEnum):
     RESET_BRICK = "same place"  # reset-brick
     REPLACE_BRICK = "elsewhere"  # replace-brick
     HEAL_AND_VERIFY = "finish"
+    UNMOUNT = "unmount"
     NOTHING = "nothing"
 
 
@@ -45,6 +47,7 @@ def remedy_label(remedy: BrickRemedy) -> str:
         BrickRemedy.RESET_BRICK: _("Use a new disk at the same path"),
         BrickRemedy.REPLACE_BRICK: _("Use a disk at another location"),
         BrickRemedy.HEAL_AND_VERIFY: _("Run a full heal and verify"),
+        BrickRemedy.UNMOUNT: _("Unmount the disk to swap it"),
         BrickRemedy.NOTHING: _("Nothing to do"),
     }[remedy]
 
@@ -80,6 +83,10 @@ def plan_remedy(
                 cluster,
                 only_good_copy=only_copy,
                 accepted_risks=accepted_risks,
+            )
+        case BrickRemedy.UNMOUNT:
+            return plan_unmount(
+                diagnosis, findings.pool_state, cluster, only_good_copy=only_copy, accepted_risks=accepted_risks
             )
         case BrickRemedy.HEAL_AND_VERIFY:
             return plan_heal_and_verify(findings.volume, diagnosis.brick, findings.pool_state, cluster)

@@ -3,7 +3,18 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault
+
+
+def disk_to_pull_text(diagnosis: BrickDiagnosis) -> str:
+    """Return a sentence that identifies the failed disk, or "" if it is unknown."""
+    if not diagnosis.physical_disks:
+        return ""
+    if len(diagnosis.physical_disks) == 1:
+        text = _("The disk to pull from {node} is {disks}.")
+    else:
+        text = _("It lies on several disks of {node}. Check their health before you pull one: {disks}.")
+    return text.format(node=diagnosis.storage.node, disks=", ".join(diagnosis.physical_disks))
 
 
 def disk_status_label(fault: BrickFault) -> str:

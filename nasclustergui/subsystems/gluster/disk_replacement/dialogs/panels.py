@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
 )
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
-from nasclustergui.subsystems.gluster.disk_replacement.text import disk_status_label
+from nasclustergui.subsystems.gluster.disk_replacement.text import disk_status_label, disk_to_pull_text
 from nasclustergui.subsystems.gluster.disk_replacement.validation import required_bytes
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.ui.theme import manager as theme
@@ -62,7 +62,7 @@ def _current_stage(remedy: BrickRemedy, blocker: str) -> Stage:
         return Stage.FINISHED
     if remedy is BrickRemedy.HEAL_AND_VERIFY:
         return Stage.HEAL
-    return Stage.SELECT_LOCATION if blocker else Stage.REPLACE
+    return Stage.SELECT_LOCATION if blocker or remedy is BrickRemedy.UNMOUNT else Stage.REPLACE
 
 
 def _diagnose_stage_text(findings: VolumeDiagnosis | None, diagnosis: BrickDiagnosis | None) -> str:
@@ -77,6 +77,7 @@ def _destination_text(remedy: BrickRemedy) -> str:
         BrickRemedy.RESET_BRICK: _("The same path, on the new disk."),
         BrickRemedy.REPLACE_BRICK: _("Another disk."),
         BrickRemedy.HEAL_AND_VERIFY: _("The new brick is in place."),
+        BrickRemedy.UNMOUNT: _("Swap the disk after this plan, then open this wizard again."),
         BrickRemedy.NOTHING: "",
     }[remedy]
 
@@ -291,7 +292,8 @@ class BrickDiagnosisPanel(QWidget):
         storage = diagnosis.storage
         down = diagnosis.fault in (BrickFault.PROCESS_DOWN, BrickFault.FULL) and diagnosis.online is False
         self._icon.set_state(DisplayState.CRITICAL if down else disk_badge(diagnosis)[0])
-        texts = (diagnosis.description, failing_disk_warning(diagnosis), diagnosis.advice, only_copy_reason)
+        description = f"{diagnosis.description} {disk_to_pull_text(diagnosis)}".strip()
+        texts = (description, failing_disk_warning(diagnosis), diagnosis.advice, only_copy_reason)
         for line, text in zip(self.message_labels, texts, strict=True):
             line.set_text(text)
             line.setVisible(bool(text))

@@ -23,7 +23,13 @@ from nasclustergui.subsystems.gluster.names import check_brick_path
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, row, set_invalid, stretched
 
-REMEDIES = (BrickRemedy.RESTART, BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK, BrickRemedy.HEAL_AND_VERIFY)
+REMEDIES = (
+    BrickRemedy.RESTART,
+    BrickRemedy.UNMOUNT,
+    BrickRemedy.RESET_BRICK,
+    BrickRemedy.REPLACE_BRICK,
+    BrickRemedy.HEAL_AND_VERIFY,
+)
 MIN_DISK_ROWS = 3
 
 

@@ -35,6 +35,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     plan_remedy,
     recommend_remedy,
 )
+from nasclustergui.subsystems.gluster.disk_replacement.spare import find_spare, mark_failed_disks
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
 from nasclustergui.ui.tables.cell import CellKind
@@ -110,6 +111,7 @@ class DiskWizard(FooterPlanDialog):
         self._inspected_brick = ""
         self._diagnosis_error = ""
         self._disks: tuple[Disk, ...] = ()
+        self._brick_with_suggestion = ""
         self._host_of: Callable[[str], str] = lambda node: node
         headers = [(_("Brick"), STRETCH), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
         self.tree = Tree(
@@ -210,7 +212,7 @@ class DiskWizard(FooterPlanDialog):
         blank_before = [disk for disk in self._disks if disk.is_blank]
         self._disks = disks
         self._host_of = host_of
-        self.remedy_choice.set_disks(disks)
+        self._show_disks()
         if blank_before != [disk for disk in disks if disk.is_blank]:
             self._show_brick(keep=self.remedy_choice.remedy())
 
@@ -266,7 +268,21 @@ class DiskWizard(FooterPlanDialog):
             self.remedy_choice.directory_edit.setText(findings.volume.name)
         self.remedy_choice.set_same_path_disks(blank_disks_for_same_path(diagnosis, self._disks))
         self.remedy_choice.set_remedies(blockers, remedy)
+        self._show_disks()
         self._on_remedy_changed()
+
+    def _show_disks(self) -> None:
+        """List the disks. Suggest a spare once for a failed disk, so that the user can remove it from the slot."""
+        choice = self.remedy_choice
+        disks = mark_failed_disks(self._disks, self.findings.bricks if self.findings else ())
+        choice.set_disks(disks)
+        diagnosis = self.diagnosis()
+        if diagnosis is None or diagnosis.failed_mount is None or self._brick_with_suggestion == self.brick:
+            return
+        if choice.disk_slot.disk is None and (spare := find_spare(self.volume, diagnosis, disks)):
+            self._brick_with_suggestion = self.brick
+            choice.disk_slot.set_disk(spare)
+            choice.disks.select_key(spare.key)
 
     def _applicable_remedies(self, findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dict[BrickRemedy, str]:
         """Return the applicable remedies, each with why it is unavailable or ""."""
@@ -274,6 +290,8 @@ class DiskWizard(FooterPlanDialog):
         no_redundancy = findings.volume.type is VolumeType.DISTRIBUTE
         if diagnosis.fault in (BrickFault.NONE, BrickFault.PROCESS_DOWN, BrickFault.FULL) and diagnosis.online is False:
             remedies[BrickRemedy.RESTART] = ""
+        if diagnosis.failed_mount:
+            remedies[BrickRemedy.UNMOUNT] = ""
         if diagnosis.online and diagnosis.fault is BrickFault.NONE and not no_redundancy:
             remedies[BrickRemedy.HEAL_AND_VERIFY] = ""
         if diagnosis.failed or self.mode is not DiskWizardMode.FAILED_DISK or diagnosis.online is False:
@@ -362,7 +380,7 @@ class DiskWizard(FooterPlanDialog):
                     disks=self._disks,
                 )
             loses_data = (
-                remedy in (BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK)
+                remedy in (BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK, BrickRemedy.UNMOUNT)
                 and self.brick in findings.only_good_copy_by_brick
             )
         self.remedy_choice.show_warnings(warnings, loses_data)

@@ -13,6 +13,7 @@ from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QApplication, QMenu
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import CommandTimeout
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.machines.block_devices.candidates import unused_disks
@@ -152,6 +153,7 @@ def test_broken_disk_blocks_same_path_until_new_disk_is_mounted(opened: Opened, 
     assert not dialog.remedy_choice.radios[BrickRemedy.RESET_BRICK].isEnabled()
     assert dialog.remedy_choice.remedy() is BrickRemedy.REPLACE_BRICK
     assert not dialog.review_button.isEnabled()
+    dialog.remedy_choice.disk_slot.clear()
     assert dialog.hint.text() == "Select a disk for the brick"
     dialog.grab().save(str(output / "disk-broken.png"))
     dialog.refresh_button.click()
@@ -177,7 +179,7 @@ def test_disk_selected_by_keyboard_is_inspected(opened: Opened, output: Path) ->
     dialog, requests = opened(make_diagnosis(BROKEN))
     assert dialog.remedy_choice.disks.select_key("node4:/bricks/sdc")
     QTest.keyClick(dialog.remedy_choice.disks, Qt.Key.Key_Return)
-    assert requests.inspections == ["node4:/bricks/sdc/data"]
+    assert requests.inspections == ["node3:/bricks/sde/data", "node4:/bricks/sdc/data"]
     assert dialog.hint.text() == "Checking the new location"
     answer_inspection(dialog, requests)
     assert dialog.review_button.isEnabled()
@@ -196,6 +198,7 @@ def test_disk_selected_by_keyboard_is_inspected(opened: Opened, output: Path) ->
 def test_disk_can_be_dropped_on_slot_and_removed(opened: Opened) -> None:
     dialog, requests = opened(make_diagnosis(BROKEN))
     slot = dialog.remedy_choice.disk_slot
+    slot.clear()
     at = QPoint(20, 20)
     none = Qt.KeyboardModifier.NoModifier
     move = Qt.DropAction.MoveAction
@@ -363,3 +366,25 @@ def test_disks_are_in_sight_on_a_small_screen(opened: Opened, output: Path, with
     assert dialog.height() == 670
     assert not find_nested_scrolling(dialog)
     assert choice.disks.viewport().visibleRegion().boundingRect().height() >= 3 * theme.size("row")
+
+
+def test_failed_disk_is_named_gets_a_spare_once_and_can_be_unmounted(opened: Opened, output: Path) -> None:
+    dead = Disk("node3", "/dev/sdd1", "/bricks/sdd", "xfs", 99 * TIB, 99 * TIB)
+    spare = Disk("node3", "/dev/sdx", "/bricks/sdx", "xfs", 20 * TIB, 20 * TIB)
+    disks = (replace(dead, node="node1"), dead, replace(dead, mount="/bricks/sde", used_by_volumes=("web",)), spare)
+    found = make_diagnosis(BROKEN)
+    named = [replace(brick, physical_disks=("/dev/sdd (12 TiB, ST12, serial number ZC1)",)) for brick in found.bricks]
+    dialog, _requests = opened(None)
+    dialog.set_disks(disks, str)
+    dialog.show_findings(replace(found, bricks=tuple(named)))
+    choice = dialog.remedy_choice
+    assert choice.disk_slot.disk == spare
+    assert "ZC1" in dialog.diagnosis_panel.message_labels[0].text()
+    for _turn in range(LAYOUT_TURNS):
+        QApplication.processEvents()
+    dialog.grab().save(str(output / "disk-spare.png"))
+    choice.disk_slot.clear()
+    dialog.set_disks(disks, str)
+    assert choice.disk_slot.disk is None
+    choice.radios[BrickRemedy.UNMOUNT].click()
+    assert dialog.make_plan().steps[-1].title.startswith("Unmount /bricks/sdd on /dev/sdd (")
