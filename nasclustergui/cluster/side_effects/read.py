@@ -7,7 +7,6 @@ from contextlib import closing
 from dataclasses import replace
 from functools import partial
 
-from nasclustergui.cluster.credentials.model import DRIVER as CREDENTIALS_DRIVER
 from nasclustergui.cluster.side_effects.scope import can_affect
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.i18n import _
@@ -31,6 +30,8 @@ def read_before(session: Session, plan: Plan, subsystem_ids: Collection[str], jo
 
 def read_after(session: Session, plan: Plan, before: ClusterState, job: Job) -> ClusterState:
     """Read again what could be read before, with new connections if the plan has changed how they are made."""
+    from nasclustergui.cluster.credentials.model import DRIVER as CREDENTIALS_DRIVER  # Slow to import.
+
     has_new_login = any(step.driver in (CERTIFICATES_DRIVER, CREDENTIALS_DRIVER) for step in plan.steps)
     if has_new_login or session.profile.nodes != before.profile.nodes:
         with closing(Session(session.read_stored_profile(), session.credentials)) as fresh:
