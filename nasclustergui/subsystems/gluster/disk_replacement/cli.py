@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from argparse import Namespace
 from collections.abc import Iterator
 from functools import partial
@@ -17,7 +18,7 @@ from nasclustergui.core.units import DASH, format_count
 from nasclustergui.session.drains import reject_drained_nodes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli.pool import raise_if_brick_change_already_applied, run_query
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault
 from nasclustergui.subsystems.gluster.disk_replacement.plans import ResetPhase, plan_reset
 from nasclustergui.subsystems.gluster.disk_replacement.read import (
     VolumeDiagnosis,
@@ -153,6 +154,12 @@ def _swap_advice(diagnosis: BrickDiagnosis) -> Iterator[str]:
         yield disk_to_pull
     if diagnosis.failed_mount:
         yield _("To unmount it: --brick {brick} --unmount").format(brick=diagnosis.brick)
+    storage = diagnosis.storage
+    if diagnosis.fault is BrickFault.NOT_MOUNTED and storage.fstab_mount_point:
+        arguments = shlex.join((storage.node, "DISK", "--replace", "--mount-point", storage.fstab_mount_point))
+        yield _("To format and mount a blank disk: {command}").format(
+            command=f"nasclustergui node disk prepare {arguments}"
+        )
 
 
 def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from argparse import Namespace
+from dataclasses import replace
 
 import pytest
 
@@ -11,6 +12,7 @@ from nasclustergui.subsystems.gluster.disk_replacement import cli
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from tests.recorded.pools import state, volume
+from tests.support.disk_states import GONE, ROOT, diagnosis_of
 
 
 def failed_disk() -> VolumeDiagnosis:
@@ -37,3 +39,9 @@ def test_json_keeps_its_released_keys_and_values(capsys: pytest.CaptureFixture[s
     cli._print_diagnosis(failed_disk(), Namespace(json=True))
     (brick,) = json.loads(capsys.readouterr().out)
     assert (brick["trouble"], brick["sentence"]) == ("broken", "The disk has failed.")
+
+
+def test_missing_disk_gets_the_command_that_prepares_a_new_one(capsys: pytest.CaptureFixture[str]) -> None:
+    unmounted = diagnosis_of(replace(GONE, mount=ROOT, fstab_mount_point="/bricks/d1"))
+    cli._print_diagnosis(replace(failed_disk(), bricks=(unmounted,)), Namespace(json=False))
+    assert "node disk prepare node3 DISK --replace --mount-point /bricks/d1" in capsys.readouterr().out
