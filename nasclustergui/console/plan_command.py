@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Any, Protocol
 
 from nasclustergui.console.ensure import cause_for_ensure_option, made_changes, reject_noop_plan
@@ -86,21 +86,24 @@ def _confirm(executor: Executor, plan: Plan, options: Namespace) -> str:
     if name and plan.accepts_cluster_name and typed.strip() == executor.profile.name.strip():
         typed = name
     if options.yes and is_confirmed(plan, executor.profile, typed):
+        if not options.json:
+            for line in consequence_lines(replace(plan, consequences=plan.access_changes)):
+                print_line(line)
         return typed
     if not is_interactive():
-        raise _not_confirmed_error(name, options)
+        raise _not_confirmed_error(plan, name, options)
     for line in plan_lines(plan, executor.profile):
         print_stderr(line)
     if name and not typed:
         typed = ask_line(_("Type {name} to continue: ").format(name=name))
     elif not options.yes and not ask_yes_no(_("Continue? [y/N] ")):
-        raise _not_confirmed_error(name, options)
+        raise _not_confirmed_error(plan, name, options)
     if not is_confirmed(plan, executor.profile, typed):
-        raise _not_confirmed_error(name, options)
+        raise _not_confirmed_error(plan, name, options)
     return typed
 
 
-def _not_confirmed_error(name: str, options: Namespace) -> NotConfirmed:
+def _not_confirmed_error(plan: Plan, name: str, options: Namespace) -> NotConfirmed:
     error = NotConfirmed(name)
     missing_options = [] if options.yes else ["--yes"]
     if name and options.confirm != name:
@@ -108,6 +111,8 @@ def _not_confirmed_error(name: str, options: Namespace) -> NotConfirmed:
     error.hint = _("Review the plan with --dry-run. To run it without a prompt, add {options}.").format(
         options=" ".join(missing_options)
     )
+    if plan.opens_to_everyone:
+        error.hint = f"{_('This plan opens restricted files to everyone.')} {error.hint}"
     return error
 
 

@@ -43,6 +43,14 @@ class Risk(StrEnum):
         return max(risks, key=order.index, default=Risk.SAFE)
 
 
+class AccessEffect(StrEnum):
+    """How a plan changes who reaches files. A plan with any of these is not rated safe."""
+
+    DISCONNECTS = "disconnects"
+    WIDENS = "widens"
+    OPENS_TO_EVERYONE = "opens-to-everyone"
+
+
 @dataclass(frozen=True)
 class Consequence:
     """One entry in a plan's list of consequences, with a severity, a headline and optional details.
@@ -55,6 +63,7 @@ class Consequence:
     title: str
     text: str = ""
     is_diff_excerpt: bool = field(default=False, compare=False)
+    access_effect: AccessEffect | None = None
 
 
 def bullet_list(items: Iterable[str]) -> str:
@@ -288,7 +297,20 @@ class Plan:
 
     @property
     def risk(self) -> Risk:
+        return Risk.worst(self.step_risk, Risk.CAUTION if self.access_changes else Risk.SAFE)
+
+    @property
+    def step_risk(self) -> Risk:
+        """The risk without the changes of access."""
         return Risk.worst(*(step.risk for step in self.steps))
+
+    @property
+    def access_changes(self) -> tuple[Consequence, ...]:
+        return tuple(consequence for consequence in self.consequences if consequence.access_effect)
+
+    @property
+    def opens_to_everyone(self) -> bool:
+        return any(change.access_effect is AccessEffect.OPENS_TO_EVERYONE for change in self.consequences)
 
     @property
     def nodes(self) -> tuple[str, ...]:
@@ -333,10 +355,11 @@ class Plan:
 def required_confirmation(plan: Plan, profile: Profile) -> str:
     """Return the name that the user must type to confirm the plan, or "" if none is required.
 
-    Destructive plans always require it; plans that interrupt a service only on production clusters. The name is the
-    plan's `confirmation_name`, or else the cluster's name.
+    Destructive plans and those that open restricted files to everyone always require it; plans that interrupt a service
+    only on production clusters. The name is the plan's `confirmation_name`, or else the cluster's name.
     """
-    risky = plan.risk is Risk.DESTRUCTIVE or (plan.risk is Risk.CAUTION and profile.environment is Environment.PROD)
+    interrupts_production = plan.step_risk is Risk.CAUTION and profile.environment is Environment.PROD
+    risky = plan.risk is Risk.DESTRUCTIVE or plan.opens_to_everyone or interrupts_production
     return (plan.confirmation_name or profile.name) if risky else ""
 
 

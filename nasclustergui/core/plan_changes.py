@@ -36,7 +36,7 @@ def describe_changes(confirmed: Plan, current: Plan, profile: Profile) -> tuple[
 
 
 def _iter_changes(confirmed: Plan, current: Plan, profile: Profile) -> Iterator[str]:
-    if Risk.worst(confirmed.risk, current.risk) is not confirmed.risk:
+    if Risk.worst(confirmed.step_risk, current.step_risk) is not confirmed.step_risk:
         destructive = current.risk is Risk.DESTRUCTIVE
         yield _("The plan is now destructive.") if destructive else _("The plan now interrupts a service.")
     name = required_confirmation(current, profile)

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_secret_patterns
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.stored import field_name
 from nasclustergui.core.undo import undo_plan
@@ -38,14 +38,18 @@ def plan_data(plan: Plan) -> dict[str, Any]:
         "complete": all(map(_is_complete, plan.steps)),
         **_stored_attributes(plan, _PLAN_STRING_KEYS),
         "steps": [_step_data(step) for step in plan.steps],
-        "meaning": [
-            {"severity": consequence.severity.name.lower(), "title": consequence.title, "text": consequence.text}
-            for consequence in plan.consequences
-        ],
+        "meaning": [_consequence_data(consequence) for consequence in plan.consequences],
         "touches": list(plan.locked_resources),
         "lane": plan.first_locked_resource,  # For earlier releases.
         **_stored_attributes(plan, ("seconds", "created", "rollback", "guarded")),
     }
+
+
+def _consequence_data(consequence: Consequence) -> dict[str, str]:
+    data = {"severity": consequence.severity.name.lower(), "title": consequence.title, "text": consequence.text}
+    if consequence.access_effect:
+        data["access"] = consequence.access_effect.value
+    return data
 
 
 def _is_complete(step: Step) -> bool:
@@ -167,6 +171,7 @@ def _parse_consequence(data: Mapping[str, Any]) -> Consequence:
         Severity[_typed_value(data, "severity", str).upper()],
         _typed_value(data, "title", str),
         _typed_value(data, "text", str),
+        access_effect=AccessEffect(data["access"]) if "access" in data else None,
     )
 
 

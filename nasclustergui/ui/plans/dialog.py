@@ -339,10 +339,10 @@ def _summary_line(plan: Plan) -> str:
 
 def decisive_step(plan: Plan) -> int | None:
     """Return the position of the last of the riskiest steps, which the others lead up to. None if all are safe."""
-    if plan.risk is Risk.SAFE:
+    if plan.step_risk is Risk.SAFE:
         return None
     # A cleanup step only undoes an earlier, temporary step, so any other step is preferred
-    riskiest = [position for position, step in enumerate(plan.steps) if step.risk is plan.risk]
+    riskiest = [position for position, step in enumerate(plan.steps) if step.risk is plan.step_risk]
     return max(riskiest, key=lambda position: (not plan.steps[position].is_cleanup, position))
 
 
