@@ -66,6 +66,7 @@ nav:
       - Client access:
           - user/client-access/clustered-smb.md
           - user/client-access/permissions.md
+          - user/client-access/access.md
           - user/client-access/nfs.md
           - user/client-access/adopting-shares.md
           - user/client-access/clients.md
@@ -175,6 +176,7 @@ nav:
       - Client-Zugriff:
           - de/client-access/clustered-smb.md
           - de/client-access/permissions.md
+          - de/client-access/access.md
           - de/client-access/nfs.md
           - de/client-access/adopting-shares.md
           - de/client-access/clients.md
@@ -275,6 +277,7 @@ nav:
           - design/domain.md
           - design/nfs.md
           - design/share-permissions.md
+          - design/access.md
           - design/etcd.md
           - design/key-value.md
           - design/brick-guard.md

@@ -1,11 +1,12 @@
 """Print what a node knows about Samba and CTDB, as JSON.
 
-Usage: snapshot.py status|config|config-and-bricks|sessions SECONDS
+Usage: snapshot.py status|config|config-and-bricks|sessions SECONDS [TEXT_OF_FOLDER_ACLS_PY]
 
 Samba's tools block while CTDB recovers, so each has a time limit. A volume may hang too, so only child
 processes touch one.
 """
 
+import calendar
 import glob
 import json
 import os
@@ -18,6 +19,7 @@ import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 TIMEOUT = float(sys.argv[2])
+ACL_SCRIPT = "".join(sys.argv[3:])  # Without it, no permissions are read.
 DIRECTORY_TIMEOUT = 5
 WSDD_START_SECONDS = 15
 LISTENERS = "ss -Hltn sport = :445"
@@ -108,7 +110,7 @@ def without_passwords(path):
 
 def volumes():
     """Read glusterd's files, because its command line would take the pool's lock."""
-    wanted = ("status=", "features.", "server.", "geo-replication.", "performance.")
+    wanted = ("status=", "features.", "server.", "geo-replication.", "performance.", "auth.allow=", "auth.reject=")
     defaults = ["performance.write-behind=on", "performance.quick-read=on"]  # Later lines override them.
     defaults += ["features.cache-invalidation=off", "performance.cache-invalidation=off", "performance.open-behind=on"]
     return {
@@ -185,22 +187,33 @@ def vfs_modules(build_options):
     return sorted(installed + re.findall(r"\bvfs_(\w+)", build_options))
 
 
-def probe_mount(mount_point, paths):
-    """Return "TYPE FREE_BLOCKS BLOCKS" or an error for each directory, or None if the mount does not respond.
+def run_on_mount(mount_point, argv, timeout):
+    """Return the command's output, or None if the mount does not respond.
 
     A process that waits for a hung mount cannot always be killed. It keeps the lock, so that no others pile up.
     """
-    lock = f"/run/nascluster-probe-{zlib.crc32(os.fsencode(mount_point))}"
-    argv = ["flock", "--no-fork", lock, "stat", "--file-system", "--format=%T %a %b", "--", *paths]
+    locked = ["flock", "--no-fork", f"/run/nascluster-probe-{zlib.crc32(os.fsencode(mount_point))}", *argv]
     process = subprocess.Popen(
-        argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
+        locked, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
     )
     try:
-        lines = process.communicate(timeout=DIRECTORY_TIMEOUT)[0].split("\n")
+        return process.communicate(timeout=timeout)[0]
     except subprocess.TimeoutExpired:
         process.kill()
-        return dict.fromkeys(paths)
-    return dict(zip(paths, lines))  # noqa: B905 (the node may have Python 3.9)
+        return None
+
+
+def probe_mount(mount_point, paths):
+    """Return "TYPE FREE_BLOCKS BLOCKS", an error or None for each directory, and the permissions that can be read."""
+    output = run_on_mount(mount_point, ["stat", "--file-system", "--format=%T %a %b", "--", *paths], DIRECTORY_TIMEOUT)
+    if output is None:
+        return dict.fromkeys(paths), {}
+    outcomes = dict(zip(paths, output.split("\n")))  # noqa: B905 (the node may have Python 3.9)
+    acls = ACL_SCRIPT and run_on_mount(mount_point, ["python3", "-ISc", ACL_SCRIPT, *paths], TIMEOUT / 2)
+    try:
+        return outcomes, json.loads(acls or "{}")
+    except ValueError:
+        return outcomes, {}
 
 
 def libgfapi_directories(configuration):
@@ -229,8 +242,34 @@ def directories(configuration):
         containing = (mount_point for mount_point in mount_points if f"{path}/".startswith(f"{mount_point}/"))
         by_mount.setdefault(max(containing, key=len, default=""), []).append(path)
     with ThreadPoolExecutor(len(by_mount) or 1) as pool:
-        results = pool.map(probe_mount, by_mount, by_mount.values())
-    return {path: outcome for result in results for path, outcome in result.items()}
+        results = list(pool.map(probe_mount, by_mount, by_mount.values()))
+    return {
+        "directories": {path: outcome for outcomes, _acls in results for path, outcome in outcomes.items()},
+        "folder_acls": {path: acl for _outcomes, acls in results for path, acl in acls.items()},
+    }
+
+
+def has_passed(date):
+    try:
+        return calendar.timegm(time.strptime(date, "%a, %d %b %Y %H:%M:%S UTC")) < time.time()
+    except ValueError:  # "never" or "0"
+        return False
+
+
+def account_details(listing):
+    """Return the SID of each account in the output of pdbedit, and what has expired by the node's clock."""
+    details = {}
+    for block in re.split(r"^-+$", listing, flags=re.MULTILINE):
+        fields = dict(re.findall(r"^(.+?): *(.*)", block, re.MULTILINE))
+        if "Unix username" in fields:
+            change_by = fields.get("Password must change", "")
+            kickoff = fields.get("Kickoff time", "")
+            details[fields["Unix username"]] = {
+                "sid": fields.get("User SID", ""),
+                "has_expired": has_passed(kickoff),
+                "must_change": change_by == "0" or has_passed(change_by),
+            }
+    return details
 
 
 def recycle_cleaner():
@@ -278,7 +317,10 @@ def own_announcers():
 
 
 def config():
+    os.environ["TZ"] = "UTC"  # For the dates of pdbedit
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
+    logins = (line for line in read_lines("/etc/passwd") if line and not line.endswith(("/nologin", "/false")))
+    data["users_with_shell"] = [line.partition(":")[0] for line in logins]
     data["versioned_volumes"] = volumes_with_previous_versions()
     data["name_services"] = [
         line for line in read_lines("/etc/nsswitch.conf") if line.startswith(("passwd:", "group:"))
@@ -289,6 +331,7 @@ def config():
             effective="testparm -s",
             registry="net conf list",
             accounts="pdbedit -L -v",
+            **({"share_acls": "sharesec --view-all"} if ACL_SCRIPT else {}),
             build="smbd -b",
             addresses="hostname -I",
             journal="systemd-analyze cat-config systemd/journald.conf",
@@ -300,13 +343,14 @@ def config():
         effective = data["samba"]["effective"]
         data["rejected"] = rejected_line(effective["stderr"]) if effective["status"] > 0 else None
         data["modules"] = vfs_modules(data["samba"].pop("build")["stdout"])
-        data["directories"] = directories(effective["stdout"])
+        data.update(directories(effective["stdout"]))
         if "nascluster:recycledays" in data["samba"]["registry"]["stdout"]:
             data["recycle_cleaner"] = recycle_cleaner()
         if "nascluster:announce" in effective["stdout"]:
             data["announcer"] = announcer_states()
             data["own_announcers"] = own_announcers()
         accounts = data["samba"]["accounts"]
+        data["account_details"] = account_details(accounts["stdout"])
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))
         data["clustering"] = [line for line in read_lines("/etc/samba/smb.conf") if "clustering" in line.lower()]

@@ -35,9 +35,15 @@ def _volume_option(name: str, value: str, *cause_words: str) -> Option:
     return Option(name, flip, restore, (name, *cause_words))
 
 
+def _allow_only(*addresses: str) -> str:
+    return f"gluster --mode=script volume set {shares.VOLUME} auth.allow {','.join(addresses)}"
+
+
+# A volume that a whole network can mount bypasses the restriction of its shares, which is a warning.
+ALLOW_LAB_MACHINES = _allow_only(HUB_ADDRESS, *map(node_address, (1, 2, 3)))
 VOLUME_OPTIONS = (
     _volume_option("features.read-only", "on", "read-only"),
-    _volume_option("auth.allow", "192.0.2.1"),
+    Option("auth.allow", _allow_only("192.0.2.1"), ALLOW_LAB_MACHINES, ("auth.allow",)),
     _volume_option("auth.reject", HUB_ADDRESS),
     _volume_option("server.root-squash", "on", "squash"),
     _volume_option("features.worm", "on", "WORM"),
@@ -178,6 +184,7 @@ class SharesScene(Scene):
     def set_up(self) -> None:
         self._configure(f"share setup --volume {shares.VOLUME} --address {','.join(shares.FLOATING_ADDRESSES)}")
         self._shorten_ping_timeout()
+        self.lab.sh(1, ALLOW_LAB_MACHINES)
         self._configure("share group add sales")
         add_user = f"share user add {shares.SMB_USER} --group sales --password-file /dev/stdin"
         self._configure(add_user, text=f"{shares.SMB_PASSWORD}\n")

@@ -54,6 +54,11 @@ class NfsClient:
             size = self._call("read", handle, c_uint64(MAX_FILE_BYTES), buffer)
         return buffer.raw[:size]
 
+    def list_directory(self, path: str) -> None:
+        directory = c_void_p()
+        self._call("opendir", path.encode(), byref(directory))
+        self._library.nfs_closedir(self._context, directory)
+
     def rename(self, old: str, new: str) -> None:
         self._call("rename", old.encode(), new.encode())
 
@@ -78,10 +83,8 @@ class NfsClient:
         """Create, list, rename, read and delete a file, which makes the server allocate and release its handles."""
         content = os.urandom(2 * WRITE_BYTES)
         self.write(f"/{name}.new", content)
-        directory = c_void_p()
         try:
-            self._call("opendir", b"/", byref(directory))
-            self._library.nfs_closedir(self._context, directory)
+            self.list_directory("/")
         except OSError as error:
             if error.errno != errno.EINVAL:  # A known limit of Ganesha while other clients change the directory
                 raise

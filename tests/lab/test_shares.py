@@ -372,7 +372,7 @@ def test_groups_readers_and_the_life_of_a_user(cluster: Lab, run: CommandLine, t
     assert works(smb(cluster, "crew", login="carol%second-one"))
     run("share user delete carol --yes")
     assert "LOGON_FAILURE" in smb(cluster, "crew", login="carol%second-one")
-    run("share edit crew --all-users --guest --yes")
+    run("share edit crew --all-users --guest --yes --confirm crew")
     assert works(smb(cluster, "crew", login="%"))
     run("share group delete crew --yes")
 

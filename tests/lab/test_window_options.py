@@ -272,7 +272,7 @@ def test_command_line(app: App, cluster: Lab) -> None:
     assert "auth.allow" in out
     code, out, err = cli(cluster, "set", "data", "network.ping-timeout", "5000", "--yes")
     assert (code, "must be between 0 and 1013" in err) == (1, True), (code, err)
-    code, out, err = cli(cluster, "reset", "data", "--yes")
+    code, out, err = cli(cluster, "reset", "data", "--yes", "--confirm", "data")
     assert code == 0, err
     assert "auth.allow" not in explicit_options(cluster)
 

@@ -7,6 +7,7 @@ from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
 from nasclustergui.subsystems.share.model import CtdbFlag, MountOrigin
@@ -51,6 +52,8 @@ def examples() -> Iterator[Plan]:
     yield users.plan_change_password(OFFICE, "bob", Secret("bob's phrase"), "lab")
     yield users.plan_set_user_state(OFFICE, "bob", AccountState.DISABLED, "lab")
     yield users.plan_delete_user(OFFICE, "bob", "lab")
+    yield users.plan_delete_user(OFFICE, "alice", "lab", new_owner="bob")
+    yield plan_close_to_others(OFFICE, "team", "lab")
     yield users.plan_sync_accounts(USER_MISSING, "lab")
     yield users.plan_add_group(OFFICE, "staff", ("bob",), "lab")
     yield users.plan_edit_group(OFFICE, "sales", "lab", add=("bob",), remove=("alice",))

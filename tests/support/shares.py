@@ -30,8 +30,10 @@ from nasclustergui.subsystems.share.model import (
     SmbShare,
     VolumeMount,
 )
+from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, new_parameters
+from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
 from tests.support import cluster_scenes
 
 NODES = ("node1", "node2", "node3")
@@ -83,7 +85,11 @@ SESSION = SmbSession(
 
 def share(name: str, **settings: Any) -> SmbShare:
     parameters = new_parameters(ShareSpec(name, "files", directory=name, **settings), MOUNT.path, settings={})
-    return SmbShare(name, parameters, NODES, volume="files", directory=name)
+    return SmbShare(name, parameters, NODES, volume="files", directory=name, share_acl=DEFAULT_SHARE_ACL)
+
+
+def with_mode(current: SmbShare, mode: int) -> SmbShare:
+    return replace(current, folder_acl=parse_folder_acl({"uid": 0, "gid": 100, "mode": mode, "acl": ()}))
 
 
 OFFICE = ShareState(
@@ -163,6 +169,16 @@ WITHOUT_NAME_SERVICE = with_nodes(
 ANNOUNCED = with_nodes(OFFICE, *NODES, global_parameters={**NODE.global_parameters, "nascluster:announce": "yes"})
 # Each state by the title of a problem that it has.
 TROUBLES = {
+    "The file modes of share sales let everyone read": replace(OFFICE, shares=(with_mode(OFFICE.shares[1], 0o2775),)),
+    "GlusterFS volume files bypasses the restriction of sales": with_nodes(
+        OFFICE, *NODES, volumes=(PoolVolume("files", access_options={}),)
+    ),
+    "SMB share team bypasses the restriction of sales": replace(
+        OFFICE, shares=(OFFICE.shares[1], replace(share("team"), directory=""))
+    ),
+    "Disabled or deleted SMB users are still connected": with_nodes(
+        OFFICE, *NODES, samba_accounts=(SambaAccount("bob"),)
+    ),
     "Share team refuses guests, because encryption is required": with_nodes(
         replace(OFFICE, shares=(share("team", guest=True),)),
         *NODES,

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from ipaddress import IPv4Network
 
+from nasclustergui.core.access.changes import added_grants, gain_consequences
+from nasclustergui.core.access.native_mounts import native_mount_grants
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Step
@@ -107,3 +109,11 @@ def inheritance_consequences(state: GlusterState) -> Iterator[Consequence]:
     if inherited_allow_list(state):
         title = _("Only the clients of the other restricted volumes can mount it")
         yield Consequence(Severity.INFO, title, _("To admit others, change the volume's auth.allow option."))
+
+
+def mount_access_consequences(before: Volume, after: Volume) -> Iterator[Consequence]:
+    """Name the clients that the changed options admit."""
+    earlier = list(native_mount_grants(before.name, before.options))
+    gains = added_grants(earlier, native_mount_grants(after.name, after.options))
+    was_public = any(grant.is_public and grant.rights.can_read for grant in earlier)
+    return gain_consequences(gains, restricted=() if was_public else [gain.resource for gain in gains])

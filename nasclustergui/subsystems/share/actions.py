@@ -8,6 +8,8 @@ from typing import Any
 
 from nasclustergui.core.actions import RowAction, dialogs_in, unavailable_in_recordings
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.access.closing import has_common_group
+from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import domain_actions
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
@@ -86,6 +88,15 @@ def _share_actions() -> list[RowAction]:
             applies_to=lambda share: share.refuses_programs,
             has_button=False,
             keywords="execute exe create mask",
+        ),
+        RowAction(
+            "close-to-others",
+            _("Close to others…"),
+            "lock",
+            plan_close_to_others,
+            applies_to=has_common_group,
+            has_button=False,
+            keywords="chmod world readable",
         ),
         *_speed_actions(applies_to=lambda share: share.volume),
         RowAction(
@@ -195,7 +206,14 @@ def _user_actions() -> list[RowAction]:
         for_user("disable", _("Disable…"), "ban", plans.plan_set_user_state, extra_args=(AccountState.DISABLED,)),
         for_user("enable", _("Enable…"), "play", plans.plan_set_user_state, extra_args=(AccountState.ENABLED,)),
         for_group("edit", _("Edit…"), "pencil", _dialog("users.dialogs:SmbGroupDialog")),
-        for_user("remove", _("Delete…"), "trash-2", plans.plan_delete_user, button_kind="danger", menu_group="delete"),
+        for_user(
+            "remove",
+            _("Delete…"),
+            "trash-2",
+            _dialog("users.dialogs:DeleteSmbUserDialog"),
+            button_kind="danger",
+            menu_group="delete",
+        ),
         for_group(
             "remove", _("Delete…"), "trash-2", plans.plan_delete_group, button_kind="danger", menu_group="delete"
         ),

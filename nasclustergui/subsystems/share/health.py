@@ -6,6 +6,7 @@ from collections.abc import Collection
 
 from nasclustergui.core.events import Problem, sort_by_severity
 from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.subsystems.share.access.health import access_problems
 from nasclustergui.subsystems.share.announcements.health import announcement_problems
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
@@ -39,5 +40,6 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *announcement_problems(state),
         *nfs_problems(state),
         *account_problems(state),
+        *access_problems(state),
     ]
     return sort_by_severity(found)

@@ -12,6 +12,7 @@ from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.share.nfs.model import NfsState
+from nasclustergui.subsystems.share.permissions.model import Acl, AclEntry
 
 DRIVER = "share"
 PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
@@ -93,6 +94,7 @@ class PoolVolume:
         caches_lookups: Whether there is such an option. Older recordings have only this.
         lacks_upcalls: Whether `features.cache-invalidation` is off, on which the clients' caches rely.
         ignores_upcalls: Whether `performance.cache-invalidation` is off, so that a mount keeps outdated data.
+        access_options: The options that decide who can mount it, as far as they are set. None if they were not read.
     """
 
     name: str
@@ -108,6 +110,7 @@ class PoolVolume:
     risky_cache_options: tuple[str, ...] = ()
     lacks_upcalls: bool = False
     ignores_upcalls: bool = False
+    access_options: Mapping[str, str] | None = field(default=None, hash=False)
 
 
 class AnnouncerFault(StrEnum):
@@ -195,6 +198,7 @@ class LocalUser:
     name: str
     uid: int
     gid: int
+    has_shell: bool = False
 
 
 @dataclass(frozen=True)
@@ -204,12 +208,34 @@ class LocalGroup:
     members: tuple[str, ...] = ()
 
 
+class LoginRefusal(StrEnum):
+    """Why an enabled account cannot log in."""
+
+    LOCKED = "locked"
+    EXPIRED = "expired"
+    PASSWORD_EXPIRED = "password-expired"
+
+    @property
+    def label(self) -> str:
+        return {
+            LoginRefusal.LOCKED: _("Locked out"),
+            LoginRefusal.EXPIRED: _("Account expired"),
+            LoginRefusal.PASSWORD_EXPIRED: _("Password expired"),
+        }[self]
+
+
 @dataclass(frozen=True)
 class SambaAccount:
     """An entry of Samba's password database."""
 
     name: str
     is_disabled: bool = False
+    sid: str = ""
+    login_refusal: LoginRefusal | None = None
+
+    @property
+    def can_log_in(self) -> bool:
+        return not self.is_disabled and self.login_refusal is None
 
 
 @stored_as(
@@ -395,6 +421,8 @@ class SmbShare:
         is_on_local_disk: Whether its directory was found only on the nodes' own disks.
         refuses_programs: Whether its files get no execute right, only because an earlier release made it so.
         lacks_strict_rename: Whether a folder with open files can be renamed, for the same reason.
+        share_acl: The permissions of the share itself (`sharesec`), or None if they are unknown.
+        folder_acl: The POSIX permissions of its top folder, without the default ACL, or None if they are unknown.
     """
 
     name: str
@@ -408,6 +436,8 @@ class SmbShare:
     is_on_local_disk: bool = False
     refuses_programs: bool = False
     lacks_strict_rename: bool = False
+    share_acl: tuple[AclEntry, ...] | None = None
+    folder_acl: Acl | None = None
 
     def parameter_value(self, parameter: str, default: str = "") -> str:
         """Return the share's own or inherited value."""

@@ -36,8 +36,17 @@ READ_TIMEOUT = 15.0
 _SCRIPT_ALLOWANCE = 8.0
 
 
-def query_node(node: Node, part: Part, parse: Callable[[Any], T], job: Job, timeout: float = READ_TIMEOUT) -> T:
-    argv = ("python3", "-ISc", resource_text("share", "snapshot.py"), part, str(timeout))
+def query_node(
+    node: Node,
+    part: Part,
+    parse: Callable[[Any], T],
+    job: Job,
+    timeout: float = READ_TIMEOUT,
+    *,
+    with_acls: bool = False,
+) -> T:
+    helpers = [resource_text("share", "folder_acls.py")] if with_acls else []
+    argv = ("python3", "-ISc", resource_text("share", "snapshot.py"), part, str(timeout), *helpers)
     result = node.run(
         Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, include_in_recording=False, read_only=True), job
     )
@@ -115,7 +124,7 @@ class SambaReader:
         was_hung = not config.error and any(directory.is_hung for directory in config.directories)
         if with_config or can_retry or previous.error or has_changed or was_hung:
             part: Part = "config-and-bricks" if with_bricks else "config"
-            config = query_node(node, part, partial(parse_config, previous=config), job, timeout)
+            config = query_node(node, part, partial(parse_config, previous=config), job, timeout, with_acls=True)
         return NodeReport(previous.name, status, config, status.private_address or previous.private_address)
 
     def _with_sessions(self, state: ShareState, job: Job, timeout: float) -> ShareState:

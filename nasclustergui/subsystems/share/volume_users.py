@@ -1,4 +1,4 @@
-"""Tell a plan that stops or deletes a volume which shares, exports and clients depend on it."""
+"""Tell a plan that stops, deletes or opens a volume which shares, exports and clients depend on it."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.subsystems.share.access.consequences import access_consequences
+from nasclustergui.subsystems.share.access.prediction import with_volume_options
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import clients_text
 
@@ -20,7 +22,8 @@ def plan_consequence(state: ShareState, plan: Plan) -> Consequence | None:
                 if text := join_sentences(*_describe_users(state, volume)):
                     title = _("Shares depend on volume {volume}").format(volume=volume)
                     return Consequence(Severity.CRITICAL, title, text)
-    return None
+    after = with_volume_options(state, plan)
+    return None if after is state else next(access_consequences(state, after), None)
 
 
 def _describe_users(state: ShareState, volume: str) -> Iterator[str]:

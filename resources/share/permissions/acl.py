@@ -3,6 +3,7 @@
 Usage: acl.py read SHARE PATH
        acl.py set SHARE PATH OLD_ACL NEW_ACL
        acl.py propagate SHARE PATH ACL
+       acl.py close SHARE PATH
 SHARE and the ACLs are JSON, and PATH is relative to the share.
 """
 
@@ -17,7 +18,7 @@ import time
 FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
 DEFAULT = FILES | FOLDERS | INHERIT_ONLY
 OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-RESERVED_NAMES = (".ctdb", ".nascluster-probe", ".trashcan", ".snaps", ".recycle")
+RESERVED_NAMES = (".ctdb", ".nascluster-probe", ".trashcan", ".snaps")
 MAX_LISTED = 1000
 BINDINGS_MISSING = 3  # An exit status
 
@@ -84,6 +85,20 @@ class PosixAcls:
         if not is_folder:
             return {**own, "group": parent["group"], "control": 0, "entries": access}
         return {**parent, "owner": own["owner"], "entries": access + default}
+
+
+class PosixAclsWithoutOthers(PosixAcls):
+    """Everything keeps its own ACL, except for the rights of “other”."""
+
+    def inherit(self, parent, own, mode):
+        return self.limit_others(own, 0)
+
+    def limit_others(self, acl, limit):
+        entries = [
+            {**item, "rights": item["rights"] & limit} if item["trustee"] == "other:" else item
+            for item in acl["entries"]
+        ]
+        return {**acl, "entries": entries}
 
 
 class WindowsAcls:
@@ -172,18 +187,31 @@ def open_path(share, path):
     fd = os.open("/", OPEN_FLAGS)
     current = "/"
     opened = {current: fd}
-    for name in filter(None, f"{os.path.realpath(share['path'])}/{path}".split("/")):
-        current = os.path.join(current, name)
-        mode = os.lstat(name, dir_fd=fd).st_mode
-        if name == ".." or not (stat.S_ISDIR(mode) or stat.S_ISREG(mode)):
-            raise ValueError(f"{current} is a link or a special file")
-        fd = os.open(name, OPEN_FLAGS, dir_fd=fd)
-        opened[current] = fd
+    try:
+        for name in filter(None, f"{os.path.realpath(share['path'])}/{path}".split("/")):
+            current = os.path.join(current, name)
+            mode = os.lstat(name, dir_fd=fd).st_mode
+            if name == ".." or not (stat.S_ISDIR(mode) or stat.S_ISREG(mode)):
+                raise ValueError(f"{current} is a link or a special file")
+            fd = os.open(name, OPEN_FLAGS, dir_fd=fd)
+            opened[current] = fd
+    except (OSError, ValueError):
+        close_all(opened.values())
+        raise
     return opened
 
 
+def close_all(descriptors):
+    for fd in descriptors:
+        os.close(fd)
+
+
+def is_recycle_bin(name):
+    return name == ".recycle" or name.startswith(".recycle-")
+
+
 def is_reserved(name):
-    return name in RESERVED_NAMES or name.startswith(".recycle-")
+    return name in RESERVED_NAMES or is_recycle_bin(name)
 
 
 def has_read_only_attribute(fd):
@@ -239,7 +267,7 @@ class Propagation:
 
     def visit(self, parent_fd, path, parent_acl):
         name = os.path.basename(path)
-        if is_reserved(name) or not self.is_eligible(os.lstat(name, dir_fd=parent_fd), parent_fd):
+        if name in RESERVED_NAMES or not self.is_eligible(os.lstat(name, dir_fd=parent_fd), parent_fd):
             self.count("skipped", path)
             return
         fd = os.open(name, OPEN_FLAGS, dir_fd=parent_fd)
@@ -249,15 +277,33 @@ class Propagation:
                 raise ValueError("it was replaced meanwhile")
             own = self.acls.read(fd)
             acl = self.acls.inherit(parent_acl, own, info.st_mode)
-            if acl != own:
+            # Samba deletes files for good if their user cannot write to the folders of the bin.
+            is_kept = acl == own or (stat.S_ISDIR(info.st_mode) and any(map(is_recycle_bin, path.split("/"))))
+            if not is_kept:
                 self.acls.write(fd, acl)
                 if self.acls.read(fd) != acl:
                     raise ValueError("the new ACL is not in effect")
-            self.count("unchanged" if acl == own else "changed")
+            self.count("unchanged" if is_kept else "changed")
             if stat.S_ISDIR(info.st_mode):
                 self.walk(fd, path, acl)
         finally:
             os.close(fd)
+
+    def walk_recycle_bins(self, share, path, acl):
+        """Treat the files that were deleted from the folder like those that are still in it."""
+        for name in filter(is_recycle_bin, os.listdir(share["path"])):
+            try:
+                descriptors = list(open_path(share, f"{name}/{path}").values())
+            except (FileNotFoundError, NotADirectoryError, ValueError):
+                continue
+            if stat.S_ISDIR(os.fstat(descriptors[-1]).st_mode):
+                self.walk(descriptors[-1], f"{name}/{path}", acl)
+            close_all(descriptors)
+
+    def finish(self):
+        report({"counts": self.counts, "is_complete": True})
+        if self.counts["failed"]:
+            sys.exit(f"Files and folders that could not be changed: {self.counts['failed']}")
 
     def is_eligible(self, info, parent_fd):
         """A file with several hard links may also be outside the folder."""
@@ -273,6 +319,15 @@ class Propagation:
             report({"counts": self.counts})
 
 
+def close_to_others(share, fd, path):
+    """The top folder comes last, so that an interrupted run is still reported. That of a volume stays traversable."""
+    acls = PosixAclsWithoutOthers()
+    propagation = Propagation(acls)
+    propagation.walk(fd, path, None)
+    propagation.finish()
+    acls.write(fd, acls.limit_others(acls.read(fd), stat.S_IXOTH if os.path.ismount(share["path"]) else 0))
+
+
 def main(action, share_json, path, *acl_jsons):
     share = json.loads(share_json)
     acls = WindowsAcls(share["options"]) if share["kind"] == "windows" else PosixAcls()
@@ -281,6 +336,8 @@ def main(action, share_json, path, *acl_jsons):
     expected = list(map(json.loads, acl_jsons))
     if action == "read":
         report(describe(acls, opened, has_parent=bool(path)))
+    elif action == "close":
+        close_to_others(share, fd, path)
     elif not stat.S_ISDIR(os.fstat(fd).st_mode) or acls.read(fd) not in expected:
         sys.exit("The folder's permissions have changed since they were read.")
     elif action == "set":
@@ -288,9 +345,9 @@ def main(action, share_json, path, *acl_jsons):
     else:
         propagation = Propagation(acls)
         propagation.walk(fd, path, expected[-1])
-        report({"counts": propagation.counts, "is_complete": True})
-        if propagation.counts["failed"]:
-            sys.exit(f"Files and folders that could not be changed: {propagation.counts['failed']}")
+        if path:
+            propagation.walk_recycle_bins(share, path, expected[-1])
+        propagation.finish()
 
 
 if __name__ == "__main__":

@@ -12,7 +12,9 @@ from nasclustergui.console.table import pick_by_json_names, print_result, print_
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import DASH
+from nasclustergui.session.affected_services import with_affected_shares
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli.pool import read_pool_without_status, require_volume, run_query
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
@@ -77,7 +79,7 @@ def set_options(session: Session, options: Namespace) -> Exit:
         plan = plan_options(
             scope.volume, desired, options=scope.options, state=scope.state, cluster=session.profile.name, title=title
         )
-    return run_plan_command(session, plan, options)
+    return _run_options_plan(session, plan, options)
 
 
 def reset(session: Session, options: Namespace) -> Exit:
@@ -90,7 +92,11 @@ def reset(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("Specify which pool options to reset."), field="words")
     else:
         plan = plan_reset_all(scope.volume, scope.options, scope.state, session.profile.name)
-    return run_plan_command(session, plan, options)
+    return _run_options_plan(session, plan, options)
+
+
+def _run_options_plan(session: Session, plan: Plan, options: Namespace) -> Exit:
+    return run_plan_command(session, with_affected_shares(session, plan) if plan.access_changes else plan, options)
 
 
 def _read_scope(session: Session, name: str) -> _Scope:

@@ -13,6 +13,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.checks import PeersConnected, Preconditions, same_volume
+from nasclustergui.subsystems.gluster.client_access import mount_access_consequences
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.checks import OptionUnchanged
 from nasclustergui.subsystems.gluster.options.model import (
@@ -98,6 +99,8 @@ def plan_options(
     undo = _("Each option is restored to its previous value, or to its default if it was not set.")
     cancel = _("If you cancel, options that were already changed are restored to their previous values.")
     consequences = tuple(_consequences(changes, pending, options))
+    if volume is not None and after is not None:
+        consequences += tuple(mount_access_consequences(volume, after))
     confirm = volume.name if volume is not None else ""
     title = title or _plan_title(scope, pending)
     seconds = STEP_SECONDS * len(steps)

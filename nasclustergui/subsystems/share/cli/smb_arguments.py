@@ -32,7 +32,11 @@ def _add_share_commands(commands: CommandGroup) -> None:
     create.add_argument("--purpose", dest="preset", choices=purposes, default=SharePurpose.TEAM.value, help=text)
     _add_share_settings(create)
     text = _("change the given settings of an SMB share")
-    _add_share_settings(commands.add_command("set", text, "smb.cli:edit", share, runs_plan=True, aliases=("edit",)))
+    edit = commands.add_command("set", text, "smb.cli:edit", share, runs_plan=True, aliases=("edit",))
+    _add_share_settings(edit)
+    _add_keep_sessions_option(edit)
+    text = _("remove the rights for others from the files of an SMB share")
+    commands.add_command("close-to-others", text, "smb.cli:close_to_others", share, runs_plan=True)
     text = _("let clients start programs from an SMB share")
     commands.add_command("allow-programs", text, "smb.cli:allow_programs", share, runs_plan=True)
     commands.add_command("delete", _("delete an SMB share and keep its files"), "smb.cli:delete", share, runs_plan=True)
@@ -164,9 +168,12 @@ def _add_user_commands(commands: CommandGroup) -> None:
     for parser in (add, passwd):
         text = _("read the password from the first line of FILE (- for standard input); default: prompt")
         parser.add_argument("--password-file", metavar="FILE", default="", help=text)
-    add_change("disable", _("refuse an SMB user's logins"), "users.cli:disable_user", user)
+    disable = add_change("disable", _("refuse an SMB user's logins"), "users.cli:disable_user", user)
+    _add_keep_sessions_option(disable)
     add_change("enable", _("allow an SMB user's logins again"), "users.cli:enable_user", user)
-    add_change("delete", _("delete an SMB user and keep the files"), "users.cli:delete_user", user)
+    delete = add_change("delete", _("delete an SMB user and keep the files"), "users.cli:delete_user", user)
+    text = _("make this SMB user the owner of the files (default: they keep their owner)")
+    delete.add_argument("--give-files-to", metavar="USER", default="", help=text)
     add_change("sync", _("create users and groups on the nodes that lack them"), "users.cli:sync_accounts")
 
 
@@ -184,7 +191,13 @@ def _add_group_commands(commands: CommandGroup) -> None:
     for parser, flag in ((add, "--member"), (edit, "--add")):
         parser.add_argument(flag, action="append", default=[], metavar="USER", help=_("add this member; repeatable"))
     edit.add_argument("--remove", action="append", default=[], metavar="USER", help=_("remove this member; repeatable"))
+    _add_keep_sessions_option(edit)
     add_change("delete", _("delete a group"), "users.cli:delete_group")
+
+
+def _add_keep_sessions_option(parser: ArgumentParser) -> None:
+    text = _("let connected clients keep their access until they reconnect")
+    parser.add_argument("--keep-sessions", action="store_true", help=text)
 
 
 def _add_id_option(parser: ArgumentParser) -> None:

@@ -10,11 +10,13 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.access.consequences import access_consequences
+from nasclustergui.subsystems.share.access.prediction import with_folder_acl
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.consequences import overlapping_shares
@@ -22,6 +24,7 @@ from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID
+from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 
 EVERYONE = "everyone"
@@ -77,7 +80,11 @@ def directory_steps(state: ShareState, export: NfsExport, owner: str) -> Iterato
 def directory_consequences(state: ShareState, export: NfsExport, owner: str) -> Iterator[Consequence]:
     if owner:
         title = _("The directory gets a new owner and mode, but its contents keep theirs")
-        yield Consequence(Severity.INFO, title, _parse_owner(state, export, owner).description)
+        ownership = _parse_owner(state, export, owner)
+        yield Consequence(Severity.INFO, title, ownership.description, access_effect=AccessEffect.WIDENS)
+        uid, gid = ownership.owner.split(":")
+        acl = parse_folder_acl({"uid": uid, "gid": gid, "mode": int(ownership.mode, 8), "acl": ()})
+        yield from access_consequences(state, with_folder_acl(state, export.volume, export.directory, acl))
         if shares := overlapping_shares(state, export):
             title = _("This also changes who can use these SMB shares: {shares}")
             yield Consequence(Severity.WARN, title.format(shares=summarize_names(shares, 5)))

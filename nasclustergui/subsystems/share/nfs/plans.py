@@ -11,6 +11,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.share.access.consequences import access_consequences
+from nasclustergui.subsystems.share.access.prediction import with_nfs_config
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
 from nasclustergui.subsystems.share.nfs.consequences import (
@@ -152,7 +154,11 @@ def _plan_exports(
         title=title,
         cluster=cluster,
         steps=in_parallel(title, (replace(step, risk=risk) for step in steps)),
-        consequences=(*overwrite_warnings(servers), *consequences),
+        consequences=(
+            *overwrite_warnings(servers),
+            *consequences,
+            *access_consequences(state, with_nfs_config(state, config)),
+        ),
         undo_text=undo,
         locked_resources=LOCKED_RESOURCES,
         estimated_seconds=10.0,

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from nasclustergui.core.access.native_mounts import MOUNT_ACCESS_OPTIONS
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.share.model import (
     AnnouncerFault,
     LocalGroup,
     LocalUser,
+    LoginRefusal,
     PoolVolume,
     RecycleCleaner,
     RejectedSetting,
@@ -22,6 +24,7 @@ from nasclustergui.subsystems.share.model import (
     parse_smb_bool,
 )
 from nasclustergui.subsystems.share.parse.failure import failure_text
+from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl, parse_share_acls
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, is_probe_share
 from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, has_application_defaults, has_former_file_modes
 from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
@@ -107,7 +110,8 @@ class NodeConfig:
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
-    users = tuple(LocalUser(name, int(uid), int(gid)) for name, uid, gid in data["users"])
+    with_shell = set(data.get("users_with_shell", ()))
+    users = tuple(LocalUser(name, int(uid), int(gid), has_shell=name in with_shell) for name, uid, gid in data["users"])
     groups = tuple(
         LocalGroup(name, int(gid), tuple(filter(None, members.split(",")))) for name, gid, members in data["groups"]
     )
@@ -141,14 +145,15 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
     loads_registry = parse_smb_bool(settings.get("registry shares", ""))
     probe_shares = tuple(filter(is_probe_share, registry))
     effective = {name: parameters for name, parameters in effective.items() if name not in probe_shares}
+    shares = _served_shares(effective, registry if loads_registry else {}, settings)
     return replace(
-        _with_accounts(config, results["accounts"]),
+        _with_accounts(config, results["accounts"], data.get("account_details", {})),
         error="",
         is_clustered=parse_smb_bool(settings.get("clustering", "")),
         global_parameters=settings,
         recycle_cleaner=RecycleCleaner(**data.get("recycle_cleaner", {})),
         announcer_fault=parse_announcer_fault(data["announcer"]) if "announcer" in data else None,
-        shares=tuple(_served_shares(effective, registry if loads_registry else {}, settings)),
+        shares=tuple(_with_permissions(shares, data)),
         unloaded_registry_shares=()
         if loads_registry
         else tuple(sorted(registry.keys() - {"global", *effective, *probe_shares})),
@@ -158,17 +163,35 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
     )
 
 
-def _with_accounts(config: NodeConfig, listing: Result) -> NodeConfig:
+def _with_permissions(shares: Iterable[SmbShare], data: Mapping[str, Any]) -> Iterator[SmbShare]:
+    share_acls = parse_share_acls(data["samba"].get("share_acls", {}).get("stdout", ""))
+    for share in shares:
+        folder = data.get("folder_acls", {}).get(share.path) if share.needs_directory else None
+        yield replace(share, share_acl=share_acls.get(share.name), folder_acl=folder and parse_folder_acl(folder))
+
+
+def _parse_account(name: str, flags: str, details: Mapping[str, Any]) -> SambaAccount:
+    refusal = None
+    if "L" in flags:
+        refusal = LoginRefusal.LOCKED
+    elif details.get("has_expired"):
+        refusal = LoginRefusal.EXPIRED
+    elif details.get("must_change") and "X" not in flags and "N" not in flags:
+        refusal = LoginRefusal.PASSWORD_EXPIRED
+    return SambaAccount(name, is_disabled="D" in flags, sid=details.get("sid", ""), login_refusal=refusal)
+
+
+def _with_accounts(config: NodeConfig, listing: Result, details: Mapping[str, Any]) -> NodeConfig:
     if error := failure_text(listing):
         has_failed = listing.status > 0 or bool(_LDAP_FAILURE.search(listing.stderr))
         return replace(config, accounts_error=error, has_passdb_failed=has_failed)
     entries = _ACCOUNT.findall(listing.stdout)
-    accounts = [SambaAccount(name, is_disabled="D" in flags) for name, flags in entries if "U" in flags]
+    accounts = [_parse_account(name, flags, details.get(name, {})) for name, flags in entries if "U" in flags]
     return replace(
         config,
         accounts_error="",
         samba_accounts=tuple(account for account in accounts if account.name != PROBE_ACCOUNT),
-        has_probe_account=SambaAccount(PROBE_ACCOUNT) in accounts,
+        has_probe_account=any(account.name == PROBE_ACCOUNT and not account.is_disabled for account in accounts),
     )
 
 
@@ -204,6 +227,7 @@ def _parse_volume(name: str, lines: list[str], data: Mapping[str, Any]) -> PoolV
         retains_writes=not enabled.isdisjoint(_RETAINING_OPTIONS),
         lacks_previous_versions=name not in data.get("versioned_volumes", [name]),
         lacks_snapshot_support=name in data.get("without_snapshot_support", ()),
+        access_options={option: values[option] for option in MOUNT_ACCESS_OPTIONS if option in values},
     )
 
 

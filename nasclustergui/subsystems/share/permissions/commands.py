@@ -14,13 +14,16 @@ BINDINGS_PACKAGE = "python3-samba"
 BINDINGS_MISSING_STATUS = 3
 _PYTHON = ("/usr/bin/python3", "-Ic")  # Only the distribution's own Python has Samba's bindings.
 _TIMEOUT = 90.0
+_RECURSIVE_ACTIONS = frozenset({"propagate", "close"})
 
 
-def acl_command(action: Literal["read", "set", "propagate"], storage: ShareStorage, path: str, *acls: Acl) -> Command:
+def acl_command(
+    action: Literal["read", "set", "propagate", "close"], storage: ShareStorage, path: str, *acls: Acl
+) -> Command:
     script = resource_text("share", "permissions", "acl.py")
     return Command(
         (*_PYTHON, script, action, _as_json(storage), path, *map(_as_json, acls)),
-        timeout=None if action == "propagate" else _TIMEOUT,
+        timeout=None if action in _RECURSIVE_ACTIONS else _TIMEOUT,
         include_in_recording=False,
         read_only=action == "read",
         finishes_before_undo=action == "set",
@@ -28,7 +31,7 @@ def acl_command(action: Literal["read", "set", "propagate"], storage: ShareStora
 
 
 def is_propagation(command: Command) -> bool:
-    return command.argv[:2] == _PYTHON and command.argv[3:4] == ("propagate",)
+    return command.argv[:2] == _PYTHON and not _RECURSIVE_ACTIONS.isdisjoint(command.argv[3:4])
 
 
 def accounts_command(action: Literal["names", "sids", "ids", "login"], *arguments: str) -> Command:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step, in_parallel
+from nasclustergui.core.plan import AccessEffect, Consequence, FileChange, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.machines.packages import install_step
@@ -16,6 +16,7 @@ from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
 from nasclustergui.subsystems.share.permissions.checks import FolderHasAcl
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE, acl_command
+from nasclustergui.subsystems.share.permissions.gains import acl_gain_consequences
 from nasclustergui.subsystems.share.permissions.model import (
     INHERITABLE,
     NO_PROPAGATE,
@@ -125,9 +126,14 @@ def _propagation_step(node: str, storage: ShareStorage, folder: Permissions, acl
 def _consequences(
     state: ShareState, share: SmbShare, folder: Permissions, acl: Acl, *, recursive: bool
 ) -> Iterator[Consequence]:
+    yield from acl_gain_consequences(state, share, folder, acl)
     if recursive:
-        text = _("Their owners are kept. Links, files with several hard links and recycle bins are skipped.")
-        yield Consequence(Severity.CRITICAL, _("All subfolders and files lose their own permissions"), text)
+        title = _("All subfolders and files lose their own permissions")
+        text = _(
+            "Closed subfolders become as open as this one. Its files in the recycle bins are changed too. "
+            "Owners are kept. Links and files with several hard links are skipped."
+        )
+        yield Consequence(Severity.CRITICAL, title, text, access_effect=AccessEffect.WIDENS)
         if acl.kind is AclKind.POSIX:
             group = printable(folder.names.get(acl.group, acl.group))
             yield Consequence(Severity.WARN, _("All subfolders and files get the group {name}").format(name=group))
@@ -143,7 +149,11 @@ def _consequences(
         text = _("The share has “{setting}”.").format(setting=f"{parameter} = {share.parameter_value(parameter)}")
         yield Consequence(Severity.INFO, title, text)
     if not recursive:
-        yield Consequence(Severity.INFO, _("Existing subfolders and files keep their permissions"))
+        text = _(
+            "On GlusterFS, a closed folder does not protect a file in use from those who know its path. "
+            "To keep someone out, replace the permissions of the contents too."
+        )
+        yield Consequence(Severity.INFO, _("Existing subfolders and files keep their permissions"), text)
     yield Consequence(Severity.INFO, _("Clients keep their access to files that are already open"))
 
 

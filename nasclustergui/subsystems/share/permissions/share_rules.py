@@ -85,6 +85,8 @@ class ShareRules:
     def _refusals(self, login: ShareLogin, user: UserIdentity) -> Iterator[str]:
         if not user.can_log_in:
             yield _("{name} has no enabled SMB account.").format(name=user.name)
+        if (local := self.node.samba_account(user.name)) and local.login_refusal:
+            yield f"{local.login_refusal.label}."
         if reason := _domain_refusal(user):
             yield reason
         if not parse_smb_bool(self.value("available", "yes")):

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from dataclasses import replace
 from itertools import cycle
 from typing import NamedTuple
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.access.model import Rights
+from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.model import LocalUser, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
 from nasclustergui.subsystems.share.smb.parameters import parse_list
+from nasclustergui.subsystems.share.smb.share_acl import share_acl_rights
 
 ROOT_IDENTITY = (0, 0)
 # Variables, domain accounts, names of Windows groups, SIDs and netgroups
@@ -27,11 +30,11 @@ class FileAccess(NamedTuple):
     is_writable: bool
 
 
-def _entries(share: SmbShare, parameter: str) -> tuple[str, ...]:
+def list_entries(share: SmbShare, parameter: str) -> tuple[str, ...]:
     return parse_list(share.parameter_value(parameter))
 
 
-def _listed_users(node: ShareNode, users: Iterable[LocalUser], entries: Iterable[str]) -> list[LocalUser]:
+def listed_users(node: ShareNode, users: Iterable[LocalUser], entries: Iterable[str]) -> list[LocalUser]:
     """Return those of the users that one of Samba's user lists names. Like Samba, ignore case."""
     names = {entry.lower() for entry in entries}
     group_names = {name.lstrip(GROUP_PREFIXES) for name in names if name.startswith(tuple(GROUP_PREFIXES))}
@@ -42,7 +45,7 @@ def _listed_users(node: ShareNode, users: Iterable[LocalUser], entries: Iterable
 
 
 def _login_users(node: ShareNode, share: SmbShare) -> list[LocalUser]:
-    names = [account.name for account in node.samba_accounts if not account.is_disabled]
+    names = [account.name for account in node.samba_accounts if account.can_log_in]
     if parse_smb_bool(share.parameter_value("guest ok")):
         names.append(node.global_parameters.get("guest account", "nobody"))
     return list(filter(None, map(node.user, names)))
@@ -50,7 +53,7 @@ def _login_users(node: ShareNode, share: SmbShare) -> list[LocalUser]:
 
 def admitted_users(node: ShareNode, share: SmbShare) -> list[LocalUser] | None:
     """Return the users who can connect to the share on this node, or None if the local accounts do not tell."""
-    valid = _entries(share, "valid users")
+    valid = list_entries(share, "valid users")
     if not node.has_current_accounts or node.domain or any(map(_NOT_A_UNIX_NAME.search, valid)):
         return None
     if node.has_directory_service:
@@ -58,8 +61,9 @@ def admitted_users(node: ShareNode, share: SmbShare) -> list[LocalUser] | None:
         if not all(map(node.group, groups)) or not all(node.user(account.name) for account in node.samba_accounts):
             return None
     users = _login_users(node, share)
-    excluded = set(_listed_users(node, users, _entries(share, "invalid users")))
-    return [user for user in (_listed_users(node, users, valid) if valid else users) if user not in excluded]
+    excluded = set(listed_users(node, users, list_entries(share, "invalid users")))
+    excluded.update(user for user in users if share_acl_rights(node, share, user) is Rights.NONE)
+    return [user for user in (listed_users(node, users, valid) if valid else users) if user not in excluded]
 
 
 def has_directory_users(node: ShareNode, share: SmbShare) -> bool:
@@ -81,10 +85,10 @@ def may_act_as_root(node: ShareNode, share: SmbShare) -> bool:
 
 def decisive_windows_names(node: ShareNode, share: SmbShare) -> list[str]:
     """Return the Windows names in `valid users` if, on a server without a domain, nothing else admits anybody."""
-    valid = _entries(share, "valid users")
+    valid = list_entries(share, "valid users")
     if node.domain or node.has_directory_service or node.accounts_error or any(map(_NOT_A_NAME.search, valid)):
         return []
-    if _listed_users(node, _login_users(node, share), valid):
+    if listed_users(node, _login_users(node, share), valid):
         return []
     return [entry.lstrip(GROUP_PREFIXES) for entry in valid if _NOT_A_UNIX_NAME.search(entry)]
 
@@ -113,30 +117,30 @@ def file_access(node: ShareNode, share: SmbShare) -> FileAccess:
     users = admitted_users(node, share)
     if not users:
         return FileAccess((), is_writable=not is_read_only)
-    writers = _writers(node, share, users)
+    writers = writing_users(node, share, users)
     users = [user for user in users if user in writers] or users
-    if _listed_users(node, users, _entries(share, "admin users")):
+    if listed_users(node, users, list_entries(share, "admin users")):
         return FileAccess((ROOT_IDENTITY,), is_writable=bool(writers))
-    return FileAccess(_identities(node, share, users), is_writable=bool(writers))
+    return FileAccess(file_identities(node, share, users), is_writable=bool(writers))
 
 
 def writer_identities(node: ShareNode, share: SmbShare) -> dict[str, Identity]:
     """Return the known identities of the users who may write and do not act as root, by user name."""
     users = admitted_users(node, share) or []
-    writers = _writers(node, share, users) - set(_listed_users(node, users, _entries(share, "admin users")))
+    writers = writing_users(node, share, users) - set(listed_users(node, users, list_entries(share, "admin users")))
     users = [user for user in users if user in writers]
-    identities = cycle(_identities(node, share, users))  # With `force user`, all have the same one.
+    identities = cycle(file_identities(node, share, users))  # With `force user`, all have the same one.
     return {user.name: identity for user, identity in zip(users, identities, strict=False)}
 
 
-def _writers(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> set[LocalUser]:
-    writers = set(_listed_users(node, users, _entries(share, "write list")))
+def writing_users(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> set[LocalUser]:
+    writers = set(listed_users(node, users, list_entries(share, "write list")))
     if not parse_smb_bool(share.parameter_value("read only", "yes")):
-        writers |= set(users) - set(_listed_users(node, users, _entries(share, "read list")))
+        writers |= set(users) - set(listed_users(node, users, list_entries(share, "read list")))
     return writers
 
 
-def _identities(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> tuple[Identity, ...]:
+def file_identities(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> tuple[Identity, ...]:
     """Apply `force user` and `force group`. Return nothing if they name no local account."""
     if forced_name := share.parameter_value("force user"):
         users = list(filter(None, [node.user(forced_name)]))
@@ -144,19 +148,32 @@ def _identities(node: ShareNode, share: SmbShare, users: list[LocalUser]) -> tup
     forced_group = node.group(group_name.removeprefix("+"))
     if group_name and forced_group is None:
         return ()
+    forced_ids = [forced_group.gid] if forced_group and not group_name.startswith("+") else []
+    return tuple((uid, *forced_ids, *group_ids) for uid, *group_ids in unix_identities(node, users))
+
+
+def unix_identities(node: ShareNode, users: Iterable[LocalUser]) -> tuple[Identity, ...]:
     memberships: dict[str, list[int]] = {}
     for group in node.groups:
         for member in group.members:
             memberships.setdefault(member, []).append(group.gid)
-    forced_ids = [forced_group.gid] if forced_group and not group_name.startswith("+") else []
-    return tuple((user.uid, *forced_ids, user.gid, *memberships.get(user.name, ())) for user in users)
+    return tuple((user.uid, user.gid, *memberships.get(user.name, ())) for user in users)
 
 
 def nobody_admitted_reason(state: ShareState, share: SmbShare) -> str:
     """Return why no user can connect to a clustered share on any node, or "" if one can or that is unknown."""
     nodes = [node for node in state.nodes if node.name in share.nodes and node.has_current_accounts]
-    if not share.is_cluster_wide or not nodes or any(admitted_users(node, share) != [] for node in nodes):
+    if not share.is_cluster_wide or not nodes:
         return ""
+    acl_reason = _("The share permissions (sharesec) refuse all of its users.")
+    if not parse_smb_bool(share.parameter_value("guest ok")) and share_acl_rights(nodes[0], share) is Rights.NONE:
+        return acl_reason
+    if any(admitted_users(node, share) != [] for node in nodes):
+        return ""
+    if admitted_users(nodes[0], replace(share, share_acl=None)):
+        return acl_reason
+    if refusals := _login_refusals(nodes[0], share):
+        return _("The users cannot log in: {users}.").format(users=summarize_names(refusals))
     if parse_smb_bool(share.parameter_value("guest ok")) and not share.parameter_value("valid users"):
         return ""
     if not any(_login_users(node, share) for node in nodes):
@@ -166,12 +183,21 @@ def nobody_admitted_reason(state: ShareState, share: SmbShare) -> str:
     return _("“{setting}” admits no enabled SMB user.").format(setting=setting)
 
 
+def _login_refusals(node: ShareNode, share: SmbShare) -> list[str]:
+    """Name the users whom the share would admit if their enabled accounts worked."""
+    labels = {account.name: account.login_refusal.label for account in node.samba_accounts if account.login_refusal}
+    working = tuple(replace(account, login_refusal=None) for account in node.samba_accounts)
+    users = admitted_users(replace(node, samba_accounts=working), share) or ()
+    return [f"{user.name} ({labels[user.name]})" for user in users if user.name in labels]
+
+
 def refused_users(share: SmbShare, node: ShareNode, reference: ShareNode) -> list[str]:
     """Return the users who can connect to the share on the `reference` node, but not on this one."""
     admitted = admitted_users(node, share)
     if admitted is None:
         return []
-    known = {account.name for account in node.samba_accounts}  # The other node may have been read a moment later.
+    # The other node may have been read a moment later.
+    known = {account.name for account in node.samba_accounts if account.login_refusal is None}
     expected = {user.name for user in admitted_users(reference, share) or ()} & known
     return sorted(expected - {user.name for user in admitted})
 

@@ -13,10 +13,14 @@ from nasclustergui.console.object_health import assess_health
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
+from nasclustergui.core.access.texts import grant_lines
+from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import smb_share_path
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.access.grants import other_routes
+from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.columns import share_json, share_table
@@ -48,15 +52,20 @@ def show(session: Session, options: Namespace) -> Exit:
     share = state.require_share(options.name)
     addresses = server_addresses(state, share, session.profile)
     texts = connection_texts(share, addresses[0])
+    routes = other_routes(state, share)
     health = assess_health(options, "share", state)
     if options.json:
         connect = {system.lower(): text for system, text in texts.items()}
         (data,) = health.add_to_json([share_json(state, share)], [smb_share_path(share.name)])
-        print_json(data | {"addresses": addresses, "connect": connect})
+        print_json(data | {"addresses": addresses, "connect": connect, "other_routes": to_json_data(routes)})
         return Exit.OK
     print_table(share_table(state, [share], health))
     if size_limit(share):
         print_line(f"{_('Size limit')}: {usage_text(state, share)}")
+    if routes:
+        print_line(f"{_('Other routes')}:")
+    for line in grant_lines(routes):
+        print_line(f"  {line}")
     print_line()
     for name, value in share.parameters.items():
         print_line(f"{name} = {value}")
@@ -79,12 +88,19 @@ def edit(session: Session, options: Namespace) -> Exit:
     state = read_fresh_state(session)
     volume = require_registry_share(state, options.name).volume
     quotas = _read_quotas(session, volume) if volume and "size_limit" in changes else None
-    plan = plan_edit_share(state, options.name, changes, session.profile.name, quotas)
+    plan = plan_edit_share(
+        state, options.name, changes, session.profile.name, quotas, keep_sessions=options.keep_sessions
+    )
     return run_plan_command(session, plan, options)
 
 
 def allow_programs(session: Session, options: Namespace) -> Exit:
     plan = plan_allow_programs(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def close_to_others(session: Session, options: Namespace) -> Exit:
+    plan = plan_close_to_others(read_state(session), options.name, session.profile.name)
     return run_plan_command(session, plan, options)
 
 

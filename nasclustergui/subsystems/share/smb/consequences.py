@@ -121,6 +121,8 @@ def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Conse
     text = _("A new directory belongs to root, so set its permissions yourself.")
     if spec.common_group:
         text = _("A new directory, or an empty one owned by root, becomes writable for the group “{group}”.")
+        if spec.users:
+            text = join_sentences(text, _("Like new files, it gives nothing to others."))
     elif spec.purpose is SharePurpose.WINDOWS:
         text = _("A new directory, or an empty one owned by root, is closed until an administrator grants access.")
     elif spec.purpose.has_user_directories:

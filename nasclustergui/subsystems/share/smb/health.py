@@ -148,7 +148,11 @@ def _admission_problems(state: ShareState) -> Iterator[Problem]:
                 shares=summarize_names(share.name for share in shares)
             ),
             text=reason,
-            advice=(_("Add or enable the users and groups, or change who may connect."),),
+            advice=(
+                _("Add or enable the users and groups, or change who may connect."),
+                _("A new password replaces an expired one."),
+                _("“sharesec --view-all” on a node shows the share permissions."),
+            ),
             action=Action("share.users", subject="", label=_("Show users")),
             subject=shares[0].name,
         )

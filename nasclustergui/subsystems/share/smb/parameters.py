@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import takewhile
 
+from nasclustergui.subsystems.share.access.closing import closed_masks
 from nasclustergui.subsystems.share.model import PURPOSE_PARAMETER, USER_DIRECTORY, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
@@ -150,7 +151,10 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
         parameters["veto files"] = (
             f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/{PROBE_PARENT_DIRECTORY}/"
         )
-    return edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
+    parameters = edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
+    if (spec.common_group and spec.users) or spec.purpose.has_user_directories:
+        parameters |= closed_masks(SmbShare(spec.name, parameters))
+    return parameters
 
 
 def _purpose_parameters(purpose: SharePurpose, path: str) -> dict[str, str]:

@@ -14,12 +14,16 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.access.closing import closed_masks, is_open_to_others
+from nasclustergui.subsystems.share.access.consequences import access_consequences, bypass_consequences
+from nasclustergui.subsystems.share.access.prediction import with_share
 from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbeSucceeds
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
+from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
 from nasclustergui.subsystems.share.smb.access import has_directory_users
 from nasclustergui.subsystems.share.smb.consequences import (
@@ -47,6 +51,7 @@ from nasclustergui.subsystems.share.smb.parameters import (
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
+from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
 from nasclustergui.subsystems.share.smb.steps import (
     directory_step,
     disconnect_steps,
@@ -58,6 +63,7 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_directory,
     validate_name,
     validate_preset,
+    with_account_names,
 )
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, share_parameters
@@ -74,7 +80,7 @@ _LOCKED_RESOURCES = ("share/smb",)
 def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: VolumeQuotas | None = None) -> Plan:
     """A size limit needs the `quotas` of the volume."""
     node = require_registry_node(state)
-    spec = replace(spec, directory=spec.directory.strip("/"))
+    spec = replace(with_account_names(spec, node), directory=spec.directory.strip("/"))
     blank = ShareSpec(spec.name, spec.volume)
     validate_name(spec.name)
     validate_directory(spec.directory)
@@ -90,11 +96,19 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     require_modules(state, created.vfs_modules)
     require_prerequisites(state, created)
     limit = size_limit_change(spec, quotas) if spec.size_limit else SizeLimitChange()
+    served = replace(
+        created,
+        nodes=tuple(member.name for member in state.clustered_nodes),
+        directory=spec.directory,
+        inherited_parameters=node.global_parameters,
+        share_acl=DEFAULT_SHARE_ACL,
+    )
     consequences = [
         *setting_consequences(blank, spec, node),
         *directory_consequences(state, spec),
         *mixed_macos_consequences(state, share_spec(created)),
         *limit.consequences,
+        *_access_consequences(state, served),
     ]
     if state.uses_round_trips and not node.has_probe_account and not login_obstacle(node):
         consequences.append(account_consequence())
@@ -127,13 +141,21 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
 
 @rebuildable_from_fresh_state
 def plan_edit_share(
-    state: ShareState, name: str, changes: Mapping[str, Any], cluster: str, quotas: VolumeQuotas | None = None
+    state: ShareState,
+    name: str,
+    changes: Mapping[str, Any],
+    cluster: str,
+    quotas: VolumeQuotas | None = None,
+    *,
+    keep_sessions: bool = False,
 ) -> Plan:
     """`changes` has the fields of `ShareSpec` to change, so that other people's changes to the rest are kept."""
     share = require_registry_share(state, name)
     node = require_admin_node(state)
     current = share_spec(share)
-    spec = replace(current, **changes)
+    spec = with_account_names(
+        replace(current, **changes), node, kept=(*current.users, *current.readers, *current.admins)
+    )
     validate_changes(current, spec, node)
     if "users" not in changes and set(current.users) & set(current.readers) - set(spec.readers):
         text = _("The share has only read-only users. Name the users who should have access instead.")
@@ -162,9 +184,8 @@ def plan_edit_share(
     if (spec.read_only or spec.readers) and share.parameter_value("write list"):
         title = _("The share's write list can still write: {users}").format(users=share.parameter_value("write list"))
         consequences.append(Consequence(Severity.WARN, title))
-    if sessions := state.sessions_of(share):
-        title = _("Connected clients keep their access until they reconnect")
-        consequences.append(Consequence(Severity.INFO, title, connected_clients_text(sessions)))
+    revocation = revoke_share_access(state, share, edited, keep_sessions=keep_sessions)
+    consequences += [*revocation.consequences, *_access_consequences(state, edited)]
     sets_age = spec.recycle_days not in (0, current.recycle_days)
     risk = Risk.CAUTION if sets_age or spec.macos != current.macos or (spec.guest and not current.guest) else Risk.SAFE
     store = registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk)
@@ -174,6 +195,7 @@ def plan_edit_share(
         *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
         *(_recycle_steps(state, edited) if sets_age else ()),
         _with_name_check(store, node, edited, known=domain_entries(node, share)),
+        *revocation.steps,
     )
     plan = Plan(
         title=_("Change share {name}").format(name=share.name),
@@ -239,6 +261,17 @@ def require_registry_share(state: ShareState, name: str) -> SmbShare:
     return share
 
 
+def _access_consequences(state: ShareState, share: SmbShare) -> Iterator[Consequence]:
+    after = with_share(state, share)
+    yield from access_consequences(state, after)
+    yield from bypass_consequences(after, share.name)
+    if is_open_to_others(after, share):
+        title = _("The file modes of share {name} let everyone read").format(name=share.name)
+        yield Consequence(
+            Severity.WARN, title, _("Close it to others on the Shares page, or with “share close-to-others”.")
+        )
+
+
 def _with_admins_admitted(current: ShareSpec, spec: ShareSpec) -> ShareSpec:
     """Add new administrators to the list of users, which Samba applies to them too."""
     added = (name for name in spec.admins if name not in current.admins)
@@ -276,9 +309,10 @@ def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]
 
 
 def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
-    """Leave out the marks of edits, the tuning, and the veto that older shares lack."""
+    """Leave out the marks of edits, the tuning, and the veto and closed masks that older shares lack."""
     ignored = {*INTENTION_MARKS, *share_parameters(WorkloadProfile.GENERAL)}
     settings = {name: value for name, value in parameters.items() if name not in ignored}
+    settings |= closed_masks(SmbShare("", parameters))
     return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBE_PARENT_DIRECTORY}/")}
 
 

@@ -30,6 +30,11 @@ def _group_and_mode(spec: ShareSpec) -> tuple[str, ...]:
         return "root", "00770"
     if spec.purpose.has_user_directories:
         return "root", "00755"
+    if spec.common_group and spec.users:
+        return (
+            COMMON_GROUP,
+            "2770" if spec.directory else "2771",
+        )  # Other shares and the probes lie below a volume's top.
     return (COMMON_GROUP if spec.common_group else "",)
 
 
@@ -113,7 +118,10 @@ def _is_stored(node: str, name: str, parameters: Parameters) -> Postcondition:
 
 
 def disconnect_steps(state: ShareState, name: str) -> tuple[Step, ...]:
-    title = _("Disconnect the clients of {name}").format(name=name)
+    return smbd_message_steps(state, _("Disconnect the clients of {name}").format(name=name), "close-share", name)
+
+
+def smbd_message_steps(state: ShareState, title: str, *message: str) -> tuple[Step, ...]:
     nodes = [node.name for node in state.clustered_nodes if node.smbd_running and node.ctdb_leader]
-    command = Command(("smbcontrol", "--", "smbd", "close-share", name))
+    command = Command(("smbcontrol", "--", "smbd", *message))
     return in_parallel(title, (Step(title, node, command, DRIVER, undo_command=command) for node in nodes))

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from ipaddress import ip_network
 
 from nasclustergui.core.errors import InvalidInput
@@ -82,6 +85,24 @@ def _validate_encryption(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
     if is_overruled and spec.require_encryption != current.require_encryption:
         text = _("“{setting}” in [global] applies to all shares.")
         raise InvalidInput(text.format(setting=f"{ENCRYPTION} = {server}"))
+
+
+def with_account_names(spec: ShareSpec, node: ShareNode, *, kept: Collection[str] = ()) -> ShareSpec:
+    """Split entries such as "alice, Bob", and spell local accounts as the node does. The `kept` entries stay."""
+    names = [*(account.name for account in node.samba_accounts), *(f"@{group.name}" for group in node.groups)]
+    spellings = {name.lower(): name for name in names}
+
+    def split(entries: Sequence[str]) -> Iterator[str]:
+        for entry in entries:
+            parts = list(filter(None, re.split(" *, *", entry)))
+            if entry in kept or not parts:  # Without a name, the list would admit everybody. It is refused later.
+                yield entry
+            else:
+                yield from (part if part in names else spellings.get(part.lower(), part) for part in parts)
+
+    return replace(
+        spec, users=tuple(split(spec.users)), readers=tuple(split(spec.readers)), admins=tuple(split(spec.admins))
+    )
 
 
 def validate_changes(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> None:

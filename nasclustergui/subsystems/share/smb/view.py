@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.access.texts import route_text
+from nasclustergui.core.i18n import N_, _, summarize_names
 from nasclustergui.core.objects import (
     smb_share_path,
 )
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
+from nasclustergui.subsystems.share.access.grants import other_routes
 from nasclustergui.subsystems.share.availability import serving_nodes, share_failure_reason
 from nasclustergui.subsystems.share.guards import config_read_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
@@ -93,6 +95,7 @@ def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
         *([Fact(_("Administrators"), printable(", ".join(spec.admins)))] if spec.admins else []),
         *([Fact(_("Size limit"), usage_text(state, share))] if spec.size_limit else []),
         Fact(_("Path"), printable(share.path)),
+        Fact(_("Other routes"), summarize_names(map(route_text, other_routes(state, share)))),
         Fact(_("Served by"), ", ".join(serving_nodes(state, share))),
         *(Fact(node, printable(fault)) for node, fault in faults.items() if fault),
         Fact(_("Recycle bin"), _("yes") if spec.recycle_bin else _("no")),

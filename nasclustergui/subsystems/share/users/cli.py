@@ -9,7 +9,7 @@ from functools import partial
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.objects import print_objects, select_objects
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.terminal import ask_new_password, read_password_file
+from nasclustergui.console.terminal import ask_new_password, print_stderr, read_password_file
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
@@ -33,7 +33,10 @@ def _list_accounts(select: Callable[[ShareState], list[ClusterAccount]], session
 
 
 def _set_user_state(wanted: AccountState, session: Session, options: Namespace) -> Exit:
-    plan = plans.plan_set_user_state(read_state(session), options.name, wanted, session.profile.name)
+    keep_sessions = wanted is AccountState.DISABLED and options.keep_sessions
+    plan = plans.plan_set_user_state(
+        read_state(session), options.name, wanted, session.profile.name, keep_sessions=keep_sessions
+    )
     return run_plan_command(session, plan, options)
 
 
@@ -61,7 +64,9 @@ def change_password(session: Session, options: Namespace) -> Exit:
 
 
 def delete_user(session: Session, options: Namespace) -> Exit:
-    plan = plans.plan_delete_user(read_state(session), options.name, session.profile.name)
+    plan = plans.plan_delete_user(
+        read_state(session), options.name, session.profile.name, new_owner=options.give_files_to
+    )
     return run_plan_command(session, plan, options)
 
 
@@ -78,7 +83,12 @@ def add_group(session: Session, options: Namespace) -> Exit:
 
 def edit_group(session: Session, options: Namespace) -> Exit:
     plan = plans.plan_edit_group(
-        read_state(session), options.name, session.profile.name, add=tuple(options.add), remove=tuple(options.remove)
+        read_state(session),
+        options.name,
+        session.profile.name,
+        add=tuple(options.add),
+        remove=tuple(options.remove),
+        keep_sessions=options.keep_sessions,
     )
     return run_plan_command(session, plan, options)
 
@@ -90,6 +100,9 @@ def delete_group(session: Session, options: Namespace) -> Exit:
 
 def _read_password(options: Namespace) -> Secret:
     if options.password_file:
-        return read_password_file(options.password_file)
+        password = read_password_file(options.password_file)
+        if password != password.strip():
+            print_stderr(_("The password begins or ends with a space, which must be typed too."))
+        return password
     prompt = LoginPrompt(PromptKind.PASSWORD, _("New password"), options.name)
     return ask_new_password(prompt, empty_error_text=_("No password was entered for {name}.").format(name=options.name))

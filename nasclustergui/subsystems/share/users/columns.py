@@ -35,4 +35,6 @@ def account_status(account: ClusterAccount) -> Status:
         return DisplayState.WARNING, _("Missing on {nodes}").format(nodes=summarize_names(account.missing_on_nodes))
     if account.is_disabled:
         return DisplayState.STOPPED, _("Disabled")
+    if account.login_refusal:
+        return DisplayState.WARNING, account.login_refusal.label
     return (DisplayState.OK, _("Active")) if account.ids_by_node else (DisplayState.INFO, _("No local Unix user"))

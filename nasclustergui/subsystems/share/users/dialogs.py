@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from PySide6.QtCore import QSize
-from PySide6.QtWidgets import QLineEdit
+from PySide6.QtWidgets import QComboBox, QLineEdit
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
@@ -61,6 +61,26 @@ class SmbPasswordDialog(FormDialog):
 
     def make_plan(self) -> Plan:
         return plans.plan_change_password(self._state, self._name, self.password.validated_secret(), self._cluster_name)
+
+
+class DeleteSmbUserDialog(FormDialog):
+    def __init__(self, context: ShareDialogContext, name: str) -> None:
+        title = _("Delete SMB user {name}").format(name=name)
+        description = _("The user's sessions and memberships end. No file is deleted.")
+        super().__init__(title, description, context.profile, _SIZE, context.parent)
+        self._state = context.state
+        self._name = name
+        self.new_owner = QComboBox()
+        self.new_owner.addItem(_("Keep their owner"), "")
+        for user in smb_users(context.state):
+            if user.name != name:
+                self.new_owner.addItem(_("Give them to {user}").format(user=user.name), user.name)
+        self.build_layout(self.add_field("new_owner", _("The user's files"), self.new_owner))
+
+    def make_plan(self) -> Plan:
+        return plans.plan_delete_user(
+            self._state, self._name, self._cluster_name, new_owner=self.new_owner.currentData()
+        )
 
 
 class SmbGroupDialog(FormDialog):

@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model import LocalGroup, LoginRefusal, ShareNode, ShareState
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
 from nasclustergui.subsystems.share.smb.parameters import parse_list
 
@@ -34,6 +34,7 @@ class ClusterAccount:
     missing_on_nodes: tuple[str, ...] = ()
     memberships_differ: bool = False
     is_disabled: bool = False
+    login_refusal: LoginRefusal | None = None
 
     @property
     def samba_name(self) -> str:
@@ -49,6 +50,15 @@ class ClusterAccount:
         if self.ids_differ:
             return ", ".join(f"{node}: {number}" for node, number in self.ids_by_node.items())
         return str(next(iter(self.ids_by_node.values()), ""))
+
+
+def id_reservation(number: int) -> LocalGroup:
+    """Return the empty group that keeps a UID or GID, which files may still have, from being given out again."""
+    return LocalGroup(f"reserved-id-{number}", number)
+
+
+def is_id_reservation(group: LocalGroup) -> bool:
+    return group.name == id_reservation(group.gid).name
 
 
 def account_nodes(state: ShareState) -> list[ShareNode]:
@@ -72,6 +82,7 @@ def smb_users(state: ShareState) -> list[ClusterAccount]:
             missing_on_nodes=tuple(node.name for node in nodes if entries and node.name not in entries),
             memberships_differ=len({user.gid for user in entries.values()}) > 1,
             is_disabled=account.is_disabled,
+            login_refusal=account.login_refusal,
         )
         users.append(merged)
     return users
@@ -85,7 +96,7 @@ def smb_groups(state: ShareState) -> list[ClusterAccount]:
         group.name
         for node in nodes
         for group in node.groups
-        if group.gid in NON_SYSTEM_ID_RANGE and not node.user(group.name)
+        if group.gid in NON_SYSTEM_ID_RANGE and not node.user(group.name) and not is_id_reservation(group)
     }
     groups = []
     for name in sorted(names):

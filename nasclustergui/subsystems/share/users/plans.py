@@ -2,37 +2,53 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.share.access.consequences import (
+    access_consequences,
+    login_consequences,
+    membership_consequences,
+)
+from nasclustergui.subsystems.share.access.prediction import with_accounts, with_login
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareState
-from nasclustergui.subsystems.share.texts import connected_clients_text
+from nasclustergui.subsystems.share.sessions.revocation import kept_session_consequences, revoke_users
+from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
+from nasclustergui.subsystems.share.smb.parameters import parse_list
+from nasclustergui.subsystems.share.users.files import file_consequences, transfer_steps
 from nasclustergui.subsystems.share.users.model import (
     NON_SYSTEM_ID_RANGE,
     AccountState,
     ClusterAccount,
     account_nodes,
+    id_reservation,
     shares_referencing_account,
     smb_groups,
     smb_users,
 )
 from nasclustergui.subsystems.share.users.steps import (
     account_postcondition,
+    account_state_step,
     copy_accounts_steps,
     delete_group_step,
     ensure_accounts_steps,
     find_unix_user,
     membership_step,
     password_step,
+    reserve_id_step,
 )
-from nasclustergui.subsystems.share.users.validation import choose_id, validate_account_name, validate_password
+from nasclustergui.subsystems.share.users.validation import (
+    choose_id,
+    validate_account_name,
+    validate_password,
+)
 
 
 def require_account(accounts: Iterable[ClusterAccount], name: str) -> ClusterAccount:
@@ -67,12 +83,12 @@ def plan_add_user(
     steps = [step for node in nodes for step in ensure_accounts_steps(node, [user], [primary_group, *joined])]
     if admin_node.samba_account(name):
         raise _name_taken(name) if steps else _already_exists(name)
-    consequences = []
-    if existing:
-        text = _("The SMB user gets the Unix user's files and groups. The Unix password does not change.")
-        consequences.append(
-            Consequence(Severity.WARN, _("The Unix user {name} already exists").format(name=name), text)
-        )
+    after = with_login(with_accounts(state, [primary_group, *joined], users=[user]), name)
+    consequences = [
+        *([_inheritance_consequence(state, name)] if existing else _reused_id_consequences(state, name, user.uid)),
+        *login_consequences(state, after, name),
+        *membership_consequences([name], groups),
+    ]
     title = _("Add SMB user {name}").format(name=name)
     all_steps = (*in_parallel(title, steps), password_step(admin_node.name, name, password))
     return _account_plan(title, cluster, all_steps, consequences, undo=_("Delete the user."))
@@ -83,7 +99,9 @@ def plan_change_password(state: ShareState, name: str, password: Secret, cluster
     node = require_admin_node(state)
     user = require_account(smb_users(state), name)
     validate_password(password)
-    consequences = _remaining_sessions(state, [name])
+    consequences = list(_remaining_sessions(state, [name]))
+    if user.is_disabled or user.login_refusal:
+        consequences += login_consequences(state, with_login(state, name), name)
     if user.is_disabled:
         consequences.append(Consequence(Severity.WARN, _("A new password also enables the user")))
     step = password_step(node.name, name, password)
@@ -91,42 +109,60 @@ def plan_change_password(state: ShareState, name: str, password: Secret, cluster
 
 
 @rebuildable_from_fresh_state
-def plan_set_user_state(state: ShareState, name: str, wanted: AccountState, cluster: str) -> Plan:
+def plan_set_user_state(
+    state: ShareState, name: str, wanted: AccountState, cluster: str, *, keep_sessions: bool = False
+) -> Plan:
     """Plan to enable or disable a user."""
-    node = require_admin_node(state).name
-    current = AccountState.DISABLED if require_account(smb_users(state), name).is_disabled else AccountState.ENABLED
+    current = AccountState.DISABLED if _require_user(state, name).is_disabled else AccountState.ENABLED
     if current is wanted:
         raise AlreadyInEffect(f"{wanted.describe(name)}.")
-    commands = {
-        AccountState.ENABLED: Command(("smbpasswd", "-e", "--", name)),
-        AccountState.DISABLED: Command(("smbpasswd", "-d", "--", name)),
-    }
-    is_disabling = wanted is AccountState.DISABLED
-    title = (_("Disable SMB user {name}") if is_disabling else _("Enable SMB user {name}")).format(name=name)
-    step = Step(title, node, commands[wanted], DRIVER, undo_command=commands[current])
-    step = step.with_postconditions(
-        account_postcondition(wanted, node, name), after_undo=[account_postcondition(current, node, name)]
-    )
-    consequences = _remaining_sessions(state, [name]) if is_disabling else []
-    return _account_plan(title, cluster, [step], consequences, undo=_("Undo it in the audit log."))
+    step = account_state_step(require_admin_node(state).name, name, wanted)
+    undo = _("Undo it in the audit log.")
+    if wanted is AccountState.ENABLED:
+        return _account_plan(
+            step.title, cluster, [step], login_consequences(state, with_login(state, name), name), undo=undo
+        )
+    revocation = revoke_users(state, [name], keep_sessions=keep_sessions)
+    plan = _account_plan(step.title, cluster, [step, *revocation.steps], revocation.consequences, undo=undo)
+    return replace(plan, rollback_on_failure=False)  # A session that stays open is no reason to allow new ones.
 
 
 @rebuildable_from_fresh_state
-def plan_delete_user(state: ShareState, name: str, cluster: str) -> Plan:
+def plan_delete_user(state: ShareState, name: str, cluster: str, *, new_owner: str = "") -> Plan:
+    """The account is disabled first and deleted last, so that a plan that has failed can be run again."""
     node = require_admin_node(state).name
-    user = require_account(smb_users(state), name)
+    user = _require_user(state, name)
+    if new_owner and _require_user(state, new_owner) == user:
+        raise InvalidInput(_("Choose another user as the new owner."), field="new_owner")
     title = _("Delete SMB user {name}").format(name=name)
-    step = Step(title, node, Command(("smbpasswd", "-x", "--", name)), DRIVER, risk=Risk.CAUTION)
-    text = _("The UID stays reserved, so that no other user inherits the files.")
-    consequences = [
-        *_remaining_sessions(state, [name]),
-        Consequence(Severity.INFO, _("The Unix user and its files are kept"), text),
-    ]
+    revocation = revoke_users(state, [name], keep_sessions=False)
+    deletion = Step(title, node, Command(("smbpasswd", "-x", "--", name)), DRIVER, risk=Risk.CAUTION)
+    memberships = (
+        membership_step(member.name, group.name, name, is_member=False)
+        for member in account_nodes(state)
+        for group in member.groups
+        if name in group.members and group.gid in NON_SYSTEM_ID_RANGE
+    )
+    # smbpasswd cannot disable an account that has lost its Unix user.
+    can_disable = not user.is_disabled and node in user.ids_by_node
+    steps = (
+        *([account_state_step(node, name, AccountState.DISABLED)] if can_disable else ()),
+        *revocation.steps,
+        *in_parallel(title, memberships),
+        *(transfer_steps(state, name, new_owner) if new_owner else ()),
+        deletion.with_postconditions(account_postcondition(AccountState.ABSENT, node, name)),
+    )
+    consequences = [*revocation.consequences, *file_consequences(state, name, new_owner)]
     if shares := shares_referencing_account(state, user):
         consequences.append(Consequence(Severity.INFO, _still_named_text(user, shares)))
-    steps = [step.with_postconditions(account_postcondition(AccountState.ABSENT, node, name))]
-    plan = _account_plan(title, cluster, steps, consequences, undo=_("Add the user again, with a new password."))
-    return replace(plan, confirmation_name=name)
+    if user.memberships and (offline := [member.name for member in state.clustered_nodes if member.error]):
+        warning = _("The memberships remain on {nodes}").format(nodes=summarize_names(offline))
+        consequences.append(
+            Consequence(Severity.WARN, warning, _("Remove them later with “share group set --remove”."))
+        )
+    undo = _("Add the user again, with a new password and the same groups.")
+    plan = _account_plan(title, cluster, steps, consequences, undo=undo)
+    return replace(plan, confirmation_name=name, rollback_on_failure=False)
 
 
 @rebuildable_from_fresh_state
@@ -154,16 +190,27 @@ def plan_add_group(
     new_group = LocalGroup(name, choose_id(nodes, gid), tuple(dict.fromkeys(members)))
     steps = [step for node in nodes for step in ensure_accounts_steps(node, users=[], groups=[new_group])]
     title = _("Create group {name}").format(name=name)
-    return _account_plan(title, cluster, in_parallel(title, steps), undo=_("Delete the group."))
+    consequences = [
+        *_reused_id_consequences(state, f"@{name}", new_group.gid),
+        *access_consequences(state, with_accounts(state, [new_group])),
+    ]
+    return _account_plan(title, cluster, in_parallel(title, steps), consequences, undo=_("Delete the group."))
 
 
 @rebuildable_from_fresh_state
 def plan_edit_group(
-    state: ShareState, name: str, cluster: str, *, add: tuple[str, ...] = (), remove: tuple[str, ...] = ()
+    state: ShareState,
+    name: str,
+    cluster: str,
+    *,
+    add: tuple[str, ...] = (),
+    remove: tuple[str, ...] = (),
+    keep_sessions: bool = False,
 ) -> Plan:
     nodes = require_all_members(state)
     group = _with_members(require_account(smb_groups(state), name), (user for user in add if user not in remove))
-    _require_users(state, (*add, *remove))
+    members = {member for node in nodes if (present := node.group(name)) for member in present.members}
+    _require_users(state, (*add, *(user for user in remove if user not in members)))
     steps: list[Step] = []
     for node in nodes:
         steps += ensure_accounts_steps(node, users=[], groups=[group])
@@ -174,8 +221,25 @@ def plan_edit_group(
     if not steps:
         raise AlreadyInEffect(_("The group already has these members."))
     title = _("Change the members of {name}").format(name=name)
-    consequences = _remaining_sessions(state, (*add, *remove))
-    return _account_plan(title, cluster, in_parallel(title, steps), consequences, undo=_("Undo it in the audit log."))
+    joining = [user for user in group.members if user not in members]
+    # A group can also limit its members.
+    limits = (share.parameter_value(key) for share in state.shares for key in ("invalid users", "read list"))
+    is_limiting = any(entry.lstrip(GROUP_PREFIXES).lower() == name for value in limits for entry in parse_list(value))
+    losing = [*(user for user in remove if user in members), *(joining if is_limiting else ())]
+    revocation = revoke_users(state, losing, keep_sessions=keep_sessions)
+    consequences = [
+        *revocation.consequences,
+        *_remaining_sessions(state, [user for user in joining if user not in losing]),
+        *access_consequences(state, with_accounts(state, [group], removed=remove)),
+        *membership_consequences(joining, [name]),
+    ]
+    return _account_plan(
+        title,
+        cluster,
+        (*in_parallel(title, steps), *revocation.steps),
+        consequences,
+        undo=_("Undo it in the audit log."),
+    )
 
 
 @rebuildable_from_fresh_state
@@ -186,10 +250,15 @@ def plan_delete_group(state: ShareState, name: str, cluster: str) -> Plan:
         raise InvalidInput(f"{_still_named_text(group, shares)}.", hint=_("Remove the group from these shares first."))
     if users := [user.name for node in nodes for user in node.users if user.gid == group.ids_by_node.get(node.name)]:
         raise InvalidInput(_("This group is the primary group of {users}.").format(users=summarize_names(users)))
-    steps = [replace(delete_group_step(node, name), risk=Risk.CAUTION) for node in group.ids_by_node]
-    title = _("Files keep the group ID {id}, which a new group may get").format(id=group.ids_text)
+    steps = []
+    for node, number in group.ids_by_node.items():
+        steps += [replace(delete_group_step(node, name), risk=Risk.CAUTION), reserve_id_step(node, number)]
+    revocation = revoke_users(state, group.memberships, keep_sessions=False)
+    after = with_accounts(state, [_with_members(group, ())], removed=group.memberships)
+    title = _("Files keep the group ID {id}, which stays reserved").format(id=group.ids_text)
+    consequences = [*revocation.consequences, *access_consequences(state, after), Consequence(Severity.INFO, title)]
     undo = _("Create the group again with the same ID.")
-    plan = _account_plan(steps[0].title, cluster, steps, [Consequence(Severity.WARN, title)], undo=undo)
+    plan = _account_plan(steps[0].title, cluster, [*steps, *revocation.steps], consequences, undo=undo)
     return replace(plan, confirmation_name=name)
 
 
@@ -206,6 +275,11 @@ def _account_plan(
         icon="users",
         rollback_on_failure=steps[0].undo_command is not None,
     )
+
+
+def _require_user(state: ShareState, name: str) -> ClusterAccount:
+    require_admin_node(state)  # Without one, a missing user may only be unreadable.
+    return require_account(smb_users(state), name)
 
 
 def _require_users(state: ShareState, names: Iterable[str]) -> None:
@@ -234,7 +308,22 @@ def _still_named_text(account: ClusterAccount, shares: Sequence[str]) -> str:
     )
 
 
-def _remaining_sessions(state: ShareState, users: Sequence[str]) -> list[Consequence]:
-    sessions = [session for session in state.sessions if session.user in users]
-    title = _("Connected clients keep their access until they reconnect")
-    return [Consequence(Severity.WARN, title, connected_clients_text(sessions))] if sessions else []
+def _remaining_sessions(state: ShareState, users: Sequence[str]) -> tuple[Consequence, ...]:
+    return kept_session_consequences([session for session in state.sessions if session.user in users])
+
+
+def _inheritance_consequence(state: ShareState, name: str) -> Consequence:
+    sentences = [_("The SMB user gets the Unix user's files and groups. The Unix password does not change.")]
+    if groups := sorted({group.name for node in state.nodes for group in node.groups if name in group.members}):
+        sentences.append(_("Groups: {names}").format(names=", ".join(groups)))
+    if homes := [f"{share.name}/{name}" for share in state.shares if share.has_user_directories]:
+        sentences.append(_("Private directories, if they exist: {paths}").format(paths=", ".join(homes)))
+    text = join_sentences(*sentences, _("For a different person, choose another name."))
+    title = _("The Unix user {name} already exists").format(name=name)
+    return Consequence(Severity.WARN, title, text, access_effect=AccessEffect.WIDENS)
+
+
+def _reused_id_consequences(state: ShareState, name: str, number: int) -> Iterator[Consequence]:
+    if any(node.group(id_reservation(number).name) for node in state.nodes):
+        title = _("{name} gets the files and rights of the former ID {id}").format(name=name, id=number)
+        yield Consequence(Severity.WARN, title, access_effect=AccessEffect.WIDENS)

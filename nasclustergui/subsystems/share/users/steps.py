@@ -3,17 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Step
+from nasclustergui.core.plan import Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.checks import AccountHasState
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
-from nasclustergui.subsystems.share.users.model import AccountState, account_nodes, groups_in_use, smb_groups, smb_users
+from nasclustergui.subsystems.share.users.model import (
+    NON_SYSTEM_ID_RANGE,
+    AccountState,
+    account_nodes,
+    groups_in_use,
+    id_reservation,
+    is_id_reservation,
+    smb_groups,
+    smb_users,
+)
 
 # printf is built into the shell, so the password is never the argument of a process.
 _SET_PASSWORD = """IFS= read -r line
@@ -26,6 +36,20 @@ _MEMBERSHIP_COUNT = 'getent group -- "$1" | cut -d: -f4 | tr , "\\n" | grep -Fx 
 
 def account_postcondition(expected: AccountState, node: str, name: str) -> Postcondition:
     return AccountHasState(node, name, expected).as_postcondition(expected.describe(name))
+
+
+def account_state_step(node: str, name: str, wanted: AccountState) -> Step:
+    enable = Command(("smbpasswd", "-e", "--", name))
+    disable = Command(("smbpasswd", "-d", "--", name))
+    if wanted is AccountState.DISABLED:
+        step = Step(_("Disable SMB user {name}").format(name=name), node, disable, DRIVER, undo_command=enable)
+        previous = AccountState.ENABLED
+    else:
+        step = Step(_("Enable SMB user {name}").format(name=name), node, enable, DRIVER, undo_command=disable)
+        previous = AccountState.DISABLED
+    return step.with_postconditions(
+        account_postcondition(wanted, node, name), after_undo=[account_postcondition(previous, node, name)]
+    )
 
 
 def password_step(node: str, name: str, password: Secret) -> Step:
@@ -51,6 +75,27 @@ def delete_group_step(node: str, name: str) -> Step:
     )
     title = _("Delete group {name}").format(name=name)
     return Step(title, node, Command(("groupdel", "--", name)), DRIVER).with_postconditions(is_gone)
+
+
+def reserve_id_step(node: str, number: int) -> Step:
+    return replace(_add_group_step(node, id_reservation(number)), title=_("Reserve the ID {id}").format(id=number))
+
+
+def reserve_ids_steps(nodes: Iterable[ShareNode], ids: Iterable[int]) -> tuple[Step, ...]:
+    """Return the steps that keep new users and groups from getting these IDs, unless they ask for one."""
+    wanted = {number for number in ids if number in NON_SYSTEM_ID_RANGE}
+    steps = (step for node in nodes for step in _reservation_steps(node, wanted))
+    return in_parallel(_("Reserve the IDs that files still use"), steps)
+
+
+def _reservation_steps(node: ShareNode, ids: set[int]) -> Iterator[Step]:
+    free = ids - {user.uid for user in node.users} - {group.gid for group in node.groups}
+    return (reserve_id_step(node.name, number) for number in sorted(free))
+
+
+def _release_id_step(node: str, number: int) -> Step:
+    step = delete_group_step(node, id_reservation(number).name)
+    return replace(step, undo_command=reserve_id_step(node, number).command)
 
 
 def _add_user_step(node: str, user: LocalUser) -> Step:
@@ -85,6 +130,10 @@ def ensure_accounts_steps(node: ShareNode, users: Iterable[LocalUser], groups: S
     group_ids = {group.name: group.gid for group in node.groups}
     user_ids = {user.name: user.uid for user in node.users}
     for group in {group.name: group for group in groups}.values():
+        reservation = id_reservation(group.gid).name
+        if reservation in group_ids and reservation != group.name:
+            del group_ids[reservation]
+            yield _release_id_step(node.name, group.gid)
         if _is_missing(node.name, group.name, group.gid, existing=group_ids):
             yield _add_group_step(node.name, group)
     for user in users:
@@ -145,4 +194,8 @@ def copy_accounts_steps(state: ShareState, node: ShareNode, *, with_unused: bool
         # If the node has both the group and the user, the membership may have been revoked on purpose.
         members = tuple(name for name in group.memberships if not (node.group(group.name) and node.user(name)))
         groups.append(LocalGroup(group.name, next(iter(group.ids_by_node.values())), members))
-    return tuple(ensure_accounts_steps(node, [user for user, _group in entries], groups))
+    reserved = {group.gid for other in nodes for group in other.groups if is_id_reservation(group)}
+    return (
+        *ensure_accounts_steps(node, [user for user, _group in entries], groups),
+        *_reservation_steps(node, reserved - {group.gid for group in groups}),
+    )

@@ -27,6 +27,9 @@ def validate_account_name(name: str) -> None:
 
 
 def validate_password(password: Secret) -> None:
+    if re.search(r"[\udc80-\udcff]", password):
+        hint = _("Its file may be in Windows-1252 (ANSI). Save it as UTF-8.")
+        raise InvalidInput(_("The password is not valid UTF-8."), field="password", hint=hint)
     if not password or not password.isprintable() or len(password.encode()) > MAX_PASSWORD_BYTES:
         text = _("A password must have 1 to {n} bytes and no control characters.")
         raise InvalidInput(text.format(n=MAX_PASSWORD_BYTES), field="password")

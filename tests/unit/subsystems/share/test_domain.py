@@ -229,4 +229,4 @@ def test_unknown_name_fails_a_share_only_if_nobody_else_is_admitted(
 def test_only_new_names_can_stop_an_edit() -> None:
     state = replace(JOINED, shares=(share("office", users=("AD\\gone",)),))
     assert not plan_edit_share(state, "office", {"comment": "Office"}, "lab").steps[-1].precondition
-    assert plan_edit_share(state, "office", {"readers": ("AD\\new",)}, "lab").steps[-1].precondition
+    assert plan_edit_share(state, "office", {"readers": ("AD\\new",)}, "lab").steps[0].precondition

@@ -178,3 +178,18 @@ def test_counts_of_a_cancelled_change_are_not_presented_as_final(is_cancelled: b
         run_propagation(Mock(stream=stream), Command(("propagate",)), job)
     assert "7 changed" in job.result_text
     assert ("more may have been changed" in job.result_text) is is_cancelled
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="The script runs on the nodes.")
+def test_closing_removes_only_the_rights_of_others(tmp_path: Path) -> None:
+    root = tmp_path / "share"
+    (root / ".recycle-bob").mkdir(parents=True)
+    files = {tmp_path / "outside": 0o644, root / "tool": 0o755, root / ".recycle-bob/old": 0o664}
+    for file, mode in files.items():
+        file.touch()
+        file.chmod(mode)
+    (root / "link").symlink_to(tmp_path / "outside")
+    root.chmod(0o775)
+    command = acl_command("close", ShareStorage(str(root), "/", AclKind.POSIX), "")
+    subprocess.run((sys.executable, *command.argv[1:]), check=True)
+    assert [path.stat().st_mode & 0o777 for path in (*files, root)] == [0o644, 0o750, 0o660, 0o770]

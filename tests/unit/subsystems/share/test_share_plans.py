@@ -71,6 +71,8 @@ def test_accepted_text_reads_back_exactly(text: str, field: str) -> None:
         parameters = stored(create(IN_DOMAIN, **changes))
     except InvalidInput:
         return
+    if field == "users":
+        changes = {field: tuple(dict.fromkeys(name.strip() for name in text.split(",") if name.strip()))}
     assert share_spec(SmbShare("new", parameters, volume="files", directory="new")) == replace(SPEC, **changes)
 
 
@@ -132,7 +134,7 @@ def test_changing_the_common_group_warns_that_permissions_are_kept(
     plan = plan_edit_share(state, "x", changes, "lab")
     titles = [consequence.title for consequence in plan.consequences]
     assert ("The permissions of /srv/x and its files are not changed" in titles) == warns
-    assert len(plan.steps) == 1
+    assert {step.command.argv[0] for step in plan.steps[1:]} <= {"smbcontrol"}
 
 
 def test_edit_keeps_what_others_configured() -> None:

@@ -19,7 +19,11 @@ from tests.support.shares import NODES, PROFILE
 RECORDED = Path(__file__).parents[3] / "recorded" / "share"
 TEAM = "/srv/gluster/files/team"
 # An earlier release made the recorded share.
-FORMER_DEFAULTS = ["The settings of share sales can corrupt files", "Programs cannot be started from share sales"]
+FORMER_DEFAULTS = [
+    "The settings of share sales can corrupt files",
+    "Programs cannot be started from share sales",
+    "GlusterFS volume files bypasses the restriction of sales",
+]
 TIMED_OUT = {"status": -1, "stdout": "", "stderr": "timed out"}
 
 
@@ -29,7 +33,7 @@ class RecordedNode:
         self.outputs = outputs
 
     def run(self, command: Command, job: Job) -> Result:
-        *_script, part, _timeout = command.argv
+        _python, _flags, _script, part, *_arguments = command.argv
         return Result(0, json.dumps(self.outputs[part]))
 
 

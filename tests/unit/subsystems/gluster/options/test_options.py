@@ -313,7 +313,6 @@ def test_dangerous_values_are_explained(name: str, value: str, risk: Risk, sever
     [
         ("storage.reserve", "200"),  # bytes
         ("storage.reserve", "2GB"),
-        ("auth.allow", "*"),
         ("cluster.quorum-type", "auto"),
         ("cluster.quorum-count", "2"),
         ("network.ping-timeout", "20"),
@@ -496,3 +495,18 @@ def test_resetting_the_count_of_a_fixed_quorum_warns_of_split_brain() -> None:
     fixed = volume(options={"cluster.quorum-type": "fixed", "cluster.quorum-count": "2"})
     change = OptionChange("cluster.quorum-count", old="2", new="", volume=fixed, state=state(fixed))
     assert [warning.risk for warning in option_warnings(change)] == [Risk.DESTRUCTIVE]
+
+
+@pytest.mark.parametrize(
+    ("value", "effects"),
+    [
+        (None, ["opens-to-everyone"]),
+        ("10.1.1.1,*.*.*.*", ["opens-to-everyone"]),
+        ("10.*", ["widens"]),
+        ("/a(10.1.1.1)", ["widens"]),
+        ("10.1.1.7,10.1.2.0/24", []),
+    ],
+)
+def test_admitting_more_clients_is_named(value: str | None, effects: list[str]) -> None:
+    plan = plan_options(with_options(auth__allow="10.1.*"), {"auth.allow": value}, options(), state(), "lab")
+    assert [change.access_effect for change in plan.access_changes] == effects

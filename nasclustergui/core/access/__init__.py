@@ -1,0 +1,1 @@
+"""Who reaches which data by which route. See docs/design/access.md."""

@@ -1,0 +1,45 @@
+"""Who can mount a GlusterFS volume. Both the volumes and the shares on them need this."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from functools import partial
+
+from nasclustergui.core.access.clients import ClientFilter, is_within
+from nasclustergui.core.access.model import ANY_USER, ANYONE, ROOT, Grant, Resource, Rights, Route
+
+MOUNT_ACCESS_OPTIONS = ("auth.allow", "auth.reject", "server.ssl", "server.root-squash", "server.all-squash")
+_UNEVALUATED_SYNTAX = re.compile(r"[(!|\s]|(^|,)all(,|$)", re.IGNORECASE)  # Such as subdirectories and negations
+
+
+def native_mount_grants(volume: str, options: Mapping[str, str] | None) -> Iterator[Grant]:
+    """Yield a grant for each admitted address. `options` are those that are set, or None if they are unknown."""
+    grant = partial(Grant, Resource(Route.GLUSTERFS, volume), ANYONE, Route.GLUSTERFS, volume)
+    if options is None:
+        yield grant(Rights.NOT_CHECKED)
+        return
+    lists = {name: options[name] for name in ("auth.allow", "auth.reject") if name in options}
+    if any(map(_UNEVALUATED_SYNTAX.search, lists.values())):
+        yield grant(Rights.NOT_CHECKED, note="; ".join(map(" = ".join, lists.items())))
+        return
+    denied = [entry for entry in lists.get("auth.reject", "").split(",") if entry.lower() not in ("", "none")]
+    needs_certificate = _is_on(options, "server.ssl")
+    for entry in filter(None, lists.get("auth.allow", "*").split(",")):
+        if not is_within(entry, denied):
+            yield grant(
+                Rights.NOT_CHECKED if needs_certificate else Rights.READ_WRITE,
+                clients=ClientFilter.of([entry], denied),
+                acts_as=_file_identity(options),
+                note="server.ssl = on" if needs_certificate else "",
+            )
+
+
+def _file_identity(options: Mapping[str, str]) -> str:
+    if _is_on(options, "server.all-squash"):
+        return "nobody"
+    return ANY_USER if _is_on(options, "server.root-squash") else ROOT
+
+
+def _is_on(options: Mapping[str, str], name: str) -> bool:
+    return options.get(name, "").lower() in ("on", "yes", "true", "enable", "1")

@@ -1,0 +1,85 @@
+"""The words for grants."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from nasclustergui.core.access.clients import ClientFilter
+from nasclustergui.core.access.model import ALL_USERS, ANY_USER, ANYONE, Grant, Resource, Rights, Route
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.text import printable
+
+_MAX_NAMES = 50
+
+
+def rights_text(rights: Rights) -> str:
+    return {
+        Rights.NONE: _("no access"),
+        Rights.TRAVERSE: _("traverse only"),
+        Rights.READ: _("read-only"),
+        Rights.WRITE_ONLY: _("write-only"),
+        Rights.READ_WRITE: _("read and write"),
+        Rights.NOT_CHECKED: _("not checked"),
+    }[rights]
+
+
+def resource_text(resource: Resource) -> str:
+    text = {
+        Route.SMB: _("SMB share {name}"),
+        Route.PREVIOUS_VERSIONS: _("Previous versions of {name}"),
+        Route.NFS: _("NFS export {name}"),
+        Route.GLUSTERFS: _("GlusterFS volume {name}"),
+        Route.NODE_LOGIN: _("Login on a node"),
+        Route.S3: _("S3 bucket {name}"),
+        Route.CEPHFS: _("CephFS {name}"),
+    }[resource.kind]
+    return text.format(name=printable(resource.name))
+
+
+def route_text(grant: Grant) -> str:
+    return resource_text(Resource(grant.route, grant.through))
+
+
+def clients_text(clients: ClientFilter) -> str:
+    allowed = ", ".join(clients.allowed) or _("any address")
+    if clients.denied:
+        allowed = _("{users}, except {names}").format(users=allowed, names=", ".join(clients.denied))
+    return printable(allowed)
+
+
+def principal_text(grant: Grant) -> str:
+    if grant.principal == ANYONE:
+        return _("Anyone at {clients}").format(clients=clients_text(grant.clients))
+    if grant.principal == ALL_USERS:
+        return _("All accounts on the nodes") if grant.route is Route.NODE_LOGIN else _("All users")
+    return printable(grant.principal.name)
+
+
+def details_text(grant: Grant) -> str:
+    details = []
+    if grant.folder:
+        details.append(_("only in {folder}").format(folder=grant.folder))
+    if grant.principal != ANYONE and grant.clients != ClientFilter():
+        details.append(_("clients: {clients}").format(clients=clients_text(grant.clients)))
+    if grant.acts_as == ANY_USER:
+        details.append(_("as any user except root"))
+    elif grant.acts_as:
+        details.append(_("as {account}").format(account=grant.acts_as))
+    if grant.note:
+        details.append(grant.note)
+    return printable("; ".join(details))
+
+
+def grant_lines(grants: Iterable[Grant]) -> Iterator[str]:
+    """Yield a line for each set of grants that differ only in who has them."""
+    names: dict[str, list[str]] = {}
+    for grant in grants:
+        parts = [rights_text(grant.rights)]
+        if grant.top_rights is not grant.rights:
+            parts.append(_("top folder: {rights}").format(rights=rights_text(grant.top_rights)))
+        if grant.resource != Resource(grant.route, grant.through):
+            parts.append(_("route: {route}").format(route=route_text(grant)))
+        description = "; ".join(filter(None, (*parts, details_text(grant))))
+        names.setdefault(f"{resource_text(grant.resource)} ({description})", []).append(principal_text(grant))
+    for description, principals in names.items():
+        yield f"{summarize_names(principals, _MAX_NAMES)} → {description}"

@@ -1,0 +1,1 @@
+"""Who reaches the files of shares and exports. See docs/design/access.md."""

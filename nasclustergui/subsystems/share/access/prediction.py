@@ -1,0 +1,82 @@
+"""The state as a plan would leave it, as far as access is concerned."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from nasclustergui.core.access.native_mounts import MOUNT_ACCESS_OPTIONS
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.model import (
+    LocalGroup,
+    LocalUser,
+    PoolVolume,
+    SambaAccount,
+    ShareNode,
+    ShareState,
+    SmbShare,
+)
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsState
+from nasclustergui.subsystems.share.permissions.model import Acl
+
+
+def with_share(state: ShareState, share: SmbShare) -> ShareState:
+    return replace(state, shares=(*(other for other in state.shares if other.name != share.name), share))
+
+
+def with_folder_acl(state: ShareState, volume: str, directory: str, acl: Acl) -> ShareState:
+    shares = (
+        replace(share, folder_acl=acl) if (share.volume, share.directory) == (volume, directory) else share
+        for share in state.shares
+    )
+    return replace(state, shares=tuple(shares))
+
+
+def with_nfs_config(state: ShareState, config: NfsConfig) -> ShareState:
+    servers = (replace(server, config=config, edited_export_ids=()) for server in state.nfs.servers)
+    return replace(state, nfs=NfsState(tuple(servers)))
+
+
+def with_login(state: ShareState, name: str) -> ShareState:
+    """Return the state in which the user has a working SMB account."""
+    nodes = []
+    for node in state.nodes:
+        account = replace(node.samba_account(name) or SambaAccount(name), is_disabled=False, login_refusal=None)
+        others = (other for other in node.samba_accounts if other.name != name)
+        nodes.append(replace(node, samba_accounts=(*others, account)))
+    return replace(state, nodes=tuple(nodes))
+
+
+def with_accounts(
+    state: ShareState, groups: Sequence[LocalGroup], *, users: Sequence[LocalUser] = (), removed: Sequence[str] = ()
+) -> ShareState:
+    """Add the users, and the groups with their members, to every node. The `removed` members leave these groups."""
+
+    def changed(node: ShareNode) -> ShareNode:
+        by_name = {group.name: group for group in node.groups}
+        for group in groups:
+            members = (*by_name.get(group.name, group).members, *group.members)
+            by_name[group.name] = replace(group, members=tuple(name for name in members if name not in removed))
+        new_users = (user for user in users if not node.user(user.name))
+        return replace(node, users=(*node.users, *new_users), groups=tuple(by_name.values()))
+
+    return replace(state, nodes=tuple(map(changed, state.nodes)))
+
+
+def with_volume_options(state: ShareState, plan: Plan) -> ShareState:
+    """Apply the plan's changes to who can mount a volume. Without any, return the same state."""
+    for step in plan.steps:
+        match [word for word in step.command.argv if not word.startswith("--")]:
+            case ["gluster", "volume", "set" | "reset", volume, option, *values] if option in MOUNT_ACCESS_OPTIONS:
+                state = _with_volume_option(state, volume, option, value=next(iter(values), ""))
+    return state
+
+
+def _with_volume_option(state: ShareState, name: str, option: str, *, value: str) -> ShareState:
+    def changed(volume: PoolVolume) -> PoolVolume:
+        if volume.name != name or volume.access_options is None:
+            return volume
+        options = {**volume.access_options, option: value}
+        return replace(volume, access_options={key: text for key, text in options.items() if text})
+
+    return replace(state, nodes=tuple(replace(node, volumes=tuple(map(changed, node.volumes))) for node in state.nodes))

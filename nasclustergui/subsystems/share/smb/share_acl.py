@@ -1,0 +1,55 @@
+"""What the permissions of a share itself (`sharesec`) leave to its users."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence, Set
+
+from nasclustergui.core.access.model import Rights
+from nasclustergui.subsystems.share.model import LocalUser, ShareNode, SmbShare
+from nasclustergui.subsystems.share.permissions.acl_evaluation import check_windows_acl
+from nasclustergui.subsystems.share.permissions.model import LEVELS, AclEntry, AclKind
+from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT
+
+_EVERYONE = "S-1-1-0"
+_NETWORK = "S-1-5-2"
+_AUTHENTICATED_USERS = "S-1-5-11"
+_UNIX_ID = "S-1-22-"
+_READ_DATA = 0x1
+_WRITE_DATA = 0x2
+DEFAULT_SHARE_ACL = (AclEntry(_EVERYONE, LEVELS[AclKind.WINDOWS]["full"]),)
+
+
+def share_acl_rights(node: ShareNode, share: SmbShare, user: LocalUser | None = None) -> Rights:
+    """Return the rights of a local user, or those that all users have alike.
+
+    They are NOT_CHECKED if they depend on a SID whose members are unknown, such as that of a Windows group.
+    """
+    if share.share_acl is None:
+        return Rights.NOT_CHECKED
+    probe = node.user(PROBE_ACCOUNT)
+    entries = tuple(entry for entry in share.share_acl if not probe or entry.trustee != f"{_UNIX_ID}1-{probe.uid}")
+    if entries == DEFAULT_SHARE_ACL:
+        return Rights.READ_WRITE
+    own = {_EVERYONE, _NETWORK} | (_user_sids(node, user) if user else {_AUTHENTICATED_USERS})
+    unknown = {entry.trustee for entry in entries} - own
+    if user:
+        unknown -= {_AUTHENTICATED_USERS, *(account.sid for account in node.samba_accounts)}
+        unknown = {sid for sid in unknown if not sid.startswith(_UNIX_ID)}
+    most = _evaluate([entry for entry in entries if entry.trustee in own or not entry.is_denial], own | unknown)
+    least = _evaluate([entry for entry in entries if entry.trustee in own or entry.is_denial], own | unknown)
+    return most if most is least else Rights.NOT_CHECKED
+
+
+def _user_sids(node: ShareNode, user: LocalUser) -> set[str]:
+    group_ids = {user.gid, *(group.gid for group in node.groups if user.name in group.members)}
+    sids = {f"{_UNIX_ID}1-{user.uid}", *(f"{_UNIX_ID}2-{number}" for number in group_ids)}
+    if account := node.samba_account(user.name):
+        sids |= {account.sid, _AUTHENTICATED_USERS}
+    return sids
+
+
+def _evaluate(entries: Sequence[AclEntry], trustees: Set[str]) -> Rights:
+    def allows(right: int) -> bool:
+        return check_windows_acl(entries, trustees, right, names={}, source="").is_allowed
+
+    return Rights.of(read=allows(_READ_DATA), write=allows(_WRITE_DATA))
