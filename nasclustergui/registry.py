@@ -123,6 +123,13 @@ def registry_entries() -> tuple[RegistryEntry, ...]:
             keywords="protection backups restic drills",
         ),
         RegistryEntry(
+            id="access",
+            icon="users",
+            title=_("Access"),
+            group=Group.STORAGE,
+            keywords="who has access listening ports security review",
+        ),
+        RegistryEntry(
             id="share",
             icon="share-2",
             title=_("Shares"),

@@ -76,6 +76,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> Comm
     _add_probe_arguments(
         commands.add_parser("probe", help=_("check every share, volume and service as a client would"))
     )
+    _add_access_arguments(commands.add_parser("access", help=_("show who reaches which data, and the listening ports")))
     for entry in registry_entries():
         if entry.cli_help:
             service = commands.add_parser(entry.subsystem_id, help=entry.cli_help)
@@ -134,7 +135,7 @@ def _command_sections() -> dict[str, tuple[str, ...]]:
     return {
         _("status and history"): ("status", "alerts", "timeline", "probe", "drift", "discovery", "audit", "incident"),
         _("nodes and cluster"): ("node", "cluster", "setup", "add-service"),
-        _("storage, shares and backups"): ("gluster", "ceph", "drbd", "share", "backup", "restore"),
+        _("storage, shares and backups"): ("gluster", "ceph", "drbd", "share", "access", "backup", "restore"),
         _("applications"): ("balancer", "docker", "k3s", "scaling"),
         _("key-value stores"): ("etcd", "consul", "services", "store", "certificates"),
         _("metrics and logs"): ("monitoring", "logs"),
@@ -198,6 +199,16 @@ def _add_setup_arguments(parser: argparse.ArgumentParser) -> None:
     password = _("read the SSH and sudo password from this file, or from standard input for -")
     parser.add_argument("--password-file", metavar="FILE", default="", help=password)
     add_common_options(parser, runs_plan=True)
+
+
+def _add_access_arguments(parser: argparse.ArgumentParser) -> None:
+    views = ("shares", "people", "ports")
+    parser.add_argument("view", nargs="?", choices=views, default="shares", help=_("what to list (default: shares)"))
+    parser.add_argument("only", nargs="?", metavar="NAME", default="", help=_("only this share, person or node"))
+    formats = parser.add_mutually_exclusive_group()
+    formats.add_argument("--json", action="store_true", help=_("print the result as JSON"))
+    formats.add_argument("--csv", action="store_true", help=_("print the result as CSV for a spreadsheet"))
+    parser.set_defaults(handler="nasclustergui.cluster.access.cli:show_access")
 
 
 def _add_probe_arguments(parser: argparse.ArgumentParser) -> None:

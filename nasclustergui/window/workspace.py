@@ -9,6 +9,7 @@ from functools import partial
 from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtWidgets import QDialog
 
+from nasclustergui.cluster.access.page import AccessPage
 from nasclustergui.cluster.add_service.flow import AddServiceFlow
 from nasclustergui.cluster.add_service.guide import SetupGuideFlow
 from nasclustergui.cluster.add_service.share_flow import ShareVolumeFlow
@@ -119,6 +120,7 @@ class Workspace(QObject):
         self.alerts = create_alerts_page(session, jobs)
         self.probes_page = ProbesPage(session, jobs)
         self.protection_page = ProtectionPage(session, jobs)
+        self.access_page = AccessPage(session, jobs)
         self.timeline = TimelinePage()
         self.availability_log = AvailabilityLog(session.profile.name, jobs, self)
         self.audit = AuditPage(session.audit.path, session.profile.name, jobs)
@@ -186,6 +188,7 @@ class Workspace(QObject):
             self.alerts,
             self.probes_page,
             self.protection_page,
+            self.access_page,
             self.timeline,
             self.audit,
             DriftPage(self.drift),
@@ -302,6 +305,7 @@ class Workspace(QObject):
         self.alerts.set_state(state)
         self.probes_page.set_state(state)
         self.protection_page.set_cluster_state(state, controller.problems)
+        self.access_page.set_cluster_state(state)
         self.availability_log.add(state.probes)
         if self.session.playback is None:
             self.notifier.update(controller.verdict.alerts)

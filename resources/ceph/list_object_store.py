@@ -163,18 +163,18 @@ def decode_retention(info, has_inline_layout):
     return [retention.text(), retention.number("i"), retention.number("i")]
 
 
-def decode_group_permissions(data):
-    """Return the permissions that an RGWAccessControlPolicy grants to all users or all authenticated users."""
+def decode_acl(data):
+    """Return what an RGWAccessControlPolicy grants to all users or all authenticated users, and to each named one."""
     policy = Decoder(data).record()
     policy.record()  # The owner
     acl = policy.record()
     acl.flag()
     by_user = dict(acl.pairs(acl.text, partial(acl.number, "i")))
     acl.pairs(acl.blob, acl.record)  # The grants themselves
-    permissions = by_user.get("anonymous", 0)
+    permissions = by_user.pop("anonymous", 0)
     for _group, granted in acl.pairs(partial(acl.number, "I"), partial(acl.number, "i")):
         permissions |= granted
-    return permissions
+    return permissions, by_user
 
 
 def decode_ignores_public_acls(data):
@@ -253,8 +253,8 @@ def read_bucket(context, name):
         bucket = decode_bucket(read_object(context, instance))
         block = attributes.get("user.rgw.public-access")
         acl = attributes.get("user.rgw.acl")
-        has_effective_acl = acl and not (block and decode_ignores_public_acls(block))
-        bucket["public_permissions"] = decode_group_permissions(acl) if has_effective_acl else 0
+        public_permissions, bucket["user_permissions"] = decode_acl(acl) if acl else (0, {})
+        bucket["public_permissions"] = 0 if block and decode_ignores_public_acls(block) else public_permissions
         bucket["policy"] = attributes.get("user.rgw.iam-policy", b"").decode("utf-8", "replace")
         bucket["rules"] = decode_rules(attributes["user.rgw.lc"]) if attributes.get("user.rgw.lc") else []
     except (struct.error, rados.ObjectNotFound):

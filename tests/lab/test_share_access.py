@@ -128,3 +128,12 @@ def test_share_that_nobody_can_use_is_reported(
     with fault(cluster, 1, inject, undo=undo):
         assert error in smb(cluster, "team")
         assert reason in run("share list")
+
+
+def test_grants_and_ports_are_listed(run: CommandLine) -> None:
+    assert '"alice","SMB share hr","Direct","read and write","read and write"' in run("access people alice --csv")
+    ports = run.data("access ports")
+    found = {(entry["process"], entry["admits"], entry["encryption"]) for entry in ports}
+    assert ("glusterfsd", "files: Anyone at any address", "no") in found
+    smb_port = next(entry for entry in ports if entry["port"] == 445)
+    assert (smb_port["nodes"], smb_port["encryption"]) == (["node1", "node2"], "optional")

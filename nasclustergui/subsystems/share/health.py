@@ -21,10 +21,6 @@ from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_paramete
 from nasclustergui.subsystems.share.users.health import account_problems
 
 
-def problems(state: ShareState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:
-    return _sorted_problems(state)
-
-
 @cached_while_unchanged
 def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
     found = [
@@ -43,3 +39,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *access_problems(state),
     ]
     return sort_by_severity(found)
+
+
+def problems(state: ShareState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:
+    return _sorted_problems(state)

@@ -9,6 +9,7 @@ from nasclustergui.ui.pages.page import Page
 
 # By the module or package that defines a page, tab or dialog. The longest match wins.
 MODULE_TOPICS = {
+    "cluster.access": "access",
     "cluster.addresses": "addresses",
     "cluster.alerts": "alerts",
     "cluster.alerts.timeline_page": "alerts#timeline",

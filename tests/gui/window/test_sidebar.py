@@ -75,7 +75,7 @@ def rows(window: MainWindow) -> list[str]:
 def test_pages_are_listed_in_groups(all_services: Workspace) -> None:
     assert rows(all_services.main_window) == [
         *("Overview", "Nodes"),
-        *("Storage", "GlusterFS", "Ceph", "DRBD", "Protection"),
+        *("Storage", "GlusterFS", "Ceph", "DRBD", "Protection", "Access"),
         *("Client access", "Shares", "Load balancer"),
         *("Containers", "Docker Swarm", "K3s"),
         *("Configuration", "etcd", "Consul", "Service discovery", "Drift"),
@@ -153,7 +153,7 @@ def test_third_party_pages_choose_their_group(qtbot: QtBot, monkeypatch: pytest.
     window = MainWindow()
     qtbot.addWidget(window)
     listed = " / ".join(rows(window))
-    assert "Storage / GlusterFS / Ceph / DRBD / Protection / MinIO / Client access" in listed
+    assert "Storage / GlusterFS / Ceph / DRBD / Protection / Access / MinIO / Client access" in listed
     assert "Backup / Tapes / Other services / Bells / Monitoring" in listed
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from nasclustergui.subsystems.ceph.gateways.model import GatewayService, S3Settings
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Listener, Pool, ServiceDaemon
 from nasclustergui.subsystems.ceph.s3.model import (
     AccessKey,
@@ -106,6 +107,10 @@ TROUBLES = {
     "S3 usage is unknown": with_store(usage_error="The command timed out."),
     "a bucket is at its quota": with_bucket("downloads", usage=usage(20, 900)),
     "an S3 user is near its quota": with_bucket("archive", usage=usage(850, 50_000)),
+    "a policy tests the load balancer's address": replace(
+        with_bucket("staging", has_address_condition=True),
+        gateway_service=GatewayService(settings=S3Settings(gateways=(), address="10.0.0.100")),
+    ),
     "a bucket is writable by anyone": with_bucket("staging", public_access=PublicAccess.WRITE),
     "a bucket's metadata is damaged": with_bucket("staging", is_unreadable=True),
 }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from nasclustergui.core.access.changes import gain_consequences
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
@@ -15,7 +16,7 @@ from nasclustergui.core.text import printable
 from nasclustergui.subsystems.ceph.addresses import blocklist_address
 from nasclustergui.subsystems.ceph.cephfs.checks import KeyAbsent, KeyGrants, NotBlocklisted, SessionAbsent
 from nasclustergui.subsystems.ceph.cephfs.data_access import tagging_advice, untagged_pools
-from nasclustergui.subsystems.ceph.cephfs.model import ROOT, CephFsSession, PathAccess, is_within
+from nasclustergui.subsystems.ceph.cephfs.model import ROOT, CephFsKey, CephFsSession, PathAccess, is_within
 from nasclustergui.subsystems.ceph.cephfs.validation import (
     entity_name,
     parse_location,
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.ceph.cephfs.validation import (
     require_key,
     require_keys,
 )
+from nasclustergui.subsystems.ceph.grants import key_grants
 from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.steps import ceph_step
@@ -63,7 +65,10 @@ def plan_create_key(state: CephState, name: str, location: str, cluster: str, *,
         title=title,
         cluster=cluster,
         steps=(with_preconditions(ceph_step(state, title, arguments), KeyAbsent(entity)).with_postconditions(grants),),
-        consequences=tuple(_path_consequences(state, access)),
+        consequences=(
+            *_path_consequences(state, access),
+            *gain_consequences(list(key_grants(state, CephFsKey(entity, (access,))))),
+        ),
         undo_text=_("Delete the key."),
         locked_resources=_RESOURCES,
         icon="key-round",

@@ -6,12 +6,20 @@ from collections.abc import Callable
 from functools import partial
 from operator import attrgetter
 
+from nasclustergui.core.access.model import Rights
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.ceph import badges
-from nasclustergui.subsystems.ceph.cephfs.data_access import keys_without_data_access
+from nasclustergui.subsystems.ceph.cephfs.data_access import content_rights, keys_without_data_access
 from nasclustergui.subsystems.ceph.cephfs.health import is_read_only, quota_text
-from nasclustergui.subsystems.ceph.cephfs.model import ROOT, BlocklistEntry, CephFsDirectory, CephFsKey, CephFsSession
+from nasclustergui.subsystems.ceph.cephfs.model import (
+    ROOT,
+    BlocklistEntry,
+    CephFsDirectory,
+    CephFsKey,
+    CephFsSession,
+    PathAccess,
+)
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState, ServiceDaemon
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
@@ -105,16 +113,25 @@ def _quota_level(directory: CephFsDirectory) -> tuple[float, str] | None:
     return directory.quota_fraction, DisplayState.WARNING if directory.is_nearly_full else "accent"
 
 
-def key_columns() -> list[Column[CephFsKey]]:
+def key_columns(state: CephState) -> list[Column[CephFsKey]]:
     return [
         Column(_("Name"), lambda key: key.entity, ColumnKind.NAME, icon="key-round"),
-        Column(_("Access"), _permission_text),
+        Column(_("Access"), lambda key: ", ".join(_permission_text(state, key, access) for access in key.access)),
         Column(_("Directory"), _paths_text),
     ]
 
 
-def _permission_text(key: CephFsKey) -> str:
-    return ", ".join(_("Read and write") if access.is_writable else _("Read-only") for access in key.access)
+def _permission_text(state: CephState, key: CephFsKey, access: PathAccess) -> str:
+    labels = {
+        Rights.READ_WRITE: _("Read and write"),
+        Rights.READ: _("Read and delete") if access.is_writable else _("Read-only"),
+        Rights.WRITE_ONLY: _("Write only"),
+        Rights.NOT_CHECKED: _("Not checked"),
+        Rights.NONE: _("No file contents"),
+    }
+    file_systems = (each for each in state.file_systems if access.file_system in ("", each.name))
+    found = {content_rights(state, key, access, file_system) for file_system in file_systems}
+    return next((label for rights, label in labels.items() if rights in found), _("No access"))
 
 
 def _paths_text(key: CephFsKey) -> str:

@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import shlex
 
+from nasclustergui.core.access.model import Rights
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey, PoolTag, is_within
+from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey, PathAccess, PoolTag, is_within
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
 
 _ANY_VALUE = ("*", "all")
@@ -34,6 +35,18 @@ def keys_without_data_access(state: CephState, file_system: CephFileSystem) -> l
         if _is_meant_for(state, key, file_system)
         and (_misses_tag(key, tags) or _names_other_pools(state, key, file_system))
     ]
+
+
+def content_rights(state: CephState, key: CephFsKey, access: PathAccess, file_system: CephFileSystem) -> Rights:
+    """Return what the key's MDS and OSD capabilities together allow with the contents of files."""
+    tags = _data_pool_tags(state, file_system)
+    if _misses_tag(key, tags):
+        return Rights.NOT_CHECKED if any(_selects(key, tag) for tag in tags) else Rights.NONE
+    if _names_other_pools(state, key, file_system):
+        return Rights.NONE
+    if key.data_rights is Rights.NOT_CHECKED:
+        return Rights.NOT_CHECKED
+    return Rights.of(read=key.data_rights.can_read, write=key.data_rights.can_write and access.is_writable)
 
 
 def _misses_tag(key: CephFsKey, tags: list[PoolTag]) -> bool:

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import PurePosixPath
 
+from nasclustergui.core.access.model import Rights
+
 ROOT = "/"
 SUBVOLUME_ROOT = "/volumes"  # Belongs to `ceph fs subvolume`
 PROBE_DIRECTORY = "/.nascluster-round-trips"  # As in cephfs_client.py
@@ -121,6 +123,7 @@ class CephFsKey:
         has_other_uses: Whether it grants more than CephFS.
         data_tags: The values of "tag cephfs data=" in its OSD capability. Empty if that also selects pools otherwise.
         data_pools: The values of "pool=" in its OSD capability. Empty if that also selects pools otherwise.
+        data_rights: What its OSD capability allows in the pools that it selects.
     """
 
     entity: str
@@ -128,6 +131,7 @@ class CephFsKey:
     has_other_uses: bool = False
     data_tags: tuple[str, ...] = ()
     data_pools: tuple[str, ...] = ()
+    data_rights: Rights = Rights.READ_WRITE
 
     @property
     def client_id(self) -> str:
@@ -159,6 +163,10 @@ class FileSystemContents:
     sessions: tuple[CephFsSession, ...] = ()
     sessions_error: str = ""
 
+    @cached_property
+    def _directories_by_path(self) -> dict[str, CephFsDirectory]:
+        return {directory.path: directory for directory in self.directories}
+
     def directory(self, path: str) -> CephFsDirectory | None:
         return self._directories_by_path.get(path)
 
@@ -178,10 +186,6 @@ class FileSystemContents:
             return False
         levels = _SUBVOLUME_LEVELS if is_within(path, SUBVOLUME_ROOT) else _LISTED_LEVELS
         return self.directory(str(PurePosixPath(*PurePosixPath(path).parts[: levels + 1]))) is None
-
-    @cached_property
-    def _directories_by_path(self) -> dict[str, CephFsDirectory]:
-        return {directory.path: directory for directory in self.directories}
 
 
 @dataclass(frozen=True)

@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from nasclustergui.core.access.model import Rights
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.i18n import _
@@ -133,7 +134,22 @@ def cephfs_keys(listing: Mapping[str, Mapping[str, str]]) -> Iterator[CephFsKey]
                 has_other_uses=_has_other_uses(capabilities),
                 data_tags=_granted_values(_DATA_TAG_GRANT, capabilities.get("osd", "")),
                 data_pools=_granted_values(_DATA_POOL_GRANT, capabilities.get("osd", "")),
+                data_rights=_data_rights(capabilities.get("osd", "")),
             )
+
+
+def _data_rights(capability: str) -> Rights:
+    """They are not checked if the grants differ, or use profiles or object classes."""
+    found = set()
+    for grant in map(str.strip, re.split("[,;]", capability)):
+        if not grant or "tag cephfs metadata=" in grant:
+            continue
+        match = re.match(r"allow (\*|all|[rwx]+)( |$)", grant)
+        if match is None:
+            return Rights.NOT_CHECKED
+        letters = "rw" if match[1] in ("*", "all") else match[1]
+        found.add(Rights.of(read="r" in letters, write="w" in letters))
+    return Rights.NOT_CHECKED if len(found) > 1 else next(iter(found), Rights.NONE)
 
 
 def _granted_values(pattern: re.Pattern[str], capability: str) -> tuple[str, ...]:

@@ -174,7 +174,7 @@ def _client_rows(state: CephState, stale: bool) -> list[Row]:
         for session, row in zip(contents.sessions, rows, strict=True):
             sessions.setdefault(session.entity, []).append(row)
     keys = build_rows(
-        columns.key_columns(), inventory.keys, lambda key: key.entity, stale or bool(inventory.keys_error)
+        columns.key_columns(state), inventory.keys, lambda key: key.entity, stale or bool(inventory.keys_error)
     )
     rows = [row._replace(children=tuple(sessions.pop(row.key, ()))) for row in keys]
     rows += (row for without_key in sessions.values() for row in without_key)

@@ -42,6 +42,17 @@ def problems(state: CephState) -> Iterator[Problem]:
             text=public_access_explanation(PublicAccess.WRITE),
             advice=_("Unless that is intended, change the ACL or the policy with an S3 client."),
         )
+    settings = state.gateway_service.settings
+    by_address = [bucket for bucket in store.buckets if bucket.has_address_condition]
+    if by_address and settings and settings.has_balancer:
+        yield _problem(
+            "source-address",
+            Severity.WARN,
+            _("The policies of these buckets test the wrong address: {names}"),
+            by_address,
+            text=_("Behind the load balancer, aws:SourceIp is the address of a node, whoever the client is."),
+            advice=_("Name users in the policy instead, or restrict the addresses with a firewall."),
+        )
 
 
 def _problem(

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from functools import cached_property
 
+from nasclustergui.core.access.model import Rights
+
 ROOT_POOL = ".rgw.root"
 DEFAULT_PLACEMENT = "default-placement"
 PROBE_NAME = "nascluster-probe"  # Of the user and the bucket that round trips use
@@ -136,6 +138,14 @@ class ExpiryRule:
 
 
 @dataclass(frozen=True)
+class BucketGrantee:
+    """Somebody whom a bucket's ACL or policy names, with the most that it allows."""
+
+    name: str
+    rights: Rights
+
+
+@dataclass(frozen=True)
 class Bucket:
     """A bucket.
 
@@ -144,6 +154,7 @@ class Bucket:
         id: The ID of its current instance.
         usage: None if it has not been measured.
         is_unreadable: Whether its metadata is damaged. Only its name is known then.
+        has_address_condition: Whether its policy tests `aws:SourceIp`.
     """
 
     name: str
@@ -158,6 +169,8 @@ class Bucket:
     public_access: PublicAccess = PublicAccess.NONE
     is_suspended: bool = False
     is_unreadable: bool = False
+    has_address_condition: bool = False
+    grantees: tuple[BucketGrantee, ...] = ()
 
     @property
     def name_for_owner(self) -> str:
@@ -223,6 +236,10 @@ class ObjectStore:
     probe_bucket: Bucket | None = None
     placements: tuple[PlacementTarget, ...] = ()
 
+    @cached_property
+    def _users_by_id(self) -> dict[str, S3User]:
+        return {user.id: user for user in self.users}
+
     def user(self, user_id: str) -> S3User | None:
         return self._users_by_id.get(user_id)
 
@@ -264,10 +281,6 @@ class ObjectStore:
         fraction = quota.used_fraction(known_usage) if quota else None
         is_reached = fraction is not None and fraction >= 1
         return fraction if is_reached or self.usage_of(item) is not None else None
-
-    @cached_property
-    def _users_by_id(self) -> dict[str, S3User]:
-        return {user.id: user for user in self.users}
 
     @cached_property
     def _buckets_by_owner(self) -> dict[str, list[Bucket]]:

@@ -23,7 +23,7 @@ from nasclustergui.subsystems.ceph.s3.model import (
     Versioning,
     Zone,
 )
-from nasclustergui.subsystems.ceph.s3.public_access import public_access
+from nasclustergui.subsystems.ceph.s3.public_access import named_grantees, public_access
 
 _SUSPENDED = 0x01
 _VERSIONED = 0x02
@@ -119,6 +119,8 @@ def _bucket(entry: Any) -> Bucket:
         rules=tuple(map(_rule, entry["rules"])),
         public_access=public_access(entry["public_permissions"], entry["policy"]),
         is_suspended=bool(flags & _SUSPENDED),
+        has_address_condition='"aws:sourceip"' in entry["policy"].lower(),
+        grantees=named_grantees(entry.get("user_permissions", {}), entry["policy"], owner=entry["owner"]),
     )
 
 

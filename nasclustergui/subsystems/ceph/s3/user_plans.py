@@ -16,6 +16,7 @@ from nasclustergui.core.object_storage import access_key_resource
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.ceph.grants import enabled_user_consequences
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import commands
 from nasclustergui.subsystems.ceph.s3.checks import KeyAbsent, KeyPresent, UserAbsent, UserHas
@@ -218,6 +219,7 @@ def plan_enable_user(state: CephState, user_id: str, cluster: str) -> Plan:
         title=step.title,
         cluster=cluster,
         steps=(step,),
+        consequences=tuple(enabled_user_consequences(state.object_store, user_id)),
         undo_text=_("Suspend the user again."),
         locked_resources=(_user_resource(user_id),),
         icon="play",

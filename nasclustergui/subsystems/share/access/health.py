@@ -9,6 +9,7 @@ from nasclustergui.core.access.model import Grant, Route
 from nasclustergui.core.access.texts import principal_text, route_text
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.objects import smb_share_path
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.access.closing import is_open_to_others
 from nasclustergui.subsystems.share.access.grants import bypassing_grants
@@ -81,4 +82,5 @@ def _bypass_problem(grants: Sequence[Grant]) -> Problem:
         advice=(advice, _("If it is intended, silence this alert.")),
         action=action,
         subject=first.resource.name,
+        object_paths=tuple(dict.fromkeys(smb_share_path(grant.resource.name) for grant in grants)),
     )

@@ -113,10 +113,11 @@ def list_snapshots(session: Session, options: Namespace) -> Exit:
 
 
 def list_keys(session: Session, options: Namespace) -> Exit:
-    inventory = read_state(session, with_listings=True).cephfs
+    state = read_state(session, with_listings=True)
+    inventory = state.cephfs
     if inventory.keys_error:
         raise ServiceDown(_("The keys have not been read."), hint=inventory.keys_error)
-    return _print_items(options, columns.key_columns(), inventory.keys)
+    return _print_items(options, columns.key_columns(state), inventory.keys)
 
 
 def show_key(session: Session, options: Namespace) -> Exit:

@@ -37,7 +37,7 @@ def _run(
 
 
 def _run_plan(session: Session, options: Namespace, state: CephState, plan: Plan) -> Exit:
-    if plan.risk is not Risk.SAFE:
+    if plan.step_risk is not Risk.SAFE:
         plan = with_affected_backups(session, plan)
     key = user_plans.created_key(plan)
     return run_plan_command(

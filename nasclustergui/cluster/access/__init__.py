@@ -1,0 +1,1 @@
+"""Who reaches the cluster's data, and which ports the nodes listen on."""

@@ -1,0 +1,53 @@
+"""The tables of grants and ports, shared by the window and the command line."""
+
+from __future__ import annotations
+
+from nasclustergui.cluster.access.ports import Encryption, ListeningPort
+from nasclustergui.core.access.model import Grant, PrincipalKind, Resource
+from nasclustergui.core.access.texts import details_text, principal_text, resource_text, rights_text, route_text
+from nasclustergui.core.i18n import _
+from nasclustergui.core.text import printable
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
+
+_PRINCIPAL_ICONS = {PrincipalKind.USER: "user", PrincipalKind.KEY: "key-round", PrincipalKind.ANYONE: "lock-open"}
+
+
+def grant_columns(*, by_person: bool) -> list[Column[Grant]]:
+    who: Column[Grant] = Column(
+        _("Who"),
+        principal_text,
+        ColumnKind.NAME,
+        width=210,
+        icon=lambda grant: _PRINCIPAL_ICONS.get(grant.principal.kind, "users"),
+    )
+    what: Column[Grant] = Column(_("Data"), lambda grant: resource_text(grant.resource), width=190)
+    return [
+        *((who, what) if by_person else (what, who)),
+        Column(_("Reached through"), _route_text, width=190),
+        Column(_("At most"), lambda grant: rights_text(grant.rights), width=140),
+        Column(
+            _("In the top folder"), lambda grant: grant.folder_rights and rights_text(grant.folder_rights), width=140
+        ),
+        Column(_("Details"), lambda grant: details_text(grant) or None, width=STRETCH),
+    ]
+
+
+def _route_text(grant: Grant) -> str:
+    return _("Direct") if grant.resource == Resource(grant.route, grant.through) else route_text(grant)
+
+
+def port_columns() -> list[Column[ListeningPort]]:
+    encryption = {
+        Encryption.YES: _("yes"),
+        Encryption.OPTIONAL: _("optional"),
+        Encryption.NO: _("no"),
+        Encryption.NOT_CHECKED: _("not checked"),
+    }
+    return [
+        Column(_("Port"), lambda entry: f"{entry.port}/{entry.protocol}", width=110, sort_by=lambda entry: entry.port),
+        Column(_("Process"), lambda entry: printable(entry.process) or None, width=130),
+        Column(_("Who may use it"), lambda entry: entry.admits or _("not checked"), width=STRETCH),
+        Column(_("Encrypted"), lambda entry: encryption[entry.encryption], width=110),
+        Column(_("Addresses"), lambda entry: ", ".join(entry.addresses), width=170),
+        Column(_("Nodes"), lambda entry: ", ".join(entry.nodes), width=170),
+    ]
