@@ -23,7 +23,8 @@ def with_object_status(row: Row, path_of: Callable[[Row], str], statuses: Object
     state, label, reason = statuses.status_of(path, cells[column].state, cells[column].text)
     if not reason:
         return row
-    cells[column] = cells[column]._replace(state=state, text=label, secondary_text=reason, tip=reason)
+    remark = cells[column].secondary_text if label == cells[column].text else reason
+    cells[column] = cells[column]._replace(state=state, text=label, secondary_text=remark, tip=reason)
     sort_values = list(row.sort_values)
     if column < len(sort_values):
         sort_values[column] = label if isinstance(sort_values[column], str) else STATE_SORT_RANK[state]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import pytest
 
 from nasclustergui.cluster.search.index import SearchIndex
@@ -13,6 +15,12 @@ from nasclustergui.core.pacing import Pacer
 from nasclustergui.core.search import SearchItem
 from nasclustergui.subsystems.share.search import search_items
 from tests.support.shares import OFFICE
+
+
+@pytest.fixture(autouse=True)
+def _restore_language() -> Iterator[None]:
+    yield
+    set_language("en")
 
 
 def find(text: str) -> list[SearchItem]:
