@@ -57,11 +57,11 @@ def create_office(lab: Lab, run: Callable[[str], object]) -> None:
     run(shlex.join(SETUP))
     for name in ("alice", "bob", "carl"):
         run(user_line(lab, name))
-    run("share user disable carl")
     run("share group create hr --member alice")
     run("share create hr files --user @hr --size-limit 30MiB")
     run("share create win files --purpose windows --admin carl")
     run("share permissions set win --allow @hr=modify --allow bob=read")
+    run("share user disable carl")
     run("share nfs setup")
     run("share nfs create builds --volume files --directory builds --rw 10.77.0.0/24")
     run(f"backup create nightly --volume files {target_options(lab)} {distant_schedules()}")

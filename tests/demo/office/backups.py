@@ -41,7 +41,7 @@ def set_up_backups(lab: Lab, profile: Path) -> None:
 
 
 def browse_backups(session: Session, volume: str, job: Job, *, top: str = "") -> None:
-    """List every folder below `top` at every restore point, find each file's versions, and plan each restore."""
+    """List every folder below `top` at every restore point, find each file's versions, and preview each restore."""
     reader = RestoreReader(session)
     location = RestoreLocation.of_volume(volume)
     backups = [point for status in reader.backup_jobs(location, job) for point in reader.backups(location, status, job)]
@@ -52,7 +52,7 @@ def browse_backups(session: Session, volume: str, job: Job, *, top: str = "") ->
                 reader.versions(points, path, job)
             for spec in _restore_specs(point, path):
                 with suppress(InvalidInput):  # The refusal is recorded too.
-                    reader.plan(spec, job)
+                    reader.preview(spec, job)
 
 
 def _paths_below(reader: RestoreReader, point: RestorePoint, folder: str, job: Job) -> Iterator[tuple[str, bool]]:

@@ -43,7 +43,7 @@ class RecoveryDialog(FormDialog):
         self.with_files.toggled.connect(self._read_facts)
         self.revalidate_on_change(self.reuses_account)
         self.finished.connect(self._stop_reading)
-        self.build_layout(self.add_field("backup", _("Backup"), self.backup), self.with_files, self.domain_section)
+        self.build_layout(self.add_field("backup", _("Time"), self.backup), self.with_files, self.domain_section)
         self.domain_section.hide()
         self._query.start(lambda handle, job: handle.points(job_name, job), self._show_points, self.show_facts)
 

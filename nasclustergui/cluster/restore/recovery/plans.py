@@ -16,6 +16,7 @@ from nasclustergui.subsystems.gluster.quota.plans import plan_enable, plan_limit
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
 from nasclustergui.subsystems.share.recovery import accounts, shares
 from nasclustergui.subsystems.share.recovery.domain import domain_steps
+from nasclustergui.subsystems.share.recovery.owners import nameless_owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
 from nasclustergui.subsystems.share.recovery.server_settings import server_setting_steps
 from nasclustergui.subsystems.share.smb.parameters import size_limit
@@ -32,9 +33,17 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         for part in facts.volumes
         if part.preview
     ]
+    previews = [part.preview for part in facts.volumes if part.preview]
+    nameless = nameless_owner_steps(
+        state.clustered_nodes,
+        saved,
+        uids={uid for preview in previews for uid in preview.uids},
+        gids={gid for preview in previews for gid in preview.gids},
+    )
     limit_plans = [plan for part in facts.volumes for plan in _limit_plans(part, _limits(facts, saved))]
     steps = (
         *accounts.account_steps(state, saved),
+        *nameless.steps,
         *domain.steps,
         *server.steps,
         *shares.volume_steps(state, saved),
@@ -47,6 +56,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         *_file_consequences(file_plans),
         *accounts.account_consequences(state, saved),
         *shares.share_consequences(state, saved, facts.nfs),
+        *nameless.consequences,
         *domain.consequences,
         *server.consequences,
         *(entry for plan in limit_plans for entry in plan.consequences if entry.severity is not Severity.INFO),

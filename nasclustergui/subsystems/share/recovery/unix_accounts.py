@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode
+from nasclustergui.subsystems.share.users.model import is_id_reservation
 from nasclustergui.subsystems.share.users.steps import ensure_accounts_steps
 
 READ_ACCOUNTS = shell(
@@ -44,7 +45,8 @@ class FormerAccounts:
         sentences: list[str] = []
         for node in nodes:
             sentences += _conflicts(_user_ids(self.users), _user_ids(node.users))
-            sentences += _conflicts(_group_ids(self.groups), _group_ids(node.groups))
+            groups = (group for group in node.groups if not is_id_reservation(group))
+            sentences += _conflicts(_group_ids(self.groups), _group_ids(groups))
         return list(dict.fromkeys(sentences))
 
 

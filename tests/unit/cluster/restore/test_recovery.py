@@ -107,3 +107,16 @@ def test_files_alone_warn_of_unknown_and_other_owners():
         "These owners do not exist on the cluster: alice, @sales"
     ]
     assert warnings(CONFLICTING)[0].severity is warnings(OFFICE, MEMBER)[0].severity is Severity.CRITICAL
+
+
+def test_files_alone_reserve_their_ids_for_the_former_accounts():
+    steps = owner_steps(NEW_CLUSTER.nodes[:1], facts().saved, uids=[0, 2004], gids=[100]).steps
+    assert [step.command.argv[-1] for step in steps] == [f"reserved-id-{number}" for number in (2001, 2003, 2004)]
+    reserved = with_nodes(NEW_CLUSTER, *NODES, groups=(LocalGroup("reserved-id-2003", 2003),))
+    assert "groupadd --gid 2003 -- sales" in commands(facts(state=reserved))
+
+
+def test_an_id_without_a_former_account_is_reserved_or_its_new_holder_is_named():
+    assert "reserved-id-2004" in commands(facts())
+    taken = with_nodes(NEW_CLUSTER, *NODES, users=(LocalUser("erin", 2004, 100),))
+    assert "IDs of restored files: erin." in notes(facts(state=taken))
