@@ -159,8 +159,8 @@ def run_random_plan(random: Random, session: Session, state: ShareState) -> tupl
             plan = random_plan(random, session, state)
             break
     confirmation = required_confirmation(plan, session.profile)
-    unrepeated = replace(plan, rebuild_recipe=None)  # The state has just been read.
-    session.executor.run(unrepeated, Job(plan.title), typed_confirmation=confirmation)
+    plan = replace(plan, rebuild_recipe=None, checks_side_effects=False)  # The test reads before and after it.
+    session.executor.run(plan, Job(plan.title), typed_confirmation=confirmation)
     return plan.title, "\n".join(change.text for change in plan.access_changes)
 
 

@@ -3,10 +3,20 @@
 from dataclasses import replace
 from unittest.mock import Mock
 
+import pytest
+
 from nasclustergui.cluster.access.page import AccessPage
 from nasclustergui.core.errors import ServiceDown
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.support import cluster_scenes
 from tests.support.shares import OFFICE, PROFILE
+
+
+@pytest.fixture
+def jobs():
+    runner = JobRunner()
+    yield runner
+    runner.close()
 
 
 def test_rows_follow_the_state_and_say_when_they_are_stale(qtbot, jobs):
@@ -23,4 +33,4 @@ def test_rows_follow_the_state_and_say_when_they_are_stale(qtbot, jobs):
     assert not page.gaps_banner.isVisible()
     page.set_cluster_state(replace(state, read_errors={"share": ServiceDown("no answer")}))
     qtbot.waitUntil(page.gaps_banner.isVisible)
-    assert all(row.cells[0].stale for row in rows())
+    assert all(row.cells[3].stale for row in rows())
