@@ -3,7 +3,8 @@
 
 Installed by NAS Cluster GUI. The argument is one of:
 
-    before-start  Move damaged snapshot records aside, and mount the snapshots or put placeholders at their paths.
+    before-start  Restore emptied peer records, move damaged snapshot records aside, and mount the snapshots or put
+                  placeholders at their paths.
     after-start   Remove the placeholders.
     late-disks    Wait for the disks that are missing now, and for the peers' copies of the damaged records.
     inspect       Print the damaged records and the state of the snapshots' bricks as JSON. Changes nothing.
@@ -24,6 +25,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -39,6 +41,7 @@ SNAPSHOT_MOUNT = re.compile(r"(?:/var)?/run/gluster/snaps/(?P<id>[^/]+)/brick(?P
 SNAPSHOT_IN_USE = "2"
 VOLUME_STOPPED = "2"
 BRICK_PENDING = "-1"
+PEER_IN_CLUSTER = "3"
 POLL_SECONDS = 5
 
 Record = dict[str, str]
@@ -154,7 +157,24 @@ def unmounted_snapshot_bricks() -> list[SnapshotBrick]:
     return [brick for brick in snapshot_bricks() if brick.is_mounted_at_start and not os.path.isdir(brick.path)]
 
 
+def restore_peer_records() -> None:
+    """Rewrite those that a power cut or a full disk has emptied. glusterd exits if a brick belongs to no peer.
+
+    The peer tells its other addresses when it connects.
+    """
+    for volume in STORE.glob("vols/*"):
+        for brick in brick_records(volume):
+            path = STORE / "peers" / brick.get("uuid", "")
+            if path.is_file() and "hostname" in brick and not path.read_bytes().strip(b"\0"):
+                with suppress(OSError):  # The snapshots must be handled even if the disk is still full.
+                    path.write_text(
+                        f"uuid={path.name}\nstate={PEER_IN_CLUSTER}\nhostname1={brick['hostname']}\n", "utf-8"
+                    )
+                    log(f"Restored the empty record {path} from a brick of {volume.name}")
+
+
 def before_start() -> None:
+    restore_peer_records()
     for snapshot in filter(is_damaged, snapshot_directories()):
         folder = tempfile.mkdtemp(prefix="damaged-snapshot-", dir=STORE)
         snapshot.rename(Path(folder, snapshot.name))

@@ -118,6 +118,14 @@ def test_damaged_records_are_moved_aside_and_fetched_again(cluster: Lab) -> None
     wait_on_node3(cluster, f"test $({GLUSTER} snapshot list | grep -cx before) = 1")
 
 
+def test_emptied_peer_records_are_restored(cluster: Lab) -> None:
+    run_app(cluster, "gluster", "peer", "boot-guard", "--ensure", "--yes")
+    cluster.sh(3, "truncate -s 0 /var/lib/glusterd/peers/*")
+    reboot(cluster)
+    wait_for_brick(cluster, "data")
+    wait_on_node3(cluster, "grep first /run/gluster/snaps/*/brick3/data/report")
+
+
 def test_glusterd_restarts_with_the_mount_of_a_failed_snapshot(cluster: Lab) -> None:
     cluster.sh(3, "rm /dev/labvg/*")
     bricks = json.loads(run_app(cluster, "gluster", "snapshot", "show", "before", "--json"))

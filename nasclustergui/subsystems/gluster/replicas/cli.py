@@ -100,6 +100,10 @@ def _print_status(volume: Volume, findings: ReplicaFindings, options: Namespace)
         print_line(f"{volume.name}: {text.status_label(volume.verification)}")
         print_line(text.summary_text(volume))
         _print_findings(findings)
+        if not all(difference.is_decided for difference in findings.differences):
+            print_line(text.no_majority_explanation())
+            advice = _("To choose the right copy: gluster volume verify {volume} repair PATH --source BRICK")
+            print_line(advice.format(volume=volume.name))
     if findings.differences:
         return Exit.FAILED
     exits = {VerifyStatus.EQUAL: Exit.OK, VerifyStatus.UNKNOWN: Exit.UNREACHABLE}

@@ -106,5 +106,8 @@ class RepairSourceDialog(CompactPlanDialog):
                 raise InvalidInput(_("Choose the brick whose copy is right."))
             return plan_factory([] if self.for_all.isChecked() else [difference.path], self.source.currentData())
 
-        copies = [Label(text.copy_text(copy), "body", "text_secondary", wrap=True) for copy in difference.copies]
-        self.set_form([*copies, self.fields["source"], self.for_all], build_plan)
+        lines = [text.copy_text(copy) for copy in difference.copies]
+        if not difference.is_decided:
+            lines.append(text.no_majority_explanation())
+        labels = [Label(line, "body", "text_secondary", wrap=True) for line in lines]
+        self.set_form([*labels, self.fields["source"], self.for_all], build_plan)

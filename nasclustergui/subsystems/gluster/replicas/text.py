@@ -121,6 +121,12 @@ def aspects_text(difference: ReplicaDifference) -> str:
     return "; ".join(label for aspect, label in labels.items() if aspect in difference.verdict)
 
 
+def no_majority_explanation() -> str:
+    return _(
+        "Equal copies are no majority if their bricks are suspect or they are empty: they may lack the same write."
+    )
+
+
 def sources_text(difference: ReplicaDifference) -> str:
     """Name the bricks from which a repair takes each aspect, in the order of `aspects_text`."""
     if not difference.is_decided:

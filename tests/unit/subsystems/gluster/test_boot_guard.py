@@ -109,3 +109,14 @@ def test_glusterd_is_restarted_once_if_it_has_imported_a_record_twice(guard: Pro
     guard["output_of"] = lambda *_argv: next(listings)
     guard["wait_for_late_disks"]()
     assert (len(reasons), list(listings)) == (1, [])
+
+
+@pytest.mark.parametrize("content", ["", "\0" * 70, "uuid=other\nstate=6\nhostname1=kept\n"])
+def test_only_an_emptied_peer_record_is_restored(guard: Program, tmp_path: Path, content: str) -> None:
+    for folder in ("peers", "vols/data/bricks"):
+        (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "vols/data/info").write_text("volume-id=1\nbrick-0=first\n")
+    (tmp_path / "vols/data/bricks/first").write_text("uuid=other\nhostname=nas2\npath=/bricks/a\n")
+    (tmp_path / "peers/other").write_text(content)
+    guard["restore_peer_records"]()
+    assert (tmp_path / "peers/other").read_text() == (content.strip("\0") or "uuid=other\nstate=3\nhostname1=nas2\n")
