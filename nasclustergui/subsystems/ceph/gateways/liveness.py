@@ -10,7 +10,7 @@ from nasclustergui.core.probes import Probe
 from nasclustergui.remote.node import Nodes
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystems.ceph.gateways.daemons import has_setup_name
-from nasclustergui.subsystems.ceph.gateways.read import PROBE_TIMEOUT
+from nasclustergui.subsystems.ceph.gateways.model import PROBE_TIMEOUT
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, ServiceDaemon
 from nasclustergui.subsystems.ceph.service_impact import zone_outage
 

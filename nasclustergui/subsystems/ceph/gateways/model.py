@@ -14,6 +14,7 @@ SETUP_ACTION = "s3.setup"
 REMOVE_GATEWAY_ACTION = "s3.remove-gateway"
 HTTPS_PORT = 443
 DEFAULT_GATEWAY_PORT = 7443
+PROBE_TIMEOUT = 10.0  # Seconds
 RENEWAL_SECONDS = 30 * 86400.0  # How long before its expiry the certificate is reported and renewed
 
 

@@ -14,12 +14,10 @@ from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.remote.node import Node
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystems.ceph.gateways.endpoints import LOOPBACK, certificate_probe
-from nasclustergui.subsystems.ceph.gateways.model import PACKAGE, Gateway, GatewayService
+from nasclustergui.subsystems.ceph.gateways.model import PACKAGE, PROBE_TIMEOUT, Gateway, GatewayService
 from nasclustergui.subsystems.ceph.gateways.record import read_gateway_service
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
-
-PROBE_TIMEOUT = 10.0  # Seconds
 
 
 @dataclass(frozen=True)
