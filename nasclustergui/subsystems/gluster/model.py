@@ -412,6 +412,12 @@ class Volume:
         """The capacity of a set, in multiples of one brick."""
         return self.disperse - self.redundancy if self.disperse else 1
 
+    def resolve_brick_name(self, typed: str) -> str:
+        """Return GlusterFS's name for a brick that may be given with its node's name in the profile."""
+        names = {f"{brick.node}:{brick.path}": brick.name for brick in self.bricks if brick.node}
+        names |= {brick.name: brick.name for brick in self.bricks}
+        return names.get(typed.rstrip("/"), typed)
+
     def brick_set_of(self, brick: str) -> tuple[Brick, ...]:
         """Return the set that contains the named brick, or () if there is none."""
         return next(

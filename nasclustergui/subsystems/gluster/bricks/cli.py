@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from argparse import Namespace
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
@@ -59,6 +59,7 @@ def parse_arguments(arguments: list[str]) -> RemoveBrickArguments:
 def remove(session: Session, options: Namespace) -> Exit:
     arguments = parse_arguments(options.words)
     state, volume = read_pool_and_volume(session, options)
+    arguments = replace(arguments, bricks=tuple(map(volume.resolve_brick_name, arguments.bricks)))
     if arguments.action == "status":
         return _print_status(volume, options)
     if arguments.action in ("", "start", "force"):

@@ -24,7 +24,6 @@ from nasclustergui.subsystems.gluster.disk_replacement.read import (
     VolumeDiagnosis,
     diagnose_volume,
     inspect_destination,
-    resolve_brick_name,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     BrickDestination,
@@ -63,7 +62,7 @@ def replace_brick(session: Session, options: Namespace) -> Exit:
     if options.rest not in ([], ["commit", "force"]):
         raise _unexpected_arguments(options, "gluster volume replace-brick NAME OLD NEW commit force")
     findings, destination = _diagnose(session, options.name, options.old, options.new)
-    old, new = (resolve_brick_name(findings.volume, name) for name in (options.old, options.new))
+    old, new = (findings.volume.resolve_brick_name(name) for name in (options.old, options.new))
     raise_if_brick_change_already_applied(options, findings.volume, to_add=[new], to_remove=[old])
     return _run_remedy(
         session,

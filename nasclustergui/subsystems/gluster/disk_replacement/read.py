@@ -49,15 +49,8 @@ class VolumeDiagnosis:
         return tuple(sorted(faulty, key=lambda diagnosis: -order.index(diagnosis.fault)))
 
     def for_brick(self, brick: str) -> BrickDiagnosis | None:
-        name = resolve_brick_name(self.volume, brick)
+        name = self.volume.resolve_brick_name(brick)
         return next((diagnosis for diagnosis in self.bricks if diagnosis.brick == name), None)
-
-
-def resolve_brick_name(volume: Volume, typed: str) -> str:
-    """Return GlusterFS's name for a brick that may be given with its node's name in the profile."""
-    names = {f"{brick.node}:{brick.path}": brick.name for brick in volume.bricks if brick.node}
-    names |= {brick.name: brick.name for brick in volume.bricks}
-    return names.get(typed.rstrip("/"), typed)
 
 
 def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "") -> VolumeDiagnosis:
@@ -77,7 +70,7 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "
         diagnose_brick(state, volume_info, brick, storages[brick.node_or_host, brick.path])
         for brick in volume_info.bricks
     ]
-    brick_to_replace = resolve_brick_name(volume_info, brick_to_replace)
+    brick_to_replace = volume_info.resolve_brick_name(brick_to_replace)
     candidates = [
         diagnosis.brick
         for diagnosis in diagnoses

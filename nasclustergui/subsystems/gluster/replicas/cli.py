@@ -75,7 +75,8 @@ def _build_plan(session: Session, volume: Volume, state: GlusterState, words: li
             return plans.plan_verify_schedule(volume, schedule, state, cluster)
         case ["repair", *paths]:
             differences = run_query(session, read_findings, volume).differences
-            return plans.plan_repair_replicas(volume, differences, paths, options.source, state=state, cluster=cluster)
+            source = volume.resolve_brick_name(options.source)
+            return plans.plan_repair_replicas(volume, differences, paths, source, state=state, cluster=cluster)
     message = _("“{arguments}” is not a verify subcommand.").format(arguments=printable(" ".join(words)))
     raise InvalidInput(message, hint="gluster volume verify --help")
 

@@ -60,13 +60,14 @@ def decisions_from_options(volume: Volume, split_brains: SplitBrainList, options
     if (policy is ResolutionPolicy.SOURCE_BRICK) != bool(options.brick):
         raise InvalidInput(_("--brick and --policy source-brick must be used together."), field="brick")
     names = [brick.name for brick in volume.bricks]
-    if options.brick and options.brick not in names:
+    source = volume.resolve_brick_name(options.brick)
+    if source and source not in names:
         text = _("{brick} is not a brick of {volume}.").format(brick=options.brick, volume=volume.name)
         raise InvalidInput(text, field="brick", hint=_("Available: {names}.").format(names=", ".join(names)))
     if options.all == bool(options.paths):
         raise InvalidInput(_("Specify the entries to resolve, or use --all."), field="paths")
     entries = split_brains.entries if options.all else find_entries(split_brains, options.paths)
-    decisions = decide_all(entries, policy, options.brick)
+    decisions = decide_all(entries, policy, source)
     for decision in decisions:
         if decision.unresolved_reason:
             print_stderr(

@@ -43,7 +43,7 @@ MAX_FILL_PERCENT = 90  # of the smaller file system
 def brick_to_convert(volume: Volume, name: str = "") -> Brick:
     """Return the named brick, or else the first that is not on thin LVM. Raises InvalidInput."""
     require_started(volume)
-    bricks = [brick for brick in volume.bricks if name in ("", brick.name, f"{brick.node}:{brick.path}")]
+    bricks = [brick for brick in volume.bricks if volume.resolve_brick_name(name) in ("", brick.name)]
     if not bricks:
         text = _("{brick} is not a brick of volume {volume}.").format(brick=name, volume=volume.name)
         raise InvalidInput(text, field="brick")
