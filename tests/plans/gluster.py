@@ -113,6 +113,8 @@ def _bricks() -> Iterator[Plan]:
     last = (SPREAD.bricks[3].name,)
     for make in (removals.plan_remove_sets, removals.plan_removal_start, removals.plan_force_removal):
         yield make(SPREAD, last, state(SPREAD), CLUSTER)
+    with_ctdb_lock = replace(SPREAD, options={"server.tcp-user-timeout": "7"})
+    yield removals.plan_remove_sets(with_ctdb_lock, last, state(with_ctdb_lock), CLUSTER)
     emptied = replace(SPREAD, tasks=(task(TaskKind.REMOVE_BRICK, TaskState.COMPLETED, bricks=last),))
     for planner in (
         removals.plan_finish_removal,

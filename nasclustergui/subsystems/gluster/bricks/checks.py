@@ -1,4 +1,4 @@
-"""The preconditions for removing bricks and adding replicas."""
+"""The checks for removing bricks and adding replicas."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from nasclustergui.subsystems.gluster.bricks.read import (
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.pool import Pool, shell_command
 
 
 @dataclass(frozen=True)
@@ -91,6 +91,21 @@ class BricksEmptied(BricksCheck, precondition="bricks_emptied"):
         leaving = [brick for brick in pool.read_volume(self.volume, job).bricks if brick.name in self.bricks]
         job.report_progress(_("Checking {bricks} for remaining files").format(bricks=", ".join(self.bricks)))
         return describe_remaining_files(read_remaining_files(pool, leaving, job))
+
+
+@dataclass(frozen=True)
+class FileNotOnBricks(BricksCheck, postcondition="file_not_on_bricks"):
+    """The bricks have at most a link file, which has the sticky bit, at this path."""
+
+    path: str
+
+    def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
+        for brick in pool.read_volume(self.volume, job).bricks:
+            if brick.node and brick.name in self.bricks:
+                command = shell_command('[ ! -e "$1" ] || [ -k "$1" ] || echo found', f"{brick.path}/{self.path}")
+                if pool.run_on_node(brick.node, command, job).stdout.strip():
+                    return _("{path} is still on {brick}.").format(path=self.path, brick=brick.name)
+        return ""
 
 
 @dataclass(frozen=True)

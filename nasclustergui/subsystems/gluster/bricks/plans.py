@@ -22,6 +22,7 @@ from nasclustergui.subsystems.gluster.attributes.plans import (
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks import removal
 from nasclustergui.subsystems.gluster.bricks.checks import BricksEmptied, NoUncommittedRemoval, SameRemoval, same_bricks
+from nasclustergui.subsystems.gluster.bricks.ctdb_lock import move_lock_consequences, move_lock_steps
 from nasclustergui.subsystems.gluster.checks import NoTaskRunning, Preconditions, VolumeExists, VolumeStarted
 from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Task, TaskState, Volume
@@ -250,6 +251,7 @@ def removal_step(
 def _migrate_and_commit_steps(volume: Volume, bricks: Sequence[str], node: str) -> list[Step]:
     return [
         *(safeguard_steps(volume, node) if _leaves_several_sets(volume, bricks) else ()),
+        *move_lock_steps(volume, bricks, node),
         removal_step(volume, bricks, node, RemovalAction.START),
         *_commit_steps(volume, bricks, node),
     ]
@@ -374,6 +376,7 @@ def _removal_consequences(
         *_unknown_status_consequences(volume),
         *_space_consequences(space),
         *_pending_heal_consequences(volume, set_indices),
+        *move_lock_consequences(volume),
         *(safeguard_consequences(volume) if _leaves_several_sets(volume, bricks) else ()),
     ]
     text = _("The files remain readable and writable. Brick and network load is higher until the migration ends.")

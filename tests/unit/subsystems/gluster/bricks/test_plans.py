@@ -34,6 +34,8 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
+from nasclustergui.subsystems.share.volume_options import FAILOVER_OPTIONS
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 
 DISTRIBUTED = volume(VolumeType.DISTRIBUTE, (1, 2, 3, 4))
@@ -67,6 +69,17 @@ def command_lines(plan: Plan) -> list[str]:
 
 def consequence_titles(plan: Plan) -> list[str]:
     return [meaning.title for meaning in plan.consequences]
+
+
+def test_lock_of_clustered_smb_moves_before_each_migration() -> None:
+    shared = replace(REPLICA_2, options=FAILOVER_OPTIONS)
+    failed = with_removal(shared, TaskState.COMPLETED, failures=1)
+    first_try = plan_remove_sets(shared, names(shared, 3, 4), state(shared), "lab")
+    for plan in (first_try, plan_retry_removal(failed, state(failed), "lab")):
+        *_earlier, move, migrate, _copy, _commit = plan.steps
+        assert move.command.argv[-3:] == ("data", f"{LOCK_DIRECTORY}/lock", "1")
+        assert migrate.title == "Migrate the files"
+        assert "Shares may pause for some seconds" in consequence_titles(plan)
 
 
 def test_set_is_drained_before_it_is_removed() -> None:

@@ -1,0 +1,49 @@
+"""Move CTDB's cluster lock before sets are removed. It is always locked, so GlusterFS would never migrate it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Risk, Step
+from nasclustergui.core.resources import resource_text
+from nasclustergui.subsystems.gluster.bricks.checks import FileNotOnBricks, same_bricks
+from nasclustergui.subsystems.gluster.bricks.removal import validated_set_indices
+from nasclustergui.subsystems.gluster.checks import NoTaskRunning, VolumeStarted
+from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.plans.steps import gluster_step
+
+LOCK_PATH = ".ctdb/lock"
+FAILOVER_OPTION = "server.tcp-user-timeout"  # The setup of clustered SMB sets it on the volume that gets the lock.
+_TIMEOUT = 300.0
+
+
+def move_lock_steps(volume: Volume, bricks: Sequence[str], node: str) -> list[Step]:
+    if not _may_have_lock(volume):
+        return []
+    program = resource_text("gluster", "move_cluster_lock.py")
+    leaving_sets = map(str, validated_set_indices(volume, bricks))
+    step = gluster_step(
+        _("Move CTDB's cluster lock if necessary"),
+        node,
+        Command(("python3", "-ISc", program, volume.name, LOCK_PATH, *leaving_sets), timeout=_TIMEOUT),
+        preconditions=[VolumeStarted(volume.name), same_bricks(volume), NoTaskRunning(volume.name)],
+        undo_text=_("Nothing to undo"),
+        risk=Risk.CAUTION,
+        export_success_marker="",
+    )
+    has_left = FileNotOnBricks(volume.name, tuple(bricks), LOCK_PATH)
+    return [step.with_postconditions(has_left.as_postcondition(_("The lock is not on the bricks to remove")))]
+
+
+def move_lock_consequences(volume: Volume) -> list[Consequence]:
+    if not _may_have_lock(volume):
+        return []
+    text = _("If CTDB's cluster lock is on this volume and has to move, CTDB elects its leader again.")
+    return [Consequence(Severity.INFO, _("Shares may pause for some seconds"), text)]
+
+
+def _may_have_lock(volume: Volume) -> bool:
+    return FAILOVER_OPTION in volume.options
