@@ -8,6 +8,8 @@ from pathlib import Path
 
 from tests.faults.campaign import Campaign
 from tests.faults.kinds import Kind, possible_faults
+from tests.faults.life.campaign import EVENTS_PER_SEED, NO_EVENT, LifeCampaign
+from tests.faults.life.events import EVENTS, draw_events
 from tests.faults.report import progress_line, summary
 from tests.faults.results import Mode, Result, append_result, has_passed, load_results
 from tests.faults.scenes import SCENES
@@ -15,6 +17,7 @@ from tests.faults.stage import running_stage
 from tests.lab.paths import LabError
 
 RESULTS = Path(__file__).parents[1] / "output" / "faults.jsonl"
+LIFE_RESULTS = RESULTS.with_name("life.jsonl")
 DEFAULT_DRAWS = 210
 
 
@@ -34,9 +37,15 @@ def build_parser() -> argparse.ArgumentParser:
         help="how many of the draws really reboot the node after a GO (default: %(default)s)",
     )
     add("--only", nargs="+", metavar="DRAW", help="run these draws, such as gluster:hang:node2:etcd:node1")
-    add("--list", action="store_true", help="list the possible faults of the scenes")
-    add("--output", type=Path, default=RESULTS, metavar="FILE", help="append the results to FILE")
+    add("--list", action="store_true", help="list the possible faults of the scenes, or the events of the seed")
+    add("--output", type=Path, metavar="FILE", help="append the results to FILE")
     add("--summary", type=Path, nargs="*", metavar="FILE", help="only sum up the results of earlier runs")
+    add = parser.add_argument_group("the life campaign").add_argument
+    add("--life", action="store_true", help="take one cluster with every office feature through random events")
+    add("--length", type=int, default=EVENTS_PER_SEED, metavar="N", help="how many events (default: %(default)s)")
+    add("--event", nargs="+", choices=[*EVENTS, NO_EVENT], default=[], metavar="NAME", help="run these: %(choices)s")
+    add("--keep", metavar="LAB", help="leave the lab up under this name, and continue on it if it exists")
+    add("--patient", action="store_true", help="give the application ten times its time limits, for a busy host")
     return parser
 
 
@@ -82,12 +91,32 @@ def run_campaign(options: argparse.Namespace) -> bool:
     return is_complete and has_passed(results)
 
 
+def run_life_campaign(options: argparse.Namespace) -> bool:
+    if options.list:
+        print(*draw_events(options.seed, options.length), sep="\n")
+        return True
+    campaign = LifeCampaign(
+        seed=options.seed,
+        lab_name=options.keep or Campaign().lab_name,
+        output=options.output,
+        keeps_lab=bool(options.keep),
+        is_patient=options.patient,
+    )
+    results = campaign.run(options.length, options.event)
+    passed = sum(not result.failures for result in results)
+    print("", *results, f"{passed} of {len(results)} passed", sep="\n")
+    return passed == len(results)
+
+
 def main() -> int:
     parser = build_parser()
     options = parser.parse_args()
     if unknown := draws_by_scene(options).keys() - SCENES.keys():
         parser.error(f"unknown scene: {', '.join(sorted(unknown))}")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))  # undo the fault and remove the lab
+    options.output = options.output or (LIFE_RESULTS if options.life else RESULTS)
+    if options.life:
+        return 0 if run_life_campaign(options) else 1
     if options.list:
         list_faults(options.scene)
         return 0

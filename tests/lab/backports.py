@@ -16,13 +16,13 @@ printf 'Codename: {SUITE}\\nNotAutomatic: yes\\n' >> /opt/backports/Release
 echo 'deb [trusted=yes] file:/opt/backports ./' > /etc/apt/sources.list.d/backports.list"""
 
 
-def add_backports(lab: Lab) -> None:
-    """Copy the source to all nodes, which must be bare or run Debian 13."""
+def add_backports(lab: Lab, *numbers: int) -> None:
+    """Copy the source to these nodes, or to all. They must be bare or run Debian 13."""
     system = lab.spec.system
     directory = roots.cache_path("backports", (*roots.PACKAGES[system], *PACKAGES))
     roots.build_once(directory, partial(_build, system))
     archive = subprocess.check_output(["tar", "-c", "-C", directory, "."])
-    for n in lab.spec.numbers:
+    for n in numbers or lab.spec.numbers:
         subprocess.run(inside.node_command(lab.spec, n, ["sh", "-ec", _ADD_SOURCE]), input=archive, check=True)
         if not lab.spec.bare:
             lab.exec(n, "rm", "-f", "/etc/apt/sources.list")  # The mirror is outside the lab.

@@ -36,10 +36,10 @@ class PackageSource:
         directory = roots.cache_path(self.name, (*installed, *packages))
         return roots.build_once(directory, partial(self._build, system, packages))
 
-    def add_to(self, lab: Lab) -> None:
-        """Make it a package source of all nodes."""
+    def add_to(self, lab: Lab, *numbers: int) -> None:
+        """Make it a package source of these nodes, or of all."""
         archive = subprocess.check_output(["tar", "-c", "-C", self.ensure(lab.spec.system), "."])
-        for n in lab.spec.numbers:
+        for n in numbers or lab.spec.numbers:
             argv = inside.node_command(lab.spec, n, ["sh", "-ec", _ADD_SOURCE, self.name])
             subprocess.run(argv, input=archive, check=True)
 

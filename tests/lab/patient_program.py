@@ -20,9 +20,13 @@ SLOWDOWN = 10
 LIMITS = (
     ("remote.ssh.connect", "HANDSHAKE_TIMEOUT"),
     ("remote.ssh.link", "KEEPALIVE_TIMEOUT"),
+    ("session.probes.round", "FIRST_TIMEOUT"),
+    ("session.probes.round", "RETRY_TIMEOUT"),
     ("session.session", "CONNECT_TIMEOUT"),
+    ("subsystems.share.read", "READ_TIMEOUT"),
     ("cluster.impact.engine", "MAX_READING_AGE_SECONDS"),
     ("subsystems.gluster.inspection.watch", "ONE_OFF_TIMEOUT"),
+    ("cli.check", "DEFAULT_TIMEOUT"),
 )
 
 

@@ -1,6 +1,7 @@
 """Debian 13's restic and REST server, and an S3 server. Nodes with the host's system have the host's restic."""
 
 import subprocess
+from functools import partial
 from pathlib import Path
 
 from tests.lab import inside, roots
@@ -12,9 +13,10 @@ RESTIC_SOURCE = PackageSource("restic", ("restic", "restic-rest-server"))
 MINIO = CondaPrograms("minio", ("minio-server=2025.01.20.14.49.07",), ("minio",))
 
 
-def debian13_program(name: str) -> Path:
-    """Return the path of `restic` or `restic-rest-server`. Both also run on Debian 12."""
-    return roots.build_once(roots.cache_path("restic-programs", RESTIC_SOURCE.packages), _unpack) / "usr/bin" / name
+def debian13_program(name: str, system: roots.NodeOS = roots.NodeOS.DEBIAN13) -> Path:
+    """Return the path of `restic` or `restic-rest-server`, from the source for `system`. Both also run on Debian 12."""
+    directory = roots.cache_path("restic-programs", RESTIC_SOURCE.packages)
+    return roots.build_once(directory, partial(_unpack, system)) / "usr/bin" / name
 
 
 def copy_program(lab: Lab, n: int, program: Path) -> None:
@@ -24,7 +26,7 @@ def copy_program(lab: Lab, n: int, program: Path) -> None:
         subprocess.run(inside.node_command(lab.spec, n, argv), stdin=file, check=True)
 
 
-def _unpack(target: Path, lock: int) -> None:
+def _unpack(system: roots.NodeOS, target: Path, lock: int) -> None:
     for package in RESTIC_SOURCE.packages:
-        archive = RESTIC_SOURCE.ensure() / f"{package}.deb"
+        archive = RESTIC_SOURCE.ensure(system) / f"{package}.deb"
         roots.run_build(package, ["dpkg-deb", "--extract", str(archive), str(target)], lock)

@@ -45,6 +45,12 @@ WantedBy=sysinit.target
 """
 
 
+def finish_installation(lab: Lab, n: int) -> None:
+    lab.exec(n, "tee", "/etc/systemd/system/shared-mounts.service", text=SHARED_MOUNTS)
+    lab.exec(n, "tee", "/etc/nftables.conf", text=ONLY_SSH)
+    lab.exec(n, "systemctl", "enable", "--now", "shared-mounts", "nftables")
+
+
 class Office:
     """The cluster's machines, its administrator's workstation, and a safe for passwords and backups."""
 
@@ -74,22 +80,17 @@ class Office:
             services={"volume": VOLUME, "smb_addresses": FLOATING_ADDRESSES[:2], "prometheus": True},
         )
 
-    def finish_installation(self, n: int) -> None:
-        self.lab.exec(n, "tee", "/etc/systemd/system/shared-mounts.service", text=SHARED_MOUNTS)
-        self.lab.exec(n, "tee", "/etc/nftables.conf", text=ONLY_SSH)
-        self.lab.exec(n, "systemctl", "enable", "--now", "shared-mounts", "nftables")
-
     def reinstall(self, *numbers: int) -> None:
         for n in numbers:
             self.lab.poweroff(n)
         for n in numbers:
             self.lab.reinstall(n)
-            self.finish_installation(n)
+            finish_installation(self.lab, n)
 
 
 def set_up(office: Office) -> None:
     for n in office.lab.spec.numbers:
-        office.finish_installation(n)
+        finish_installation(office.lab, n)
     office.workstation.folder.mkdir()
     office.describe(MANAGERS)
     office.workstation.setup("--yes", *office.first_login(*office.members))

@@ -1,0 +1,19 @@
+"""The life campaign: every office feature must survive events in random order. See docs/fault-campaign.md."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.faults.life.campaign import EVENTS_PER_SEED, LifeCampaign
+from tests.lab.requirements import lab_name, require_lab
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+SUBPARTS = ("seed1", "seed2", "seed3")  # Together they draw every event.
+
+
+@pytest.mark.parametrize("seed", [1, 2, 3], ids=SUBPARTS)
+def test_features_survive_the_events(seed: int, output: Path) -> None:
+    require_lab()
+    setup, *events = LifeCampaign(seed, lab_name("life"), output / f"life-{seed}.jsonl").run()
+    assert {result.event: result.failures for result in (setup, *events) if result.failures} == {}
+    assert len(events) == EVENTS_PER_SEED
