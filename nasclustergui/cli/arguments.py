@@ -205,9 +205,8 @@ def _add_access_arguments(parser: argparse.ArgumentParser) -> None:
     views = ("shares", "people", "ports")
     parser.add_argument("view", nargs="?", choices=views, default="shares", help=_("what to list (default: shares)"))
     parser.add_argument("only", nargs="?", metavar="NAME", default="", help=_("only this share, person or node"))
-    formats = parser.add_mutually_exclusive_group()
-    formats.add_argument("--json", action="store_true", help=_("print the result as JSON"))
-    formats.add_argument("--csv", action="store_true", help=_("print the result as CSV for a spreadsheet"))
+    parser.add_argument("--csv", action="store_true", help=_("print the result as CSV for a spreadsheet"))
+    add_common_options(parser, runs_plan=False)
     parser.set_defaults(handler="nasclustergui.cluster.access.cli:show_access")
 
 

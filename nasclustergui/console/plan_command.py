@@ -86,7 +86,7 @@ def _confirm(executor: Executor, plan: Plan, options: Namespace) -> str:
     if name and plan.accepts_cluster_name and typed.strip() == executor.profile.name.strip():
         typed = name
     if options.yes and is_confirmed(plan, executor.profile, typed):
-        if not options.json:
+        if plan.access_changes and not options.json:
             for line in consequence_lines(replace(plan, consequences=plan.access_changes)):
                 print_line(line)
         return typed

@@ -132,6 +132,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     "prepare-disk": DialogScene(
         lambda window: PrepareDiskDialog(survey_of(disk_output("sdb")), "/dev/sdb", PROFILE, window)
     ),
+    "access": DemoScene("window:Access"),
     "protection": DemoScene("window:Protection", ("projects",)),
     "quorum": DemoScene("gluster.quorum:projects", moment=Moment.FAULT),
     "verify": DialogScene(lambda window: RepairSourceDialog(DIFFERENCES[0], Mock(), PROFILE, window)),

@@ -55,7 +55,7 @@ def _print_items(
 ) -> Exit:
     if options.only and not items and not gaps:  # A typing error must not read as "nobody has access".
         raise NotFound(_("The list has no entry for “{name}”.").format(name=options.only))
-    if options.csv:
+    if options.csv and not options.json:
         titles = {index: column.title for index, column in enumerate(columns)}
         print_script(format_csv(titles, build_rows(columns, items, key=repr)).replace("\r\n", "\n").removesuffix("\n"))
     else:

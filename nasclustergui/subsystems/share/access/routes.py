@@ -122,7 +122,7 @@ def _share_admissions(state: ShareState, share: SmbShare) -> Iterator[Admission]
         elif users is None or has_windows_names:
             yield from map(Admission, _listed_grants(node, share, template))
         else:
-            yield from _user_admissions(node, share, users, template)
+            yield from _user_admissions(node, share, sorted(users, key=lambda user: user.name), template)
 
 
 def _share_clients(share: SmbShare) -> ClientFilter:

@@ -21,7 +21,7 @@ from tests.support.shares import OFFICE, STANDALONE, with_nodes
     ],
 )
 def test_severity(healthy: ShareState, listing: Result, severity: Severity) -> None:
-    config = _with_accounts(NodeConfig(), listing)
+    config = _with_accounts(NodeConfig(), listing, details={})
     state = with_nodes(
         healthy, "node1", accounts_error=config.accounts_error, has_passdb_failed=config.has_passdb_failed
     )
