@@ -87,6 +87,8 @@ class MonitoringPage(ServicePage):
         if (state, error) != self._shown:  # Called after every reading of any subsystem
             self._shown = state, error
             if state is not None:
+                if not state.nodes and self.tabs.current_content() not in (self.charts, self.live):
+                    self.tabs.show_tab("charts")
                 for tab_id in self.tabs.ids[2:]:  # Recordings of earlier releases contain only charts
                     self.tabs.set_tab_visible(tab_id, bool(state.nodes))
                 self.set_subtitle(summary_line(state))
