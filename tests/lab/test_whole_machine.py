@@ -5,6 +5,7 @@ Each scenario ends with a boot and equal checksums. They can run one after the o
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 
 import pytest
@@ -112,12 +113,21 @@ def kernel_update(nas: MixedCluster) -> None:
 
 
 def rebuild(nas: MixedCluster) -> None:
+    """The machine dies with writes in its cache, so its old brick must be refused and filled from the replicas."""
+    nas.on_machine("sync && sysctl vm.dirty_writeback_centisecs=0")
+    nas.write_files()
     nas.lab.reinstall(MACHINE)
     nas.write_files()
 
-    nas.change("node", "rebuild", "nas4", trust(nas.lab, MACHINE))
+    refusal = nas.output_of("node", "rebuild", "nas4", trust(nas.lab, MACHINE), "--yes")
+    assert "lacks changes that no heal would repair" in refusal
+    deletion = nas.output_of("gluster", "snapshot", "delete", "volume", VOLUME, f"--confirm={VOLUME}", "--yes")
+    (orphan,) = set(re.findall(r"could not remove nas4:(\S+_0)", deletion))
+    nas.on_machine(f"lvremove --yes {orphan}")
+    nas.change("node", "rebuild", "nas4", "--confirm=nas4")
 
     assert not nas.differing_bricks()
+    nas.take_snapshot()
     nas.reboot()
 
 
