@@ -112,7 +112,7 @@ class PageDelegate(QStyledItemDelegate):
 
     @property
     def heading_height(self) -> int:
-        return px(9 if self.narrow else 26)
+        return px(9 if self.narrow else 23)
 
     def sizeHint(self, _option: QStyleOptionViewItem, index: Index) -> QSize:
         return QSize(40, self.page_height if self._model.pages[index.row()].id else self.heading_height)
