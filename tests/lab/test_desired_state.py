@@ -152,7 +152,7 @@ def test_feature_works(after_event: Office, feature: Callable[[Office], None]) -
 
 def test_missing_probes_are_a_warning(office: Office) -> None:
     office.lab.exec(2, "systemctl", "disable", "--now", "nascluster-probes.timer")
-    check = (*PROGRAM, "--cluster", str(office.lab.profile_path), "status", "--check")
+    check = (*PROGRAM, "--cluster", str(office.lab.profile_path), "status")
     assert "missing or outdated" in office.lab.hub(*check, check=False).stdout
     office.change("drift --enforce monitoring/probes/node2")
     assert "missing or outdated" not in office.lab.hub(*check, check=False).stdout

@@ -58,7 +58,7 @@ def test_setup_is_verified_and_complete(cluster: Lab) -> None:
     assert "Not loaded" not in printed(cluster, "monitoring", "rules")
 
 
-def test_webhook_url_is_stored_only_on_central_node(cluster: Lab, session: Session) -> None:
+def test_webhook_url_is_stored_only_on_central_node_and_one_other(cluster: Lab, session: Session) -> None:
     shown = printed(cluster, "monitoring", "receiver", "set", "--hook", HOOK_URL, "--yes")
     failed = printed(cluster, "monitoring", "test", "--yes", status=1)  # Nothing is listening yet
     assert "connection refused" in failed
@@ -68,7 +68,8 @@ def test_webhook_url_is_stored_only_on_central_node(cluster: Lab, session: Sessi
     assert "127.0.0.1:9999/***" in shown
     assert "Zq7" not in shown
     assert "pw4711" not in shown
-    assert cluster.sh(1, "grep -rl Zq7 /etc/prometheus | xargs stat -c %a | sort -u").stdout == "600\n"
+    list_modes = "grep -rl Zq7 /etc/prometheus | xargs -r stat -c %a | sort -u"
+    assert [cluster.sh(n, list_modes).stdout for n in (1, 2, 3)] == ["600\n", "600\n", ""]
     cluster.exec(1, "systemd-run", "--quiet", "--unit=receiver", "python3", "-c", RECEIVER)
     assert "warn" not in printed(cluster, "monitoring", "test", "--yes").lower()
     assert f"/services/{TOKEN}?a=1&b=2 " in calls(cluster)

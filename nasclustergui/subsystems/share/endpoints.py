@@ -8,7 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.probes import Endpoint, Probe
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.state_cache import cached_while_unchanged
-from nasclustergui.subsystems.share.availability import healthy_nodes
+from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.endpoints import nfs_endpoints
 from nasclustergui.subsystems.share.smb.endpoints import settings_probes, smb_endpoints
@@ -20,11 +20,8 @@ def endpoints(state: ShareState, profile: Profile) -> list[Endpoint]:
 
 
 def lasting_endpoints(state: ShareState, profile: Profile) -> list[Endpoint] | None:
-    """Add the probes of the shares' settings. Unhealthy nodes and unassigned addresses would be missing."""
-    healthy = {node.name for node in healthy_nodes(state)}
-    if any(node.error or (node.is_clustered and node.name not in healthy) for node in state.nodes):
-        return None
-    if any(not address.node for address in state.public_addresses):
+    """Add the probes of the shares' settings."""
+    if _has_hidden_probes(state):
         return None
     settings = {f"share/smb/{share.name}": tuple(settings_probes(state, share)) for share in state.shares}
     return [
@@ -36,3 +33,14 @@ def lasting_endpoints(state: ShareState, profile: Profile) -> list[Endpoint] | N
 def _lasting_probes(endpoint: Endpoint) -> Iterator[Probe]:
     """Include those of the nodes without a floating address, which may get one at any time."""
     return (replace(probe, is_standby=False) for probe in endpoint.probes if probe.is_lasting)
+
+
+def _has_hidden_probes(state: ShareState) -> bool:
+    """Unhealthy nodes, unassigned addresses and missing mounts are not probed, since rules report them."""
+    healthy = {node.name for node in healthy_nodes(state)}
+    served = [share for share in state.shares if not (is_share_disabled(share) or is_volume_stopped(state, share))]
+    return (
+        any(node.error or (node.is_clustered and node.name not in healthy) for node in state.nodes)
+        or any(not address.node for address in state.public_addresses)
+        or any(lacks_mount(node, share) for share in served for node in state.nodes if node.name in share.nodes)
+    )

@@ -125,7 +125,8 @@ def test_a_failover_keeps_the_probes_and_a_fault_does_not_shorten_them() -> None
         for state in (shares.OFFICE, shares.with_ctdb(addresses=moved))
     }
     assert len(checksums) == 1
-    assert SHARE.lasting_endpoints(shares.UNHEALTHY, shares.PROFILE) is None
+    for faulty in (shares.UNHEALTHY, shares.NODE_DOWN, shares.with_nodes(shares.OFFICE, "node3", mounts=())):
+        assert SHARE.lasting_endpoints(faulty, shares.PROFILE) is None
 
 
 @pytest.mark.parametrize("program", [BRICK_GUARD, BOOT_GUARD, REPLICA_VERIFICATION], ids=lambda program: program.name)
