@@ -81,6 +81,6 @@ class DesiredStateHooks(Generic[S, M]):
     ) -> Iterable[CorrectionPlanner | Consequence]:
         """Yield what `cluster update` does about the defaults of earlier releases. Runs in a worker thread.
 
-        A consequence names something that only the administrator can do.
+        A consequence names something that only the administrator can do. With a warning, the cluster is not up to date.
         """
         return ()

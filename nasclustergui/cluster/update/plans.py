@@ -27,9 +27,11 @@ class UpdateFacts:
 
 @rebuildable_from_fresh_state
 def plan_update_cluster(facts: UpdateFacts, cluster: str) -> Plan:
-    """Raises AlreadyInEffect, or InvalidInput if all that is left to do meets an obstacle."""
+    """Raises AlreadyInEffect, or InvalidInput if all that is left to do meets an obstacle or is up to the user."""
     parts, obstacles = _plan_parts(facts, cluster)
+    advice = [each for each in facts.corrections if isinstance(each, Consequence)]
     if not parts:
+        obstacles += (join_sentences(each.title, each.text) for each in advice if each.severity >= Severity.WARN)
         if obstacles:
             raise InvalidInput(join_sentences(*obstacles))
         raise AlreadyInEffect(_("The cluster is up to date."))
@@ -37,7 +39,7 @@ def plan_update_cluster(facts: UpdateFacts, cluster: str) -> Plan:
         *(Consequence(Severity.WARN, _("Not updated"), obstacle) for obstacle in obstacles),
         Consequence(Severity.INFO, _("The update includes"), bullet_list(part.title for part in parts)),
         *(consequence for part in parts for consequence in part.consequences),
-        *(advice for advice in facts.corrections if isinstance(advice, Consequence)),
+        *advice,
     )
     plan = Plan(
         title=_("Update cluster {name}").format(name=cluster),

@@ -13,6 +13,7 @@ from nasclustergui.core.probes import FailureKind
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import CorrectionPlanner
+from nasclustergui.subsystems.share.access.closing import is_open_to_others
 from nasclustergui.subsystems.share.cache_health import caching_mounts, volume_repair_actions
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -35,6 +36,10 @@ def read_corrections(
             yield partial(_plan_strict_rename, state, share)
         if share.refuses_programs:
             yield partial(plan_allow_programs, state, share.name)
+        if is_open_to_others(state, share):  # Closing it rewrites all permissions for good, so it needs a decision.
+            title = _("The file modes of share {name} let everyone read").format(name=share.name)
+            advice = _("Close it to others on the Shares page, or with “share close-to-others”.")
+            yield Consequence(Severity.WARN, title, advice)
     yield from _read_export_corrections(state, cluster, job)
     remounted = {mount.volume for node in state.clustered_nodes for mount in caching_mounts(state, node)}
     for volume in volume_repair_actions(state):

@@ -8,8 +8,9 @@ import pytest
 
 from nasclustergui.cluster.update.plans import UpdateFacts, plan_update_cluster
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Risk
+from nasclustergui.core.plan import Consequence, Risk
 from nasclustergui.session.desired.needs import plan_needs
 from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -48,3 +49,9 @@ def test_an_obstacle_is_never_up_to_date_or_done() -> None:
 def test_a_need_that_a_correction_meets_is_not_repeated() -> None:
     facts = UpdateFacts(corrections=(lambda cluster: plan_needs([NEED], cluster),), needs=(NEED,))
     assert plan_update_cluster(facts, "lab").steps == NEED.steps
+
+
+def test_a_pending_decision_is_not_up_to_date() -> None:
+    decision = Consequence(Severity.WARN, "Everyone can read", "Close it.")
+    with pytest.raises(InvalidInput, match="Close it"):
+        plan_update_cluster(UpdateFacts(corrections=(decision,)), "lab")
