@@ -49,7 +49,7 @@ class NodeNeed:
 
 
 class DesiredStateHooks(Generic[S, M]):
-    """The hooks behind Drift, `cluster update` and the closing steps of plans.
+    """The hooks behind Drift, `cluster upgrade` and the closing steps of plans.
 
     Attributes:
         endpoint_resources: The resource paths that a plan locks if it may change the subsystem's lasting probes.
@@ -79,7 +79,7 @@ class DesiredStateHooks(Generic[S, M]):
     def read_corrections(
         self, state: S, manager: M, cluster: Cluster, job: Job
     ) -> Iterable[CorrectionPlanner | Consequence]:
-        """Yield what `cluster update` does about the defaults of earlier releases. Runs in a worker thread.
+        """Yield what `cluster upgrade` does about the defaults of earlier releases. Runs in a worker thread.
 
         A consequence names something that only the administrator can do. With a warning, the cluster is not up to date.
         """

@@ -81,14 +81,13 @@ def test_one_plan_updates_the_cluster(cluster: Lab, earlier: Workstation) -> Non
     cluster.sh(1, f"echo before >{MOUNT_POINT}/team/letter")
     before = corrections_in_effect(cluster)
     current = Workstation(cluster, earlier.folder)
-    print(current.run("cluster", "update", "--dry-run").stdout)
-    change(current, "cluster", "update")
+    change(current, "cluster", "upgrade")
 
     assert (before, corrections_in_effect(cluster)) == (set(), set(CORRECTIONS))
     share = f"//{FLOATING_ADDRESSES[0].partition('/')[0]}/team"
     assert "before" in cluster.hub("smbclient", share, "-U", f"{SMB_USER}%{SMB_PASSWORD}", "-c", "get letter -").stdout
-    assert change(current, "cluster", "update")["changed"] is False
+    current.wait_until_healthy()
+    assert change(current, "cluster", "upgrade")["changed"] is False
     programs = json.loads(current.run("node", "program", "list", "--json").stdout)["programs"]
     assert {program["status"] for program in programs} == {"current"}
-    current.wait_until_healthy()
     assert current.run("drift").stdout == "No drift\n"

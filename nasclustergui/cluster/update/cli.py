@@ -1,4 +1,4 @@
-"""The command `cluster update`."""
+"""The command `cluster upgrade`."""
 
 from __future__ import annotations
 

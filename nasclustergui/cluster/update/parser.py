@@ -1,4 +1,4 @@
-"""The arguments of `cluster update`."""
+"""The arguments of `cluster upgrade`."""
 
 from __future__ import annotations
 
@@ -8,4 +8,4 @@ from nasclustergui.core.i18n import _
 
 def add_update_command(commands: CommandGroup) -> None:
     text = _("apply this release's corrections, and give the nodes what they lack")
-    commands.add_command("update", text, "update.cli:update", runs_plan=True)
+    commands.add_command("upgrade", text, "update.cli:update", runs_plan=True)

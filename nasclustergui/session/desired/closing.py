@@ -108,4 +108,4 @@ def _read_settled(cluster: Session, scope: ClosingScope, job: Job, *, attempts: 
 
 
 def _update_advice() -> str:
-    return _("Once that is resolved, choose “Update cluster…” or run “cluster update”.")
+    return _("Once that is resolved, choose “Update cluster…” or run “cluster upgrade”.")

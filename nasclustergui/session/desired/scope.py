@@ -69,6 +69,6 @@ def with_closing_notice(plan: Plan, *, runs_probes: bool) -> Plan:
             sentences.append(_("The probes that Prometheus runs are adjusted to what clients use."))
         if NeedCause.RECEIVERS in scope.causes:
             sentences.append(_("A second node keeps a copy of the receivers' secrets."))
-    sentences.append(_("These steps depend on the result. After an exported script, run “cluster update”."))
+    sentences.append(_("These steps depend on the result. After an exported script, run “cluster upgrade”."))
     notice = Consequence(Severity.INFO, _("Closing steps follow if necessary"), join_sentences(*sentences))
     return plan if notice in plan.consequences else replace(plan, consequences=(*plan.consequences, notice))

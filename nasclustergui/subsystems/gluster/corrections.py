@@ -1,4 +1,4 @@
-"""What `cluster update` corrects in a pool that an earlier release has set up."""
+"""What `cluster upgrade` corrects in a pool that an earlier release has set up."""
 
 from __future__ import annotations
 

@@ -104,7 +104,7 @@ def _outdated_probes_problem(state: MonitoringState) -> Iterator[Problem]:
             text=_(
                 "While the application is closed, new endpoints raise no alerts, and removed ones raise false ones."
             ),
-            advice=(_("Set up Prometheus again, or use “cluster update”."),),
+            advice=(_("Set up Prometheus again, or use “cluster upgrade”."),),
             action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
             subject="monitoring",
         )

@@ -1,4 +1,4 @@
-"""What `cluster update` corrects in the shares and exports of earlier releases."""
+"""What `cluster upgrade` corrects in the shares and exports of earlier releases."""
 
 from __future__ import annotations
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import closing
 from types import SimpleNamespace
 
 import pytest
@@ -10,7 +11,14 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.cluster.membership.flow import NodeFlow
 from nasclustergui.cluster.update import read
 from nasclustergui.cluster.update.plans import UpdateFacts, plan_update_cluster
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.plans.update import NEED
+
+
+@pytest.fixture
+def jobs(qapp):
+    with closing(JobRunner()) as runner:
+        yield runner
 
 
 @pytest.mark.parametrize(("needs", "expected"), [((NEED,), "Update cluster lab"), ((), "The cluster is up to date.")])

@@ -73,7 +73,7 @@ def test_a_failed_closing_step_is_not_done(scene: Scene) -> None:
     scene.driver.behaviour["run probes"] = fails(refused())
     with pytest.raises(PostconditionFailed) as failure:
         scene.run()
-    assert "cluster update" in failure.value.hint
+    assert "cluster upgrade" in failure.value.hint
 
 
 def test_a_destructive_step_never_runs_unseen(scene: Scene) -> None:
