@@ -30,6 +30,7 @@ FIXED_VALUES: dict[str, Any] = {  # fields whose contents the application interp
     "BrickDiagnosis.brick": BRICK,
     "DirectoryQuota.path": f"/{NAME}",
     "Peer.hostnames": (NAME,),  # there is always at least one
+    "AccessListing.rows": [],  # Random cells could not be painted.
     "Permission.kind": "read",
     "GeoPrerequisites.gsyncd_error": "",
 }

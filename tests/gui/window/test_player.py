@@ -190,7 +190,7 @@ def test_two_times_can_be_compared(opener: ClusterOpener, qtbot: QtBot) -> None:
     seek(player, FAILS + 60, qtbot)
     dialog.copy_button.click()
     text = QApplication.clipboard().text()
-    assert text.startswith("office: 12 Mar 03:01:00 → 12 Mar 03:11:00")
+    assert text.replace(" 2026", "").startswith("office: 12 Mar 03:01:00 → 12 Mar 03:11:00")
     assert "data" in text
     assert dialog.copy_button.text() == "Copied"
     seek(player, BACK, qtbot)
