@@ -27,7 +27,7 @@ from nasclustergui.subsystems.gluster.bricks.read import (
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
 
 
 @dataclass(frozen=True)
@@ -103,7 +103,7 @@ class FileNotOnBricks(BricksCheck, postcondition="file_not_on_bricks"):
         for brick in pool.read_volume(self.volume, job).bricks:
             if brick.node and brick.name in self.bricks:
                 command = shell_command('[ ! -e "$1" ] || [ -k "$1" ] || echo found', f"{brick.path}/{self.path}")
-                if pool.run_on_node(brick.node, command, job).stdout.strip():
+                if pool.query_node(brick.node, command, checked_script_output, job).strip():
                     return _("{path} is still on {brick}.").format(path=self.path, brick=brick.name)
         return ""
 
