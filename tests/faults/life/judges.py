@@ -154,7 +154,7 @@ def judge_logs(office: Office, documents: Documents) -> None:
 
 def judge_probes(office: Office, documents: Documents) -> None:
     """The alert must not depend on which node survives."""
-    probing = office.members_running("nascluster-probes.service")
+    probing = office.members_running("nascluster-probes.timer")
     _require_none([member.name for member in office.members if member not in probing], "no probes")
 
 
