@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 if sys.platform == "linux":
+    from nasclustergui.cluster.side_effects.watch import OUTAGE_CHECK_VARIABLE
     from nasclustergui.local import profiles
     from nasclustergui.session.session import Session
     from tests.lab import node_logs
@@ -51,6 +52,13 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
             else:
                 report.sections.append(("Logs of the lab's nodes", note))
     return report
+
+
+@pytest.fixture(autouse=True)
+def _outage_check(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Save CI two readings for each command, unless the test is long or its module sets CHECKS_OUTAGES."""
+    if not request.node.get_closest_marker("long") and not getattr(request.module, "CHECKS_OUTAGES", False):
+        monkeypatch.setenv(OUTAGE_CHECK_VARIABLE, "off")
 
 
 @pytest.fixture(scope="module")

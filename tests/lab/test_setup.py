@@ -17,6 +17,7 @@ from tests.lab.rebuilding import VolumeClient, brick_checksums, change, trust
 from tests.lab.test_packages import changed
 
 pytestmark = pytest.mark.lab
+CHECKS_OUTAGES = True
 LAB = {"nodes": 4, "bare": True, "blank_disks": 1}
 EDGE = 4
 BRICK = "/bricks/sdb/data"

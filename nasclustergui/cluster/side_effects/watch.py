@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
@@ -22,6 +23,7 @@ from nasclustergui.execution.driver import SideEffectFinder
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 
+OUTAGE_CHECK_VARIABLE = "NASCLUSTERGUI_OUTAGE_CHECK"  # "off" skips the comparison on the command line.
 # In seconds
 MAX_POLL_AGE = 15.0  # A little more than the time between two rounds of probes.
 SETTLE_TIMEOUT = 45.0  # Outlasts a CTDB recovery and GlusterFS's ping timeout.
@@ -55,6 +57,9 @@ class SideEffectWatch:
         subsystem_ids = subsystems_to_compare(plans[0], self._session.profile)
         if not subsystem_ids:
             return None
+        if self._polled_state is None and os.environ.get(OUTAGE_CHECK_VARIABLE, "").lower() == "off":
+            reason = _("{variable} has turned it off.").format(variable=OUTAGE_CHECK_VARIABLE)
+            return partial(SideEffects, not_compared=(reason,))
         job.report_progress(_("Checking what works before the change"))
         try:
             before = self._fresh_polled_state(subsystem_ids) or read_before(self._session, plans[0], subsystem_ids, job)

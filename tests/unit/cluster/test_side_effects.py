@@ -130,6 +130,14 @@ def test_result_is_printed_and_audited(
     assert cluster.audit.entries[-1].outcome == ("new outage" if status else "done")
 
 
+def test_check_that_is_turned_off_says_so(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setenv(watch.OUTAGE_CHECK_VARIABLE, "off")
+    cluster = WatchedCluster(monkeypatch)
+    assert cluster.run_command(as_json=True) == 0
+    assert "turned it off" in json.loads(capsys.readouterr().out)["side_effects"]["not_compared"][0]
+    cluster.read_before.assert_not_called()
+
+
 def test_transient_outage_is_done(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     assert WatchedCluster(monkeypatch, BROKEN, WORKING).run_command(as_json=True) == 0
     assert json.loads(capsys.readouterr().out)["side_effects"] == {"outages": [], "problems": [], "not_compared": []}
