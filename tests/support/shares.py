@@ -170,8 +170,10 @@ ANNOUNCED = with_nodes(OFFICE, *NODES, global_parameters={**NODE.global_paramete
 # Each state by the title of a problem that it has.
 TROUBLES = {
     "The file modes of share sales let everyone read": replace(OFFICE, shares=(with_mode(OFFICE.shares[1], 0o2775),)),
-    "GlusterFS volume files bypasses the restriction of sales": with_nodes(
-        OFFICE, *NODES, volumes=(PoolVolume("files", access_options={}),)
+    "GlusterFS volume data bypasses the restriction of sales": with_nodes(
+        replace(OFFICE, shares=(replace(OFFICE.shares[1], volume="data"),)),
+        *NODES,
+        volumes=(PoolVolume("data", access_options={}),),
     ),
     "SMB share team bypasses the restriction of sales": replace(
         OFFICE, shares=(OFFICE.shares[1], replace(share("team"), directory=""))
