@@ -152,7 +152,8 @@ def copy_text(copy: EntryCopy) -> str:
             facts.append(f"SHA-256 {copy.checksum[:_CHECKSUM_DIGITS]}")
     if copy.target:
         facts.append(f"→ {printable(copy.target)}")
-    facts += [f"{copy.owner} {copy.mode:04o}", f"GFID {copy.gfid[:_CHECKSUM_DIGITS]}"]
+    facts.append(_("owner {owner}, mode {mode}").format(owner=copy.owner, mode=f"{copy.mode:04o}"))
+    facts.append(f"GFID {copy.gfid[:_CHECKSUM_DIGITS]}")
     if copy.attributes:
         facts.append(_("attributes {checksum}").format(checksum=copy.attributes[:_CHECKSUM_DIGITS]))
     return f"{copy.brick}: {', '.join(facts)}"
