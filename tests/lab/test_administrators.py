@@ -16,6 +16,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 0}
 PROFILE = ("--cluster", "~/nas/profile.toml")
 NODE_LIST = "/var/lib/nascluster/node-list"
+UNUSED_ADDRESS = "10.77.0.19"  # In the lab's network.
 
 
 @pytest.fixture(scope="module")
@@ -61,7 +62,7 @@ def test_list_that_others_could_write_is_ignored(cluster: Lab, anna: Workstation
         cluster.sh(
             n,
             f"""cp {NODE_LIST} /root; chmod 666 {NODE_LIST}
-            echo '{{"name": "other", "host": "{cluster.address(9)}"}}' >>{NODE_LIST}""",
+            echo '{{"name": "other", "host": "{UNUSED_ADDRESS}"}}' >>{NODE_LIST}""",
         )
     assert change(anna, *PROFILE, "cluster", "update-profile", "--ensure")["changed"] is False
     for n in cluster.spec.numbers:
@@ -71,7 +72,7 @@ def test_list_that_others_could_write_is_ignored(cluster: Lab, anna: Workstation
 def test_revoked_key_stays_out_and_she_is_advised(cluster: Lab, first: Workstation, anna: Workstation) -> None:
     key = anna.folder / ".ssh/id_ed25519.pub"
     fingerprint = subprocess.check_output(["ssh-keygen", "-lf", str(key)], text=True).split()[1]
-    change(first, "cluster", "replace-credentials", "--revoke", fingerprint)
+    change(first, "cluster", "replace-credentials", "--revoke", fingerprint, "--ignore-other-uses")
     assert "certificates add-admin" in problems(anna)["etcd/read"]
     for n in (1, 2):
         cluster.exec(n, "tee", "-a", "/root/.ssh/authorized_keys", text=key.read_text())
