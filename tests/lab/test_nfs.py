@@ -121,7 +121,7 @@ def test_access_rules_apply_to_existing_mounts(cluster: Lab, run: CommandLine) -
             stranger.write("/denied", b"x")
         with pytest.raises(OSError, match="ACCES"):
             NfsClient(ADDRESS, "/odd", version=3)
-        run("share nfs edit odd --rw * --ro 10.77.0.1 --yes")
+        run(f"share nfs edit odd --rw * --ro 10.77.0.1 --yes --confirm {cluster.name}")  # It opens it to everyone.
         assert root.read("/squashed") == b"x"
         with pytest.raises(OSError, match="ROFS"):
             root.write("/denied", b"x")

@@ -16,6 +16,7 @@ from nasclustergui.subsystems.monitoring.alerts.readiness import notification_pr
 from tests.recorded.troubles import troubles
 from tests.support.monitoring_states import no_monitoring
 from tests.support.source import PACKAGE, calls
+from tests.unit.cluster.test_life_events import REFUSED_REMOVALS
 
 NOTHING_TO_OFFER = ("The clock of this workstation is",)  # The application never changes the workstation.
 TROUBLES = list(troubles())
@@ -54,6 +55,8 @@ def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.Monke
     notification_problem(no_monitoring(), None)
     ipvs_problem(["node1"], ["web:8080"])  # Its sample cluster holds it ready-made.
     rebuild_obstacle("gluster", "A disk is missing.")  # It is part of a plan, not of the status.
+    for plan_removal in REFUSED_REMOVALS.values():  # So are these.
+        plan_removal()
     missing = []
     for path, name, call in calls():
         lines = range(call.lineno, (call.end_lineno or call.lineno) + 1)
