@@ -8,10 +8,10 @@ from tests.faults.life.campaign import EVENTS_PER_SEED, LifeCampaign
 from tests.lab.requirements import lab_name, require_lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-SUBPARTS = ("seed1", "seed2", "seed3")  # Together they draw every event.
+SUBPARTS = ("seed2", "seed3")  # Together with the first, they draw every event.
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3], ids=SUBPARTS)
+@pytest.mark.parametrize("seed", [1, 2, 3], ids=("seed1", *SUBPARTS))
 def test_features_survive_the_events(seed: int, output: Path) -> None:
     require_lab()
     setup, *events = LifeCampaign(seed, lab_name("life"), output / f"life-{seed}.jsonl").run()
