@@ -33,7 +33,8 @@ def new_machines(nodes: int) -> Iterator[Lab]:
 
 
 def change(lab: Lab, line: str, *, status: int = 0) -> str:
-    output = run_app(lab, *shlex.split(line), "--yes", status=status)
+    words = shlex.split(line if line.endswith("--dry-run") else f"{line} --yes")
+    output = run_app(lab, *words, status=status)
     print(line, output, sep="\n")
     return output
 
