@@ -5,9 +5,9 @@ The events happen to one cluster, in order. The features are judged on the nodes
 
 from __future__ import annotations
 
-import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from uuid import uuid4
 
 import pytest
@@ -21,9 +21,9 @@ from tests.lab.services.shares import FLOATING_ADDRESSES
 from tests.lab.smb_cluster import create_user, run_app
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-LAB = {"nodes": 4, "joined": 3, "disks": 1, "disk_mb": 300, "etcd": False, "shares_installed": True}
+LAB = {"nodes": 4, "joined": 3, "disks": 1, "snap": True, "etcd": False, "shares_installed": True}
 WEBHOOK_NODE = 3
-SCHEDULE = "nasclustergui-snapshot-data-weekly"
+SCHEDULE = "nasclustergui-snapshot-files-weekly"
 NEW_ADDRESS = "10.77.0.44"
 
 
@@ -31,6 +31,7 @@ NEW_ADDRESS = "10.77.0.44"
 class Office:
     lab: Lab
     names: dict[int, str]  # The members, by the number of their machine
+    data_home: Path
     has_failed: bool = False
 
     def change(self, line: str) -> None:
@@ -46,13 +47,11 @@ def set_up(office: Office) -> None:
     office.change(f"monitoring receiver set --hook {start_mock_chat_services(lab, WEBHOOK_NODE)}/hook/s3cr3t")
     office.change("monitoring rule change probe-failed --for 0s")
     office.change("logs collect node1")
-    bricks = " ".join(f"node{n}:/bricks/d1/data" for n in office.names)
-    lab.sh(1, f"gluster volume create data replica 3 {bricks} && gluster volume start data")
     office.change("gluster guard install")
-    office.change("gluster snapshot schedule data weekly --keep 2")
-    office.change(f"share setup --volume data --address {FLOATING_ADDRESSES[0]}")
+    office.change("gluster snapshot schedule files weekly --keep 2")
+    office.change(f"share setup --volume files --address {FLOATING_ADDRESSES[0]}")
     create_user(lab, "anna")
-    office.change("share create sales data")
+    office.change("share create sales files")
 
 
 def join(office: Office) -> None:
@@ -72,7 +71,7 @@ def rebuild_central_node(office: Office) -> None:
 
 
 def remove_central_node(office: Office) -> None:
-    office.change("node remove node1 --to attic:/bricks/d1/data --confirm node1")
+    office.change("node remove node1 --to attic:/bricks/d1/files --confirm node1")
     del office.names[1]
     for unit in (f"{SCHEDULE}.timer", "nascluster-logs", "nascluster-probes.timer"):
         assert office.lab.exec(1, "systemctl", "is-active", unit, check=False).returncode
@@ -123,15 +122,21 @@ def receivers(office: Office) -> None:
 
 
 def no_drift(office: Office) -> None:
-    output = office.lab.hub(*PROGRAM, "--cluster", str(office.lab.profile_path), "drift", "--json", check=False).stdout
-    keys = [drift["key"] for drift in json.loads(output)["differences"]]
-    # The lab's own settings differ, and it cannot filter addresses.
-    assert not [key for key in keys if not key.startswith(("nodes/", "monitoring/access/"))], output
+    assert "No drift" in run_app(office.lab, "drift")
 
 
 @pytest.fixture(scope="module")
-def office(cluster: Lab) -> Office:
-    return Office(cluster, {n: f"node{n}" for n in (1, 2, 3)})
+def office(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Office]:
+    data_home = tmp_path_factory.mktemp("data")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("XDG_DATA_HOME", str(data_home))
+        yield Office(cluster, {n: f"node{n}" for n in (1, 2, 3)}, data_home)
+
+
+@pytest.fixture(autouse=True)
+def _shared_settings(_own_home: None, office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Without a store, the workstation keeps the rules and receivers, so all tests need the same one."""
+    monkeypatch.setenv("XDG_DATA_HOME", str(office.data_home))
 
 
 @pytest.fixture(
