@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import functools
 import importlib
+import importlib.util
 import inspect
 import itertools
 import json
@@ -27,6 +28,7 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui import __main__ as program
+from nasclustergui import registry
 from nasclustergui.cli import arguments, session
 from nasclustergui.cluster.reboot import cli as reboot_cli
 from nasclustergui.cluster.side_effects.watch import SideEffectWatch
@@ -86,6 +88,9 @@ class Offline:
         importlib.import_module("nasclustergui.subsystems.balancer.impact")
         importlib.import_module("nasclustergui.subsystems.balancer.lifecycle")
         importlib.import_module("nasclustergui.subsystems.balancer.node_status")
+        for subsystem, hook in itertools.product(registry.subsystems(), ("objects", "endpoints")):
+            if importlib.util.find_spec(module_name := f"{PACKAGE}.subsystems.{subsystem.id}.{hook}"):
+                importlib.import_module(module_name)
         Session(PROFILE).managers()  # Import the lazily loaded modules.
         discovery_modules()
         hints.cache_clear()  # More modules may now be available for resolving types.
@@ -98,6 +103,7 @@ class Offline:
         # Two generated states have nothing in common, so comparing them would find outages at random.
         patch.setattr(session, "_observe_plan", lambda *_arguments: nullcontext())
         patch.setattr(SideEffectWatch, "observe", lambda *_arguments: nullcontext())
+        patch.setattr(Executor, "announce_closing", lambda _executor, plan, _job: plan)  # Not an example plan.
         patch.setattr(SshNodes, "connect_all", Mock())
         patch.setattr(SshNodes, "connect_separately", Mock())
         patch.setattr(MachineInspector, "cached_details", self._fake_reader(MachineInspector.cached_details))

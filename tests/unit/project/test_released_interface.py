@@ -43,7 +43,7 @@ def program(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Offline
     before = set(sys.modules)
     yield instance
     late = [name for name in sys.modules.keys() - before if name.startswith(PACKAGE)]
-    assert not late, "These would keep what stands in for a cluster. Import them where Offline is made."
+    assert not late, f"These would keep what stands in for a cluster. Import them where Offline is made: {late}"
 
 
 def assert_nothing_lost(lost: Iterable[str]) -> None:
