@@ -34,7 +34,7 @@ from tests.lab.smb_cluster import (
     write_through_silent_death,
 )
 
-pytestmark = [pytest.mark.lab, pytest.mark.extended]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 4, "joined": 3, "disks": 1, "shares_installed": True}
 TIMEOUT = 400
 OWN_CONFIG = "[global]\nworkgroup = OLD\ninclude = registry\n[Büro scans]\npath = /srv\ncomment = no final newline"
@@ -83,7 +83,6 @@ def test_address_of_another_machine_is_refused(standalone: Lab) -> None:
     assert "10.77.0.14 is already in use" in run_app(standalone, *words, status=1)
 
 
-@pytest.mark.long
 def test_failed_setup_restores_samba_and_the_volume(standalone: Lab) -> None:
     lab = standalone
     volume_before = sorted(lab.exec(1, "gluster", "volume", "info").stdout.splitlines())
@@ -110,7 +109,6 @@ def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> N
     assert "already set up" in run_app(clustered, *SETUP, "--yes", "--ensure")
 
 
-@pytest.mark.long
 def test_setup_without_its_last_step_is_repeated(clustered: Lab) -> None:
     before = clustered.exec(2, "cat", "/etc/samba/smb.conf").stdout
     for n in (1, 2, 3):
@@ -121,7 +119,6 @@ def test_setup_without_its_last_step_is_repeated(clustered: Lab) -> None:
     assert smbclient(clustered, wait_for_floating_address(clustered, 1), "ls").returncode == 0
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("is_leader", [True, False])
 def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool) -> None:
     n = leader(clustered) if is_leader else leader(clustered) % 3 + 1
@@ -130,7 +127,6 @@ def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool
     assert client.lost_files() == []
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("is_dead", [False, True])
 def test_node_joins_and_leaves(clustered: Lab, is_dead: bool) -> None:
     lab = clustered

@@ -22,7 +22,7 @@ from tests.lab.etcd_login import EtcdPassword, certificate_profile, cli, client_
 from tests.lab.services.etcd import etcdctl
 from tests.lab.shared_window import Lend
 
-pytestmark = [pytest.mark.lab, pytest.mark.extended]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd_auth=True)
 
 LARGE_KEY_COUNT = 20_000

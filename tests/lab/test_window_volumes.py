@@ -15,7 +15,7 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.files import Mount
 
-pytestmark = [pytest.mark.lab, pytest.mark.extended]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=4, disks=5, disk_mb=600, called="store")
 ONE_WINDOW = True
 
