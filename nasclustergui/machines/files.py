@@ -190,7 +190,8 @@ def write_files_step(node: str, title: str, files: Mapping[str, str]) -> Step:
     """Return a step that replaces several files, each one atomically. The plan shows their names only."""
     contents = [text.encode() for text in files.values()]
     args = (word for path, content in zip(files, contents, strict=True) for word in (path, str(len(content))))
-    command = shell(with_replace_file(_REPLACE_EACH), *args, stdin=b"".join(contents))
+    timeout = max(30.0, 10.0 * len(files))  # Each file is flushed to the disk, which is slow on a busy node.
+    command = shell(with_replace_file(_REPLACE_EACH), *args, stdin=b"".join(contents), timeout=timeout)
     read_checksum = shell('cat -- "$@" | sha256sum | cut -c1-64', *files)
     is_written = command_succeeds(
         _("The files have the new contents"), read_checksum, expected_output=files_checksum(files)

@@ -3,10 +3,12 @@
 from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
+from nasclustergui.cluster.side_effects.watch import OUTAGE_CHECK_VARIABLE
 from nasclustergui.subsystems.gluster.guard.model import GUARD_UNIT, MARK_DIRECTORY
 from tests.lab.cluster import Lab
+from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.lab.procs import wait_until
-from tests.lab.test_thin_lvm import WAIT_SECONDS, change
+from tests.lab.test_thin_lvm import WAIT_SECONDS
 from tests.lab.test_thin_pools import GLUSTER
 
 CLIENT = 1
@@ -89,7 +91,8 @@ def create_guarded_volume(cluster: Lab, nodes: Sequence[int]) -> None:
     on_each(nodes, lambda node: run(cluster, node, f"until [ $({count_peers}) = {len(nodes) - 1} ]; do sleep 1; done"))
     bricks = " ".join(f"node{node}:{DISK if node in cluster.guests else '/bricks/d1'}/data" for node in nodes[-3:])
     run(cluster, CLIENT, f"{GLUSTER} volume create data replica 3 {bricks} && {GLUSTER} volume start data")
-    change(cluster, "gluster", "guard", "install")
+    install = ("gluster", "guard", "install", "--yes", "--cluster", str(cluster.profile_path))
+    cluster.hub("env", f"{OUTAGE_CHECK_VARIABLE}=off", *PATIENT_PROGRAM, *install, timeout=2 * WAIT_SECONDS)
     on_each(nodes, lambda node: run(cluster, node, "mount -t glusterfs localhost:/data /mnt"))
 
 
