@@ -11,13 +11,13 @@ from nasclustergui.cluster.access.sockets import ListeningSocket
 from nasclustergui.core.access.model import Rights
 from nasclustergui.core.access.native_mounts import native_mount_grants
 from nasclustergui.core.access.texts import clients_text
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_loopback
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.ceph.model import DaemonKind
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.etcd.subsystem import ETCD
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, is_required
 from nasclustergui.subsystems.share.subsystem import SHARE

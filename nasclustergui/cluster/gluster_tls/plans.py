@@ -9,9 +9,9 @@ from nasclustergui.cluster.gluster_tls.read import GlusterTlsFacts
 from nasclustergui.cluster.gluster_tls.restart import DAEMONS_TASK, restart_consequences, restart_steps
 from nasclustergui.cluster.power.shutdown_plans import order_obstacles
 from nasclustergui.cluster.power.steps import all_resources
-from nasclustergui.core.access.native_mounts import is_option_enabled
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -67,7 +67,7 @@ def plan_disable_tls(facts: GlusterTlsFacts) -> Plan:
     """Plan to turn TLS off. The certificates stay, since snapshots that were taken with TLS need them."""
     power = facts.cluster.power
     pool = _require_pool(facts, enable=False)
-    volumes = [each.name for each in pool.volumes if any(is_option_enabled(each.options, name) for name in TLS_OPTIONS)]
+    volumes = [each.name for each in pool.volumes if any(is_on(each.options.get(name, "")) for name in TLS_OPTIONS)]
     if not (volumes or facts.tls.requiring_nodes or _is_interrupted(facts)):
         raise AlreadyInEffect(_("GlusterFS does not use TLS."))
     _require_restartable(facts, pool, changes_volumes=bool(volumes))
@@ -123,7 +123,7 @@ def _require_restartable(facts: GlusterTlsFacts, pool: GlusterState, *, changes_
             text = _("Peer {peer} is not connected, or not in the profile.").format(peer=peer.name)
             raise InvalidInput(text, hint=_("All nodes must be online."))
     for volume in pool.volumes:
-        if volume.thin_arbiter or is_option_enabled(volume.options, "geo-replication.indexing"):
+        if volume.thin_arbiter or volume.is_geo_replicated:
             text = _("{volume} uses geo-replication or a thin arbiter, whose other side would have to change too.")
             raise InvalidInput(text.format(volume=volume.name), hint=_("Configure TLS by hand in this pool."))
 

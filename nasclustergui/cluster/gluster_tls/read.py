@@ -4,19 +4,24 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import partial
+from itertools import chain
 
 from nasclustergui.cluster.gluster_tls.restart import DAEMONS_TASK, affected_tasks
 from nasclustergui.cluster.power.model import ShutdownFacts
 from nasclustergui.cluster.power.read import read_shutdown_facts
+from nasclustergui.core.gluster_switches import TRUE_VALUES
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.machines.scripts import run_tagged_script
+from nasclustergui.remote.node import Node
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.tls.node_steps import handshakes_command
 from nasclustergui.subsystems.gluster.tls.read import TlsSurvey, read_tls_survey
 
-_READ_VOLUMES = "grep -chsx server.ssl=on /var/lib/glusterd/vols/*/info | sed 's/^/@tls /'; echo @end"
+_READ_VOLUMES = (
+    f"grep -chisxE 'server.ssl=({'|'.join(TRUE_VALUES)})' /var/lib/glusterd/vols/*/info | sed 's/^/@tls /'; echo @end"
+)
 
 
 @dataclass(frozen=True)
@@ -46,10 +51,14 @@ def read_gluster_tls_facts(session: Session, job: Job) -> GlusterTlsFacts:
         if DAEMONS_TASK in cluster.power.nodes[name].running and not tls.nodes[name].fault
     }
     results = gather_or_raise(tasks, job)
-    stored = (run_tagged_script(node, job, _READ_VOLUMES) for node in nodes.values())
+    stored = gather_or_raise({name: partial(_read_volume_encryption, node) for name, node in nodes.items()}, job)
     return GlusterTlsFacts(
         cluster,
         tls,
         unrestarted_nodes=frozenset(name for name, result in results.items() if result.status),
-        volume_encryption=frozenset(count != "0" for tags in stored for count in tags.get("tls", ())),
+        volume_encryption=frozenset(chain.from_iterable(stored.values())),
     )
+
+
+def _read_volume_encryption(node: Node, job: Job) -> list[bool]:
+    return [count != "0" for count in run_tagged_script(node, job, _READ_VOLUMES).get("tls", ())]

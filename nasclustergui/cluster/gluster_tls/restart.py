@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from nasclustergui.cluster.power.model import PowerFacts
+from nasclustergui.cluster.power.model import START_TIMEOUT, PowerFacts
 from nasclustergui.cluster.power.shutdown_plans import stop_steps
 from nasclustergui.cluster.power.start_plans import plan_cluster_start
 from nasclustergui.cluster.power.tasks import power_tasks
@@ -14,6 +14,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystem.power import PowerStage, PowerTask
+from nasclustergui.subsystems.monitoring.alerts.planned_outages import silence_start_step
 
 DAEMONS_TASK = "gluster"
 _MOUNTS_TASK = "gluster-mounts"
@@ -27,15 +28,19 @@ def affected_tasks(profile: Profile) -> list[PowerTask]:
 def restart_steps(power: PowerFacts, *, while_unused: Iterable[Step], while_stopped: Iterable[Step]) -> Iterator[Step]:
     """Yield the steps, with others at the points where only the daemons run, and where nothing does."""
     tasks = _running_tasks(power)
-    yield from stop_steps([task for task in tasks if task.key != DAEMONS_TASK], power.nodes)
-    yield from while_unused
-    yield from stop_steps([task for task in tasks if task.key == DAEMONS_TASK], power.nodes)
-    yield from while_stopped
     stopped = {
         name: replace(node, records=node.records | {task.key for task in tasks if task.key in node.running})
         for name, node in power.nodes.items()
     }
-    yield from plan_cluster_start(replace(power, nodes=stopped)).steps
+    start_steps = plan_cluster_start(replace(power, nodes=stopped)).steps
+    # Without a boot, Alertmanager starts last. It gets its silence before it stops, and keeps it.
+    silences = [silence_start_step(node, START_TIMEOUT).command for node in power.alertmanager_nodes]
+    yield from (step for step in start_steps if step.command in silences)
+    yield from stop_steps([task for task in tasks if task.key != DAEMONS_TASK], power.nodes)
+    yield from while_unused
+    yield from stop_steps([task for task in tasks if task.key == DAEMONS_TASK], power.nodes)
+    yield from while_stopped
+    yield from (step for step in start_steps if step.command not in silences)
 
 
 def restart_consequences(power: PowerFacts) -> Iterator[Consequence]:

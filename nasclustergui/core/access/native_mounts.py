@@ -8,6 +8,7 @@ from functools import partial
 
 from nasclustergui.core.access.clients import ClientFilter, is_within
 from nasclustergui.core.access.model import ANY_USER, ANYONE, ROOT, Grant, Resource, Rights, Route
+from nasclustergui.core.gluster_switches import is_on
 
 MOUNT_ACCESS_OPTIONS = (
     "auth.allow",
@@ -31,7 +32,7 @@ def native_mount_grants(volume: str, options: Mapping[str, str] | None) -> Itera
         yield grant(Rights.NOT_CHECKED, note="; ".join(map(" = ".join, lists.items())))
         return
     denied = [entry for entry in lists.get("auth.reject", "").split(",") if entry.lower() not in ("", "none")]
-    needs_certificate = is_option_enabled(options, "server.ssl")
+    needs_certificate = is_on(options.get("server.ssl", ""))
     # A certificate whose name is listed is admitted from any address.
     allowed = "*" if needs_certificate and "auth.ssl-allow" in options else lists.get("auth.allow", "*")
     for entry in filter(None, allowed.split(",")):
@@ -45,10 +46,6 @@ def native_mount_grants(volume: str, options: Mapping[str, str] | None) -> Itera
 
 
 def _file_identity(options: Mapping[str, str]) -> str:
-    if is_option_enabled(options, "server.all-squash"):
+    if is_on(options.get("server.all-squash", "")):
         return "nobody"
-    return ANY_USER if is_option_enabled(options, "server.root-squash") else ROOT
-
-
-def is_option_enabled(options: Mapping[str, str], name: str) -> bool:
-    return options.get(name, "").lower() in ("on", "yes", "true", "enable", "1")
+    return ANY_USER if is_on(options.get("server.root-squash", "")) else ROOT

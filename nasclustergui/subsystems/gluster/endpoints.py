@@ -6,11 +6,11 @@ import zlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, Brick, GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, has_current_data, volume_access
 
 KEY_PREFIX = "gluster/volume/"

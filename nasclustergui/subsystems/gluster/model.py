@@ -13,6 +13,7 @@ from functools import cached_property
 from operator import attrgetter
 from typing import NamedTuple
 
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import pgettext
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
@@ -400,7 +401,7 @@ class Volume:
     @property
     def is_geo_replicated(self) -> bool:
         """Whether it has, or has had, a geo-replication session."""
-        return self.options.get("geo-replication.indexing") == "on"
+        return is_on(self.options.get("geo-replication.indexing", ""))
 
     @property
     def set_size(self) -> int:

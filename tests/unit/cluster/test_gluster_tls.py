@@ -36,6 +36,14 @@ def test_containers_stop_only_beside_a_mount(mounts: dict[str, tuple[str, ...]])
     assert ("Stop Docker" in titles(plan_enable_tls(tls_facts(PLAIN, {}, power)))) == bool(mounts)
 
 
+def test_alerts_are_silenced_while_alertmanager_still_runs() -> None:
+    power = NodePower(running={**RUNNING.running, "monitoring": ("prometheus.service",)}, has_alertmanager=True)
+    found = titles(plan_disable_tls(tls_facts(SECURE, ENCRYPTED, power)))
+    assert found[:2] == ["Silence the alerts that the start causes", "Stop Prometheus"]
+    assert found.count(found[0]) == 1
+    assert found[-1].startswith("Let the silences")
+
+
 def test_nodes_are_added_to_a_list_of_clients() -> None:
     plan = plan_enable_tls(tls_facts(PLAIN, {"auth.allow": "10.0.5.*"}))
     (argv,) = (step.command.argv for step in plan.steps if "auth.allow" in step.command.argv)
@@ -43,7 +51,7 @@ def test_nodes_are_added_to_a_list_of_clients() -> None:
 
 
 @pytest.mark.parametrize(
-    "options", [{"geo-replication.indexing": "on"}, {"ssl.own-cert": "/x.pem"}, {"auth.allow": "/a(10.0.0.1)"}]
+    "options", [{"geo-replication.indexing": "Yes"}, {"ssl.own-cert": "/x.pem"}, {"auth.allow": "/a(10.0.0.1)"}]
 )
 def test_what_would_break_is_refused(options: dict[str, str]) -> None:
     with pytest.raises(InvalidInput) as refusal:

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkRun, LinkMeasurement, Measurement, Workload
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 
 LIMITING_SHARE = 0.5  # A resource is the bottleneck if the volume reaches this share of what the resource allows.
 CACHED_FACTOR = 1.5  # A volume that is this much faster than its disks did not wait for them.

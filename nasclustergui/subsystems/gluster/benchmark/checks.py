@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size
@@ -15,7 +16,6 @@ from nasclustergui.subsystems.gluster.benchmark.model import (
     BenchmarkSettings,
 )
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.plans.steps import require_no_task, require_started
 
 SMALL_FILES_MEBIBYTES = 24  # 1,000 files of 16 KiB, with their metadata

@@ -10,6 +10,7 @@ from urllib.parse import quote
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active, verified_by_task_waiter
@@ -22,7 +23,6 @@ from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.benchmark import checks, commands
 from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings, FioStatus, Workload
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.plans.steps import DRIVER, volume_resources
 
 MAX_NETWORK_SECONDS = 3
@@ -138,7 +138,7 @@ def _consequences(volume: Volume, settings: BenchmarkSettings, profile: Profile)
         )
     if is_on(volume.options.get("features.trash", "")):
         yield Consequence(Severity.WARN, _("The volume's trash directory keeps the removed test files"))
-    if is_on(volume.options.get("geo-replication.indexing", "")):
+    if volume.is_geo_replicated:
         yield Consequence(Severity.INFO, _("Geo-replication also transfers the test files"))
     title = _("Up to {size} of test files are written per brick and removed again")
     yield Consequence(Severity.INFO, title.format(size=format_size(checks.needed_bytes(settings))))

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.ip_addresses import is_ip_address
@@ -19,7 +20,6 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem
 from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 
 _VOLFILE_PATTERN = re.compile(r"volume \S+\n(?:(?:type \S+|option \S+ .+)\n)+end-volume\n")

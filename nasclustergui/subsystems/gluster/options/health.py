@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import Volume
 
-TRUE_WORDS = frozenset({"on", "yes", "true", "enable", "1"})
 TITLE_BY_OPTION = {
     "features.read-only": N_("Volume {volume} is read-only"),
     "features.worm": N_("Volume {volume} is write-once: files cannot be changed or deleted"),
@@ -25,7 +25,7 @@ def is_read_only(volume: Volume) -> bool:
 
 
 def _is_on(volume: Volume, option: str) -> bool:
-    return volume.options.get(option, "").lower() in TRUE_WORDS
+    return is_on(volume.options.get(option, ""))
 
 
 def write_restriction_notices(volume: Volume) -> Iterator[Problem]:

@@ -6,11 +6,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.events import Severity
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Risk
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.quorum.model import allows_split_brain, effective_quorum_type
 from nasclustergui.subsystems.gluster.quorum_rules import peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.tls.model import is_encrypted

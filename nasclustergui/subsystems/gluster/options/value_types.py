@@ -7,12 +7,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
+from nasclustergui.core.gluster_switches import FALSE_VALUES, TRUE_VALUES
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.options.model import VolumeOption
 
-TRUE_VALUES = ("on", "enable", "true", "yes", "1")
-FALSE_VALUES = ("off", "disable", "false", "no", "0")
 LOG_LEVELS = ("DEBUG", "TRACE", "INFO", "WARNING", "ERROR", "CRITICAL", "NONE")
 
 
@@ -139,10 +138,6 @@ def _number_warning(value_type: ValueType, text: str) -> str:
     if value_type.low is not None and value_type.high is not None and not value_type.low <= number <= value_type.high:
         return _("The value should be between {low} and {high}.").format(low=value_type.low, high=value_type.high)
     return ""
-
-
-def is_on(value: str) -> bool:
-    return value.strip().lower() in TRUE_VALUES
 
 
 def _range(option: VolumeOption) -> tuple[int | None, int | None]:

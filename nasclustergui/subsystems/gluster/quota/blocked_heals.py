@@ -5,9 +5,9 @@ Since GlusterFS 9, self-heal moves an outdated directory into a hidden one. The 
 
 from __future__ import annotations
 
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.versions import major_versions
 

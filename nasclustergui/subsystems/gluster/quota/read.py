@@ -10,6 +10,7 @@ from dataclasses import replace
 from nasclustergui.core.clock import oldest_response_timestamp
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
@@ -26,7 +27,6 @@ from nasclustergui.subsystems.gluster.commands.response import (
 )
 from nasclustergui.subsystems.gluster.commands.values import required_integer, required_text
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.quota.model import (
     QUOTA_SETTINGS,

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import TaskKind, Volume
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 
 LOOKUP_OPTIMIZE = "cluster.lookup-optimize"
 

@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Severity
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystems.gluster.checks import VolumeExists
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.options.read import set_option_command
-from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step
 from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.rebalance.health import LOOKUP_OPTIMIZE, optimizes_lookups

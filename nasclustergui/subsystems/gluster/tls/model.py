@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from nasclustergui.core.access.native_mounts import is_option_enabled
+from nasclustergui.core.gluster_switches import is_on
 
 SECURE_ACCESS_FILE = "/var/lib/glusterd/secure-access"
 TLS_OPTIONS = ("server.ssl", "client.ssl")
@@ -30,4 +30,4 @@ class NodeTls:
 
 
 def is_encrypted(options: Mapping[str, str]) -> bool:
-    return all(is_option_enabled(options, name) for name in TLS_OPTIONS)
+    return all(is_on(options.get(name, "")) for name in TLS_OPTIONS)
