@@ -273,6 +273,7 @@ class Plan:
         accepts_cluster_name: Whether `--confirm` also takes the cluster's name, which earlier releases asked for.
         has_closing_steps: False if it only stops or starts the cluster, whose probes must stay as they are.
         checks_side_effects: False for plans that stop or start the whole cluster, and for closing steps.
+        undo_gains: Who regains access if it is undone later. They become consequences of the undo.
     """
 
     title: str
@@ -294,6 +295,7 @@ class Plan:
     accepts_cluster_name: bool = field(default=False, compare=False)
     has_closing_steps: bool = field(default=True, compare=False)
     checks_side_effects: bool = field(default=True, compare=False)
+    undo_gains: tuple[Consequence, ...] = field(default=(), compare=False)
 
     @property
     def risk(self) -> Risk:

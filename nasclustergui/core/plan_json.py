@@ -39,6 +39,7 @@ def plan_data(plan: Plan) -> dict[str, Any]:
         **_stored_attributes(plan, _PLAN_STRING_KEYS),
         "steps": [_step_data(step) for step in plan.steps],
         "meaning": [_consequence_data(consequence) for consequence in plan.consequences],
+        **({"undo_gains": list(map(_consequence_data, plan.undo_gains))} if plan.undo_gains else {}),
         "touches": list(plan.locked_resources),
         "lane": plan.first_locked_resource,  # For earlier releases.
         **_stored_attributes(plan, ("seconds", "created", "rollback", "guarded")),
@@ -143,6 +144,7 @@ def parse_plan(data: Mapping[str, Any]) -> Plan:
     steps = tuple(_parse_step(_as_dict(step)) for step in _typed_value(data, "steps", list))
     if not steps:
         raise ValueError("steps")
+    undo_gains = _typed_value(data, "undo_gains", list) if "undo_gains" in data else []
     return Plan(
         **texts,
         steps=steps,
@@ -155,6 +157,7 @@ def parse_plan(data: Mapping[str, Any]) -> Plan:
         rollback_on_failure=_typed_value(data, "rollback", bool),
         # Missing in plans that predate the cluster lock.
         takes_cluster_lock=_typed_value(data, "guarded", bool) if "guarded" in data else True,
+        undo_gains=tuple(_parse_consequence(_as_dict(gain)) for gain in undo_gains),
     )
 
 

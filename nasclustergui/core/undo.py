@@ -14,7 +14,7 @@ from dataclasses import replace
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import TASK_WAITER_VERIFIER
 
 UNDO_ONLY_WHILE_RUNNING = "only while it runs"
@@ -39,13 +39,14 @@ def undo_plan(plan: Plan) -> Plan | None:
         title=_undo_title(plan.title),
         cluster=plan.cluster,
         steps=steps,
-        consequences=_consequences(Risk.worst(*(step.risk for step in steps))),
+        consequences=(*plan.undo_gains, *_consequences(Risk.worst(*(step.risk for step in steps)))),
         undo_text=undo,
         confirmation_name=plan.confirmation_name,
         locked_resources=plan.locked_resources,
         estimated_seconds=plan.estimated_seconds,
         icon="undo-2",
         takes_cluster_lock=plan.takes_cluster_lock,
+        undo_gains=tuple(each for each in plan.access_changes if each.access_effect is not AccessEffect.DISCONNECTS),
     )
 
 

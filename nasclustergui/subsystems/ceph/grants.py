@@ -56,7 +56,13 @@ def key_grants(state: CephState, key: CephFsKey) -> Iterator[Grant]:
 
 def enabled_user_consequences(store: ObjectStore, user_id: str) -> Iterator[Consequence]:
     """Enabling a user also opens its buckets to others again."""
-    users = (replace(user, is_suspended=False) if user.id == user_id else user for user in store.users)
-    buckets = (replace(bucket, is_suspended=False) if bucket.owner == user_id else bucket for bucket in store.buckets)
-    after = replace(store, users=tuple(users), buckets=tuple(buckets))
+    after = with_suspension(store, user_id, is_suspended=False)
     return gain_consequences(added_grants(bucket_grants(store), bucket_grants(after)))
+
+
+def with_suspension(store: ObjectStore, user_id: str, *, is_suspended: bool) -> ObjectStore:
+    users = (replace(user, is_suspended=is_suspended) if user.id == user_id else user for user in store.users)
+    buckets = (
+        replace(bucket, is_suspended=is_suspended) if bucket.owner == user_id else bucket for bucket in store.buckets
+    )
+    return replace(store, users=tuple(users), buckets=tuple(buckets))

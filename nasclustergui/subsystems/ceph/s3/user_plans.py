@@ -16,7 +16,7 @@ from nasclustergui.core.object_storage import access_key_resource
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.subsystems.ceph.grants import enabled_user_consequences
+from nasclustergui.subsystems.ceph.grants import enabled_user_consequences, with_suspension
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import commands
 from nasclustergui.subsystems.ceph.s3.checks import KeyAbsent, KeyPresent, UserAbsent, UserHas
@@ -197,6 +197,7 @@ def plan_suspend_user(state: CephState, user_id: str, cluster: str) -> Plan:
         names = summarize_names(bucket.name for bucket in buckets)
         consequences.append(Consequence(Severity.WARN, _("Its buckets are closed to other users too"), names))
     step = _suspension_step(state, user_id, suspend=True)
+    suspended = with_suspension(state.object_store, user_id, is_suspended=True)
     return Plan(
         title=step.title,
         cluster=cluster,
@@ -206,6 +207,7 @@ def plan_suspend_user(state: CephState, user_id: str, cluster: str) -> Plan:
         confirmation_name=user_id,
         locked_resources=_resources_with_keys(user),
         icon="circle-pause",
+        undo_gains=tuple(enabled_user_consequences(suspended, user_id)),
     )
 
 

@@ -99,8 +99,13 @@ def plan_options(
     undo = _("Each option is restored to its previous value, or to its default if it was not set.")
     cancel = _("If you cancel, options that were already changed are restored to their previous values.")
     consequences = tuple(_consequences(changes, pending, options))
+    undo_gains: tuple[Consequence, ...] = ()
     if volume is not None and after is not None:
         consequences += tuple(mount_access_consequences(volume, after))
+        undo_gains = tuple(mount_access_consequences(after, volume))
+        if undo_gains and volume.snapshot_count:
+            text = _("Deactivate those that the excluded clients must not mount.")
+            consequences += (Consequence(Severity.WARN, _("Existing snapshots keep their allowed clients"), text),)
     confirm = volume.name if volume is not None else ""
     title = title or _plan_title(scope, pending)
     seconds = STEP_SECONDS * len(steps)
@@ -117,6 +122,7 @@ def plan_options(
         cancel_effect_text=cancel,
         icon=icon,
         rollback_on_failure=True,
+        undo_gains=undo_gains,
     )
 
 

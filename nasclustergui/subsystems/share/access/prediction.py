@@ -47,6 +47,15 @@ def with_login(state: ShareState, name: str) -> ShareState:
     return replace(state, nodes=tuple(nodes))
 
 
+def without_login(state: ShareState, name: str) -> ShareState:
+    """Return the state in which the user cannot log in to SMB."""
+    nodes = (
+        replace(node, samba_accounts=tuple(account for account in node.samba_accounts if account.name != name))
+        for node in state.nodes
+    )
+    return replace(state, nodes=tuple(nodes))
+
+
 def with_accounts(
     state: ShareState, groups: Sequence[LocalGroup], *, users: Sequence[LocalUser] = (), removed: Sequence[str] = ()
 ) -> ShareState:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence
+from nasclustergui.core.plan import AccessEffect, Consequence
 from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainJoinSpec
 from nasclustergui.subsystems.share.domain.settings import domain_id_option
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
@@ -19,7 +19,8 @@ def join_consequences(
     yield _restart(state)
     if open_shares := [share.name for share in state.shares if not share.parameter_value("valid users")]:
         title = _("All domain users can connect to {shares}").format(shares=summarize_names(open_shares))
-        yield Consequence(Severity.WARN, title, _("These shares are not limited to certain users."))
+        text = _("These shares are not limited to certain users.")
+        yield Consequence(Severity.WARN, title, text, access_effect=AccessEffect.WIDENS)
     if spec.reuses_account:
         title = _("The computer account {name} gets a new password").format(name=account.name)
         yield Consequence(Severity.WARN, title, _("Any other server that uses it loses its membership."))

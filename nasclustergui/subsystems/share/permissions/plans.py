@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator
+from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
@@ -59,6 +60,7 @@ def plan_set_permissions(
         confirmation_name=share.name,
         locked_resources=(f"share/permissions/{share.volume}",),
         icon="shield",
+        undo_gains=tuple(acl_gain_consequences(state, share, replace(folder, acl=acl), folder.acl)),
     )
 
 

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.share.access.consequences import (
     login_consequences,
     membership_consequences,
 )
-from nasclustergui.subsystems.share.access.prediction import with_accounts, with_login
+from nasclustergui.subsystems.share.access.prediction import with_accounts, with_login, without_login
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
 from nasclustergui.subsystems.share.sessions.revocation import kept_session_consequences, revoke_users
@@ -122,8 +122,10 @@ def plan_edit_user(
     steps = list(in_parallel(title, (step for node in nodes for step in _regroup_steps(node, name, joined, leave))))
     after = with_accounts(with_accounts(state, joined), left, removed=[name])
     gains = access_consequences(state, after)
+    undo_gains = access_consequences(after, state)
     disables = is_enabled is False and not user.is_disabled
     if disables:
+        undo_gains = login_consequences(without_login(after, name), state, name)
         steps.insert(0, account_state_step(require_admin_node(state).name, name, AccountState.DISABLED))
     elif is_enabled and user.is_disabled:
         steps.append(account_state_step(require_admin_node(state).name, name, AccountState.ENABLED))
@@ -135,7 +137,8 @@ def plan_edit_user(
     revocation = revoke_users(state, [name], keep_sessions=keep_sessions or not loses_access)
     consequences = [*revocation.consequences, *gains, *membership_consequences([name], new_groups)]
     plan = account_plan(title, cluster, [*steps, *revocation.steps], consequences, undo=_("Undo it in the audit log."))
-    return replace(plan, rollback_on_failure=not disables)
+    rejoined = membership_consequences([name], [group.name for group in left])
+    return replace(plan, rollback_on_failure=not disables, undo_gains=(*undo_gains, *rejoined))
 
 
 def _regroup_steps(node: ShareNode, user: str, joined: Sequence[LocalGroup], left: Sequence[str]) -> Iterator[Step]:
@@ -175,7 +178,11 @@ def plan_set_user_state(
         )
     revocation = revoke_users(state, [name], keep_sessions=keep_sessions)
     plan = account_plan(step.title, cluster, [step, *revocation.steps], revocation.consequences, undo=undo)
-    return replace(plan, rollback_on_failure=False)  # A session that stays open is no reason to allow new ones.
+    return replace(
+        plan,
+        rollback_on_failure=False,  # A session that stays open is no reason to allow new ones.
+        undo_gains=tuple(login_consequences(without_login(state, name), state, name)),
+    )
 
 
 @rebuildable_from_fresh_state
@@ -273,21 +280,19 @@ def plan_edit_group(
         raise AlreadyInEffect(_("The group already has these members."))
     title = _("Change the members of {name}").format(name=name)
     joining = [user for user in group.members if user not in members]
-    losing = [*(user for user in remove if user in members), *(joining if is_limiting_group(state, name) else ())]
+    leaving = [user for user in remove if user in members]
+    after = with_accounts(state, [group], removed=remove)
+    losing = [*leaving, *(joining if is_limiting_group(state, name) else ())]
     revocation = revoke_users(state, losing, keep_sessions=keep_sessions)
     consequences = [
         *revocation.consequences,
         *remaining_sessions(state, [user for user in joining if user not in losing]),
-        *access_consequences(state, with_accounts(state, [group], removed=remove)),
+        *access_consequences(state, after),
         *membership_consequences(joining, [name]),
     ]
-    return account_plan(
-        title,
-        cluster,
-        (*in_parallel(title, steps), *revocation.steps),
-        consequences,
-        undo=_("Undo it in the audit log."),
-    )
+    all_steps = (*in_parallel(title, steps), *revocation.steps)
+    plan = account_plan(title, cluster, all_steps, consequences, undo=_("Undo it in the audit log."))
+    return replace(plan, undo_gains=(*access_consequences(after, state), *membership_consequences(leaving, [name])))
 
 
 @rebuildable_from_fresh_state

@@ -9,7 +9,7 @@ from nasclustergui.core.access.model import Rights
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.plan import Plan, Risk, required_confirmation
-from nasclustergui.core.plan_json import parse_plan, plan_data
+from nasclustergui.core.plan_json import from_json, parse_plan, plan_data, undo_plan_json
 from nasclustergui.core.profile import Environment
 from nasclustergui.core.script import consequence_lines
 from nasclustergui.core.undo import undo_plan
@@ -99,6 +99,25 @@ def test_taking_access_away_closes_sessions_unless_they_are_to_be_kept() -> None
             assert not required_confirmation(plan, PRODUCTION)
 
 
+def test_undo_names_who_regains_access() -> None:
+    for plan in (
+        users.plan_set_user_state(STATE, "alice", AccountState.DISABLED, "lab"),
+        users.plan_edit_user(STATE, "alice", "lab", is_enabled=False),
+        users.plan_edit_user(STATE, "alice", "lab", leave=("sales",)),
+        users.plan_edit_group(STATE, "sales", "lab", remove=("alice",)),
+    ):
+        undo = from_json(undo_plan_json(plan))
+        assert "• alice → SMB share sales (read and write" in printed(undo)
+        assert undo.risk is not Risk.SAFE
+
+
+def test_redo_from_the_audit_log_names_the_gain_again() -> None:
+    plan = users.plan_edit_group(STATE, "sales", "lab", add=("bob",))
+    undo = from_json(undo_plan_json(plan))
+    assert printed(undo) == ""
+    assert printed(from_json(undo_plan_json(undo))) == printed(plan)
+
+
 def test_new_restricted_share_is_closed_and_names_the_other_routes() -> None:
     plan = plan_create_share(with_export(), ShareSpec("legal", "files", "legal", users=("Alice, bob",)), "lab")
     words = {word for step in plan.steps for word in step.command.argv}
@@ -183,6 +202,8 @@ def test_folder_permissions_name_who_gains() -> None:
     plan = plan_set_permissions(OFFICE, folder, with_entry(closed, AclEntry("group:2003", 5)), "lab")
     assert "• alice → SMB share team/board (read-only" in printed(plan)
     assert "bob" not in printed(plan)
+    opened = replace(folder, acl=with_entry(closed, AclEntry("group:2003", 5)))
+    assert printed(undo_plan(plan_set_permissions(OFFICE, opened, closed, "lab"))) == printed(plan)
 
 
 @pytest.mark.parametrize(

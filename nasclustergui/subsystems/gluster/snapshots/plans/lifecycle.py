@@ -5,7 +5,7 @@ from __future__ import annotations
 from nasclustergui.core.errors import AlreadyInEffect, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.checks import PeersConnected, VolumeAbsent
 from nasclustergui.subsystems.gluster.commands import volume_delete
@@ -52,11 +52,18 @@ def plan_activate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan
             Severity.OK, _("Clients can read the snapshot"), _("Mount it with: {command}").format(command=mount)
         ),
         Consequence(Severity.INFO, _("One process per brick runs until the snapshot is deactivated")),
+        earlier_access_consequence(),
     )
     step = activate_step(snapshot, pick_command_node(state))
     return _single_step_plan(
         snapshot, step, cluster, consequences, undo_description=_("Deactivate the snapshot again."), icon="play"
     )
+
+
+def earlier_access_consequence() -> Consequence:
+    title = _("Whoever had access when the snapshot was taken can reach its files")
+    text = _("It has the permissions and the auth.allow option of that time, which are not checked.")
+    return Consequence(Severity.INFO, title, text, access_effect=AccessEffect.WIDENS)
 
 
 def activate_step(snapshot: Snapshot, node: str) -> Step:
@@ -157,6 +164,7 @@ def plan_clone(
         Consequence(
             Severity.INFO, _("The new volume is stored in the same thin pools as {origin}").format(origin=origin)
         ),
+        earlier_access_consequence(),
     )
     title = _("Clone {snapshot} to volume {volume}").format(snapshot=name, volume=volume)
     undo_description = _("Delete volume {volume}.").format(volume=volume)

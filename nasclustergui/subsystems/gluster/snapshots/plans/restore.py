@@ -23,7 +23,7 @@ from nasclustergui.subsystems.gluster.postconditions import lacks_bricks
 from nasclustergui.subsystems.gluster.snapshots.checks import SnapshotBricksRunning, SnapshotReadable, same_snapshot
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory
 from nasclustergui.subsystems.gluster.snapshots.plans.create import create_step, next_auto_deleted
-from nasclustergui.subsystems.gluster.snapshots.plans.lifecycle import activate_step
+from nasclustergui.subsystems.gluster.snapshots.plans.lifecycle import activate_step, earlier_access_consequence
 from nasclustergui.subsystems.gluster.snapshots.postconditions import (
     snapshot_is_gone,
 )
@@ -166,4 +166,4 @@ def _restore_consequences(snapshot: Snapshot, volume: Volume, backup_snapshot_na
     consequences.append(
         Consequence(Severity.INFO, _("From then on, the bricks are located under /run/gluster/snaps"), text)
     )
-    return tuple(consequences)
+    return (*consequences, earlier_access_consequence())

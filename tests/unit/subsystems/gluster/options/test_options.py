@@ -13,6 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import from_json
+from nasclustergui.core.undo import undo_plan
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import Volume
@@ -510,3 +511,10 @@ def test_resetting_the_count_of_a_fixed_quorum_warns_of_split_brain() -> None:
 def test_admitting_more_clients_is_named(value: str | None, effects: list[str]) -> None:
     plan = plan_options(with_options(auth__allow="10.1.*"), {"auth.allow": value}, options(), state(), "lab")
     assert [change.access_effect for change in plan.access_changes] == effects
+
+
+def test_restricting_a_volume_names_its_snapshots_and_what_an_undo_opens() -> None:
+    plan = plan_options(replace(with_options(), snapshot_count=1), {"auth.allow": "10.1.*"}, options(), state(), "lab")
+    assert plan.consequences[-1].title == "Existing snapshots keep their allowed clients"
+    assert not plan.opens_to_everyone
+    assert undo_plan(plan).opens_to_everyone

@@ -233,6 +233,7 @@ def test_clone_activate_deactivate_delete() -> None:
     with pytest.raises(InvalidInput, match="already"):
         plans.plan_clone(SNAPSHOT, "data", INVENTORY, pool, "lab")
     assert command_lines(plans.plan_activate(SNAPSHOT, pool, "lab")) == ["snapshot activate one"]
+    assert plans.plan_activate(SNAPSHOT, pool, "lab").risk is Risk.CAUTION  # It brings back earlier permissions.
     with pytest.raises(InvalidInput):
         plans.plan_deactivate(SNAPSHOT, pool, "lab")
     deactivate = plans.plan_deactivate(INVENTORY.snapshots[1], pool, "lab")
