@@ -51,6 +51,8 @@ def run() -> Iterator[Figure]:
     try:
         with Lab.up(nodes=3, name=name, disks=1, **SERVICES) as lab, checkout_of(BASELINE) as checkout:
             log_in_as_admin(lab)
+            if lab.spec.balancers:
+                hide_probes_from_haproxy_log(lab, 2)
             start, watched = watch(lab, ROOT, MEASURE_SECONDS)
             idle = measure_growth(lab, IDLE_SECONDS)
             earlier = watch(lab, checkout, BASELINE_SECONDS)[1] if checkout else {}
@@ -65,6 +67,13 @@ def log_in_as_admin(lab: Lab) -> None:
         lab.sh(n, "echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/zz-free")
         lab.exec(n, "runuser", "-u", "admin", "sudo", "true")  # Creates the user's journal file, with its hash tables.
     lab.profile_path.write_text(lab.profile_path.read_text().replace('user = "root"', 'user = "admin"'))
+
+
+def hide_probes_from_haproxy_log(lab: Lab, n: int) -> None:
+    """Add the lines that the manual gives. Without `httplog`, HAProxy logs a connection before it sees the request."""
+    rule = "http-request set-log-level silent if { method HEAD } { url / } { hdr(user-agent) nascluster-probe }"
+    lab.exec(n, "tee", "-a", "/etc/haproxy/haproxy.cfg", text=f"    option httplog\n    {rule}\n")
+    lab.exec(n, "systemctl", "reload", "haproxy")
 
 
 def watch(lab: Lab, source: Path, seconds: float) -> tuple[dict[int, Growth], dict[int, Growth]]:
