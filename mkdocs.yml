@@ -28,6 +28,7 @@ nav:
           - user/getting-started/connect.md
           - user/getting-started/setup.md
           - user/getting-started/setup-file.md
+          - user/getting-started/best-practices.md
           - user/getting-started/overview.md
           - user/getting-started/search.md
           - user/getting-started/tables.md
@@ -134,12 +135,14 @@ nav:
           - user/reference/commands.md
           - user/reference/limits.md
           - user/reference/node-software.md
+          - user/reference/support.md
   - Handbuch (Deutsch):
       - de/index.md
       - Erste Schritte:
           - de/getting-started/connect.md
           - de/getting-started/setup.md
           - de/getting-started/setup-file.md
+          - de/getting-started/best-practices.md
           - de/getting-started/overview.md
           - de/getting-started/search.md
           - de/getting-started/tables.md
@@ -246,6 +249,7 @@ nav:
           - de/reference/commands.md
           - de/reference/limits.md
           - de/reference/node-software.md
+          - de/reference/support.md
   - Development:
       - architecture.md
       - stored-formats.md

@@ -18,6 +18,7 @@ import pytest
 from hatchling.builders.wheel import WheelBuilder
 
 from nasclustergui.core.manual import FOLDERS, manual_pages, resolve_link
+from nasclustergui.subsystems.gluster.sections import pool_sections, volume_section_groups
 from tests.support.source import PACKAGE
 from tests.tools import catalogue
 
@@ -105,6 +106,16 @@ def test_manual_quotes_only_existing_ui_text(page: Path) -> None:
 def test_both_languages_have_the_same_images_and_options(name: str) -> None:
     english, german = ((DOCS / folder / name).read_text("utf-8") for folder in MANUALS)
     assert set(SHOWN.findall(german)) == set(SHOWN.findall(english)), "the images or options differ"
+
+
+def test_sections_of_a_volume_are_named_with_their_tab() -> None:
+    tabs = {section.title: group.title for group in volume_section_groups() for section in group.sections}
+    pool_titles = {section.title for section in pool_sections()}
+    text = "".join(page.read_text("utf-8") for page in (DOCS / "user/storage").iterdir())
+    paths = re.findall(r"volume[^.\n]*?(?:open|choose) \*\*(?:(\w+) → )?([\w -]+)\*\*", text)
+    named = {(tab, title) for tab, title in paths if title in tabs.keys() - pool_titles}
+    assert ("Capacity", "Rebalance") in named
+    assert named == {(tabs[title], title) for _tab, title in named}
 
 
 def anchors(page: Path) -> set[str]:
