@@ -140,6 +140,7 @@ class ChannelCommand:
         self._prompts = prompt.with_following()[1:]
         if prompt.is_for_password:
             self._password_prompt = prompt.prompt_text
+            self._err.clear()  # sudo-rs continues with "] Password: ". The command has not started yet.
         following_input = b"" if self._prompts else self._input_after_prompts
         self._stdin = memoryview(bytes(self._stdin) + prompt.get_answer() + following_input)
         self._answer_prompt()

@@ -253,6 +253,17 @@ class TestSudo:
         with pytest.raises(PromptRepeated):
             conversation._pump()
 
+    def test_rest_of_the_prompt_of_sudo_rs_is_no_output(self) -> None:
+        channel = Mock()
+        channel.recv_ready.return_value = False
+        channel.send_ready.return_value = False
+        channel.recv_stderr_ready.side_effect = [True, False, True, False]
+        channel.recv_stderr.side_effect = [b"[sudo: mark] Passwort: ", b"warning"]
+        conversation = ChannelCommand(channel, prompt=StderrPrompt(b"mark", lambda: b"geheim\n"))
+        conversation._pump()
+        conversation._pump()
+        assert conversation._err == b"warning"
+
     def test_no_password_given(self, connect: Callable[..., SshNodes]) -> None:
         sshd = FakeSshd(sudo_password="geheim")
         with pytest.raises(NasError, match="user admin needs a password for sudo"):
