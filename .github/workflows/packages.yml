@@ -22,8 +22,8 @@ jobs:
     env:
       PYTHONUTF8: "1"
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.13" # as in the packages
       - name: Install a Linux with OpenSSH, as the node of the round trip
@@ -55,7 +55,7 @@ jobs:
         env:
           CI: ""
         run: python -m pytest -q -m "not long and not x11" tests/gui --junit-xml=tests/output/junit/gui.xml
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}
         with:
           name: test-output-${{ matrix.runner }}
@@ -78,7 +78,7 @@ jobs:
       - run: |
           apt-get update
           apt-get install -y --no-install-recommends git curl ca-certificates python3-venv ${{ matrix.packages }}
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Check that the tag names this version
         if: github.ref_type == 'tag'
@@ -97,7 +97,7 @@ jobs:
       - run: PATH="${SYFT%/*}:$PATH" packaging/release sbom ${{ matrix.system }}
         env:
           SYFT: ${{ steps.syft.outputs.cmd }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: built-${{ matrix.system }}
           path: dist/nasclustergui*
@@ -124,7 +124,7 @@ jobs:
       DEBIAN_FRONTEND: noninteractive
       LANG: C.UTF-8
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: built-linux
       - run: ${{ matrix.install }}
@@ -140,7 +140,7 @@ jobs:
           /usr/local/bin/nasclustergui --version
           ./portable.run --uninstall
           test ! -e /usr/local/lib/nasclustergui
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: pictures-${{ strategy.job-index }}-linux
           path: "*.png"
@@ -152,7 +152,7 @@ jobs:
       run:
         shell: pwsh
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: built-windows
       - name: Install, start and remove the setup for one user
@@ -176,7 +176,7 @@ jobs:
           if ($window.ExitCode) { exit 1 }
           Start-Process -Wait msiexec "/x `"$package`" /qn"
           if (Test-Path "$folder\nasclustergui.exe") { exit 1 }
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: pictures-windows
           path: "*.png"
@@ -191,11 +191,11 @@ jobs:
           - { runner: macos-15-intel, machine: x86_64 }
     runs-on: ${{ matrix.runner }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: built-macos
           path: dist
@@ -217,11 +217,11 @@ jobs:
           codesign --verify --deep --strict "$app"
           "$app/Contents/MacOS/nasclustergui" --version
           "$app/Contents/MacOS/nasclustergui" --demo --smoke --shot window.png
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: pictures-macos-${{ matrix.machine }}
           path: window.png
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: image-${{ matrix.machine }}
           path: dist/*-${{ matrix.machine }}.dmg
@@ -234,15 +234,15 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
         with:
           pattern: built-*
           merge-multiple: true
           path: dist
       - name: Discard the disk images from before their signing
         run: rm dist/*.dmg
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: image-*
           merge-multiple: true
