@@ -17,7 +17,7 @@ if [ -n "$kept_back" ]; then
     if echo "$held" | grep -qxF -- "$package"; then echo "@held $package"; fi
   done
   with_upgrade_action print_installs phased -o APT::Get::Always-Include-Phased-Updates=true
-  if apt-get -s -o Debug::NoLocking=1 dist-upgrade | grep -q '^Remv '; then (print_installs needs-removal dist-upgrade); fi
+  if installs=$(print_installs needs-removal dist-upgrade && echo "$simulation" | grep -q '^Remv '); then echo "$installs"; fi
   for package in $kept_back; do echo "@kept-back $package"; done
 fi
 echo @end
