@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# Create the data directory of the monitor $2 unless it exists. The monitors' key comes from standard input.
+# Create the data directory of the monitor $2 unless it exists. Follows new_keyring.sh, which explains $3.
 set -e
-read -r value
 directory=/var/lib/ceph/mon/ceph-$2
 if [ ! -d "$directory" ]; then
   work=$(mktemp -d /var/lib/ceph/mon/.new-XXXXXX)
   trap 'rm -rf "$work"' EXIT
-  printf '[mon.]\n%s = %s\ncaps mon = "allow *"\n' key "$value" | cat - /etc/ceph/ceph.client.admin.keyring >"$work/keyring"
+  new_keyring "$work/keyring" "$3" mon. --cap mon 'allow *'
+  cat /etc/ceph/ceph.client.admin.keyring >>"$work/keyring"
   monmaptool --create --enable-all-features --fsid "$(ceph-conf --lookup fsid)" "$work/monmap"
   addresses=$(ceph-conf --lookup mon_host)
   for name in $(ceph-conf --lookup mon_initial_members); do

@@ -9,6 +9,14 @@ work=$(mktemp -d /var/lib/ceph/mon/.new-XXXXXX)
 unit=nascluster-ceph-recovery
 trap 'systemctl stop $unit 2>/dev/null || true; rm -rf "$work"' EXIT
 systemctl stop $unit 2>/dev/null || true
+# The backup of an earlier release names no ciphers. Its keys have the type aes, which a new map would refuse.
+case "$*" in
+  *--auth-allowed-ciphers*) ;;
+  *)
+    if monmaptool --help 2>&1 | grep -q auth-allowed-ciphers; then
+      set -- "$@" --auth-allowed-ciphers aes,aes256k --auth-service-cipher aes --auth-preferred-cipher aes
+    fi ;;
+esac
 monmaptool --create --enable-all-features "$@" "$work/monmap"
 if [ -z "$keyring" ]; then
   ceph-mon --mkfs --id "$name" --mon-data "$work/store" --log-file /dev/null --monmap "$work/monmap" --keyring "$directory/keyring"

@@ -1,10 +1,8 @@
 # shellcheck shell=sh
-# Write the key from standard input to the keyring $1. An existing file is kept as a numbered backup.
+# Write the keyring $2. An existing file is kept as a numbered backup. Follows new_keyring.sh, which explains $1.
 set -e
-read -r value
-keyring() {
-  printf '[client.admin]\n%s = %s\n' key "$value"
-  printf 'caps %s = "allow *"\n' mon mgr osd mds
-}
-[ ! -e "$1" ] || cp -p --force --backup=numbered "$1" "$1"
-replace_file --mode 600 --backup none --link replace "$1" keyring
+work=$(mktemp -d "$2.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+new_keyring "$work/keyring" "$1" client.admin --cap mon 'allow *' --cap mgr 'allow *' --cap osd 'allow *' --cap mds 'allow *'
+[ ! -e "$2" ] || cp -p --force --backup=numbered "$2" "$2"
+replace_file --mode 600 --backup none --link replace "$2" cat "$work/keyring"

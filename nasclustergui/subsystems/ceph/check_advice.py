@@ -147,6 +147,22 @@ _ADVICE_BY_CODES = {
         N_("The monitors allow insecure global_id reclaim, which old clients use to reconnect."),
         N_("Update all clients, then turn off auth_allow_insecure_global_id_reclaim."),
     ),
+    ("AUTH_INSECURE_SERVICE_KEY_TYPE",): CheckAdvice(
+        N_("Daemons still have keys of the insecure type aes, as after an upgrade. They keep working."),
+        N_("Upgrade all daemons. Then rotate each one's key to aes256k, replace its keyring and restart it."),
+    ),
+    ("AUTH_INSECURE_SERVICE_TICKETS", "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE"): CheckAdvice(
+        N_("Service tickets still use the insecure cipher aes. After a change, the old ones last some hours."),
+        N_("Once all daemons are upgraded, run “ceph mon set auth_service_cipher aes256k”."),
+    ),
+    ("AUTH_INSECURE_CLIENT_KEY_TYPE",): CheckAdvice(
+        N_("Clients still have keys of the insecure type aes."),
+        N_("Rotate them to aes256k. Their clients first need Ceph 19.2.6 or 20.2.4, and kernel clients Linux 7.0."),
+    ),
+    ("AUTH_INSECURE_KEYS_ALLOWED", "AUTH_INSECURE_KEYS_CREATABLE"): CheckAdvice(
+        N_("The monitors still accept or create keys of the insecure type aes, which older clients need."),
+        N_("Remove aes from auth_allowed_ciphers only after all keys are rotated. It locks out all others."),
+    ),
 }
 
 

@@ -65,6 +65,11 @@ class MonitorData:
 
     def monmap_options(self, *names: str) -> Iterator[str]:
         yield from ("--fsid", self.fsid)
+        monitor_map = self._dumps["monitors"]
+        if allowed := monitor_map.get("auth_allowed_ciphers"):  # Since Ceph 19.2.6 and 20.2.4
+            yield from ("--auth-allowed-ciphers", ",".join(cipher["name"] for cipher in allowed))
+            yield from ("--auth-service-cipher", monitor_map["auth_service_cipher"]["name"])
+            yield from ("--auth-preferred-cipher", monitor_map["auth_preferred_cipher"]["name"])
         for name in names:
             vector = ",".join(f"{address['type']}:{address['addr']}" for address in self._monitors[name])
             yield from ("--addv", name, f"[{vector}]")

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from nasclustergui.core.command import Secret
-
 CONFIGURATION_FILE = "/etc/ceph/ceph.conf"
 # The first line of a ceph.conf that the setup wrote. It never touches a cluster without this line.
 CONFIGURATION_HEADER = "# Created by nasclustergui"
@@ -32,6 +30,8 @@ class CephSetupNode:
     has_daemon_data: bool = False
     running_daemons: frozenset[str] = frozenset()
     is_clock_synchronized: bool = True
+    has_admin_keyring: bool = False
+    has_monitor_keyring: bool = False
 
     @property
     def has_app_generated_config(self) -> bool:
@@ -40,8 +40,6 @@ class CephSetupNode:
 
 @dataclass(frozen=True)
 class CephSetupFacts:
-    """All nodes that could be read, and the keys: those that an earlier run left on the nodes, or else new ones."""
+    """All nodes that could be read."""
 
     nodes: tuple[CephSetupNode, ...]
-    admin_key: Secret
-    monitor_key: Secret

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from ipaddress import ip_address
 from uuid import NAMESPACE_URL, uuid5
 
-from nasclustergui.core.command import Command, Secret
+from nasclustergui.core.command import Command, LocalFile
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
@@ -51,14 +52,6 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
     _check_nodes(facts, nodes)
     configuration = _existing_configuration(profile, facts) or _new_configuration(nodes)
     monitors = [] if profile.ceph.nodes else _initial_monitors(configuration, nodes)
-    preparation = [
-        step for node in nodes if not node.configuration for step in _client_steps(node, configuration, facts.admin_key)
-    ]
-    preparation += (
-        daemon_step(node.name, node.hostname, "mon", _("Create and start the monitor"), facts.monitor_key)
-        for node in monitors
-        if "mon" not in node.running_daemons
-    )
     new_nodes = [node for node in nodes if node.name not in profile.ceph.nodes or not node.configuration]
     managers = (
         daemon_step(node.name, node.hostname, "mgr", _("Create and start the manager"))
@@ -66,7 +59,8 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
         if "mgr" not in node.running_daemons
     )
     steps = (
-        *in_parallel(_("Configure Ceph"), preparation),
+        *_configuration_steps(facts, [node for node in nodes if not node.configuration], configuration),
+        *_monitor_steps(monitors),
         *in_parallel(_("Start the services"), managers),
         *in_parallel(_("Connect to Ceph"), (_connection_step(node, monitors) for node in new_nodes)),
         # The profile is changed last, so that an interrupted setup can be run again.
@@ -129,24 +123,66 @@ def _initial_monitors(configuration: str, nodes: Sequence[CephSetupNode]) -> lis
     return [by_hostname[name] for name in names]
 
 
-def _client_steps(node: CephSetupNode, configuration: str, admin_key: Secret) -> Iterator[Step]:
+def _configuration_steps(facts: CephSetupFacts, nodes: Sequence[CephSetupNode], configuration: str) -> Iterator[Step]:
+    """In a new cluster, the first node generates the admin key. The others copy it."""
+    if not nodes:
+        return
+    configured = [node for node in facts.nodes if node.has_app_generated_config]
+    source = next((node for node in configured if node.has_admin_keyring), None)
+    if source is None:
+        if configured:
+            text = _("{node} lacks this cluster's ceph.conf or admin keyring in /etc/ceph.")
+            raise InvalidInput(text.format(node=configured[0].name), field="nodes")
+        source = nodes[0]
+        yield from _client_steps(source, configuration, keyring=None)
+    keyring = LocalFile(ADMIN_KEYRING, sha256="", node=source.name)
+    copies = (step for node in nodes if node != source for step in _client_steps(node, configuration, keyring))
+    yield from in_parallel(_("Configure Ceph"), copies)
+
+
+def _client_steps(node: CephSetupNode, configuration: str, keyring: LocalFile | None) -> Iterator[Step]:
     """Write ceph.conf last, because it marks the node as configured."""
     title = _("Write {path}")
-    script = with_replace_file(load_compact_script("ceph", "write_admin_keyring.sh"))
-    write_keyring = shell(script, ADMIN_KEYRING, secret=admin_key)
+    script = with_replace_file(load_compact_script("ceph", "new_keyring.sh", "write_admin_keyring.sh"))
+    write_keyring = replace(shell(script, _key_origin(keyring), ADMIN_KEYRING), stdin_file=keyring)
     yield Step(title.format(path=ADMIN_KEYRING), node.name, write_keyring, driver="nodes")
     yield replace_file_step(
         node.name, title.format(path=CONFIGURATION_FILE), CONFIGURATION_FILE, configuration, mode="644"
     )
 
 
-def daemon_step(node: str, name: str, daemon: str, title: str, key: Secret | None = None) -> Step:
-    unit = f"ceph-{daemon}@{name}"
+def _monitor_steps(monitors: Sequence[CephSetupNode]) -> Iterator[Step]:
+    """The first monitor generates their common key, unless one has it from an earlier run."""
+    stopped = [node for node in monitors if "mon" not in node.running_daemons]
+    if not stopped:
+        return
+    source = next((node for node in monitors if node.has_monitor_keyring), monitors[0])
+    if source in stopped:
+        yield _monitor_step(source, keyring=None)
+    keyring = LocalFile(f"/var/lib/ceph/mon/ceph-{source.hostname}/keyring", sha256="", node=source.name)
+    yield from in_parallel(_("Configure Ceph"), (_monitor_step(node, keyring) for node in stopped if node != source))
+
+
+def _monitor_step(node: CephSetupNode, keyring: LocalFile | None) -> Step:
+    script = load_compact_script("ceph", "new_keyring.sh", "create_mon.sh", "start_daemon.sh")
+    command = replace(shell(script, "mon", node.hostname, _key_origin(keyring), timeout=_TIMEOUT), stdin_file=keyring)
+    return _start_step(node.name, _("Create and start the monitor"), command, f"ceph-mon@{node.hostname}")
+
+
+def _key_origin(keyring: LocalFile | None) -> str:
+    return "receive" if keyring else "generate"
+
+
+def daemon_step(node: str, name: str, daemon: str, title: str) -> Step:
     script = load_compact_script("ceph", f"create_{daemon}.sh", "start_daemon.sh")
+    return _start_step(node, title, shell(script, daemon, name, timeout=_TIMEOUT), f"ceph-{daemon}@{name}")
+
+
+def _start_step(node: str, title: str, command: Command, unit: str) -> Step:
     return Step(
         title=title,
         node=node,
-        command=shell(script, daemon, name, timeout=_TIMEOUT, secret=key),
+        command=command,
         driver="nodes",
         postconditions=(unit_is_active(unit), unit_is_enabled(unit)),
     )
