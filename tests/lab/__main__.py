@@ -68,7 +68,7 @@ def _add_up(up: argparse.ArgumentParser) -> None:
     up.add_argument(
         "--os",
         default=default_os(),
-        help=f"the nodes' operating system: host or debian13 (default: ${OS_VARIABLE} or host)",
+        help=f"the nodes' operating system: host, debian13 or testing (default: ${OS_VARIABLE} or host)",
     )
     up.add_argument("--disks", type=int, default=fields["disks"], help="brick disks per node")
     up.add_argument("--bare", action="store_true", help="boot fresh Debian 13 machines, with a package repository")

@@ -45,7 +45,7 @@ class PackageSource:
 
     def _build(self, system: NodeOS, packages: tuple[str, ...], target: Path, lock: int) -> None:
         root = roots.ensure_root(system)
-        suites = _host_suites() if system is NodeOS.HOST else [f"{roots.debian_mirror()} trixie"]
+        suites = _host_suites() if system is NodeOS.HOST else [f"{roots.debian_mirror()} {system.suite}"]
         sources = "\n".join(f"deb [signed-by={roots.KEYRING}] {suite} main" for suite in suites)
         argv = ["sh", str(BUILD_SCRIPT), str(target), str(root), sources, " ".join(packages)]
         roots.run_build(f"the {self.name} packages", argv, lock)

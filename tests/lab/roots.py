@@ -1,4 +1,4 @@
-"""The root file systems that nodes boot from: the host's own, or a Debian 13 that is built once and cached."""
+"""The root file systems that nodes boot from: the host's own, or a newer Debian that is built once and cached."""
 
 import fcntl
 import hashlib
@@ -27,6 +27,15 @@ DEBIAN13_PACKAGES = (
     "ceph-mds", "ceph-mgr", "ceph-mon", "ceph-osd", "ceph-volume", "radosgw",
     "ctdb", "ethtool", "fio", "nfs-ganesha", "nfs-ganesha-gluster", "nfs-ganesha-vfs", "samba", "samba-vfs-glusterfs",
 )  # fmt: skip
+# The releases that users get next, with the core utilities and the sudo that Ubuntu uses.
+TESTING_PACKAGES = (
+    "apt", "attr", "ca-certificates", "curl", "dbus", "etcd-client", "etcd-server", "glusterfs-client",
+    "glusterfs-server", "haproxy", "hostname", "iproute2", "keepalived", "mount", "needrestart", "openssh-client",
+    "openssh-server", "openssl", "procps", "python3", "restic", "rust-coreutils", "sudo", "sudo-rs", "systemd",
+    "systemd-sysv", "tzdata", "util-linux", "xfsprogs",
+    "ceph-mds", "ceph-mgr", "ceph-mon", "ceph-osd", "ceph-volume", "radosgw",
+    "acl", "ctdb", "ethtool", "samba", "samba-vfs-glusterfs", "smbclient", "wsdd",
+)  # fmt: skip
 # A minimal installation. Python's library, without the python3 command, and the CA certificates are included because
 # setting them up would take most of the time of every installation of GlusterFS.
 BARE_PACKAGES = (
@@ -40,11 +49,17 @@ class NodeOS(StrEnum):
 
     HOST = "host"
     DEBIAN13 = "debian13"
+    TESTING = "testing"
     BARE = "bare"  # Debian 13 without any of the cluster's software
 
+    @property
+    def suite(self) -> str:
+        """The Debian release of a root that is built."""
+        return "forky" if self is NodeOS.TESTING else "trixie"
 
-SELECTABLE = (NodeOS.HOST, NodeOS.DEBIAN13)
-PACKAGES = {NodeOS.DEBIAN13: DEBIAN13_PACKAGES, NodeOS.BARE: BARE_PACKAGES}
+
+SELECTABLE = (NodeOS.HOST, NodeOS.DEBIAN13, NodeOS.TESTING)
+PACKAGES = {NodeOS.DEBIAN13: DEBIAN13_PACKAGES, NodeOS.TESTING: TESTING_PACKAGES, NodeOS.BARE: BARE_PACKAGES}
 
 
 def parse_os(name: str) -> NodeOS:
@@ -75,7 +90,7 @@ def cache_path(kind: str, contents: Sequence[str]) -> Path:
 def ensure_root(system: NodeOS) -> Path:
     """Build the root file system unless it is cached."""
     packages = PACKAGES.get(system, ())  # The host's own root needs no building.
-    return build_once(root_path(system), partial(bootstrap, packages))
+    return build_once(root_path(system), partial(bootstrap, packages, suite=system.suite))
 
 
 def build_once(directory: Path, build: Callable[[Path, int], None]) -> Path:
@@ -96,10 +111,10 @@ def build_once(directory: Path, build: Callable[[Path, int], None]) -> Path:
     return directory
 
 
-def bootstrap(packages: Sequence[str], target: Path, lock: int) -> None:
-    """Install Debian 13 with these packages into `target`."""
+def bootstrap(packages: Sequence[str], target: Path, lock: int, *, suite: str = "trixie") -> None:
+    """Install Debian with these packages into `target`."""
     if shutil.which("mmdebstrap") is None:
-        raise LabError("Debian 13 nodes need mmdebstrap: apt-get install mmdebstrap")
+        raise LabError(f"nodes with Debian {suite} need mmdebstrap: apt-get install mmdebstrap")
     argv = [
         "unshare",  # the mounts of an interrupted build disappear with it
         "--mount",
@@ -108,14 +123,15 @@ def bootstrap(packages: Sequence[str], target: Path, lock: int) -> None:
         "--variant=important",
         f"--include={','.join(packages)}",
         f"--keyring={KEYRING}",
+        *(f"--aptopt={setting}" for setting in _mirror_settings()),
         "--dpkgopt=force-unsafe-io",
         "--dpkgopt=path-exclude=/usr/share/locale/*",
         "--dpkgopt=path-exclude=/usr/share/man/*",
-        "trixie",
+        suite,
         str(target),
         debian_mirror(),
     ]
-    run_build("Debian 13", argv, lock)
+    run_build(f"Debian {suite}", argv, lock)
 
 
 def run_build(product: str, argv: Sequence[str], lock: int) -> None:
@@ -125,6 +141,11 @@ def run_build(product: str, argv: Sequence[str], lock: int) -> None:
     )
     if result.returncode:
         raise LabError(f"could not build {product}:\n{result.stdout.decode(errors='replace')[-2000:]}")
+
+
+def _mirror_settings() -> list[str]:
+    """Return what this machine's apt sets for a mirror that is a snapshot. mmdebstrap does not read its settings."""
+    return run("apt-config", "dump", "Acquire::Check-Valid-Until").stdout.splitlines()
 
 
 def debian_mirror() -> str:

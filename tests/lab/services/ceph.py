@@ -13,6 +13,7 @@ from tests.lab import disks
 from tests.lab.inside import in_node
 from tests.lab.paths import LabError, node_address, node_name
 from tests.lab.procs import wait_until
+from tests.lab.roots import NodeOS
 from tests.lab.service import Context, Service
 from tests.lab.spec import Spec
 from tests.lab.tree import OverlayTree
@@ -55,6 +56,8 @@ bluestore_cache_size = 134217728
 bluestore_cache_trim_interval = 1
 bluestore_fsck_on_mkfs = false
 """
+# The lab's keys have the old type, so with Ceph 20 it resembles an upgraded cluster.
+UPGRADED_CIPHERS = ("--auth-allowed-ciphers=aes,aes256k", "--auth-service-cipher=aes", "--auth-preferred-cipher=aes")
 UNLIMITED_RESTARTS = "[Service]\nStartLimitInterval=0\n"  # the units allow only three starts in 30 minutes
 
 
@@ -155,7 +158,8 @@ def _run(spec: Spec, n: int, *argv: str) -> str:
 
 def _start_monitor(spec: Spec, n: int) -> None:
     members = [word for member in _monitor_addresses(spec).items() for word in ("--addv", *member)]
-    _run(spec, n, "monmaptool", "--create", "--enable-all-features", "--fsid", FSID, *members, "/tmp/monmap")
+    ciphers = UPGRADED_CIPHERS if spec.system is NodeOS.TESTING else ()
+    _run(spec, n, "monmaptool", "--create", "--enable-all-features", "--fsid", FSID, *ciphers, *members, "/tmp/monmap")
     options = ("--monmap=/tmp/monmap", f"--keyring={INITIAL_KEYRING}", "--setuser=ceph", "--setgroup=ceph")
     _run(spec, n, "ceph-mon", "--mkfs", "--id", node_name(n), *options)
     _run(spec, n, "systemctl", "enable", "--now", f"ceph-mon@{node_name(n)}")

@@ -21,7 +21,7 @@ def test_a_failed_build_is_discarded_and_concurrent_callers_share_the_next(
 ) -> None:
     builds: list[Path] = []
 
-    def bootstrap(_packages: object, target: Path, _lock: int) -> None:
+    def bootstrap(_packages: object, target: Path, _lock: int, *, suite: str) -> None:
         builds.append(target)
         target.mkdir()
         (target / f"build{len(builds)}").touch()
