@@ -31,7 +31,7 @@ LOCK_FILE = "/run/nascluster-packages.lock"
 AWAIT_INSTALL_SCRIPT = f"[ ! -e {LOCK_FILE} ] || flock {LOCK_FILE} true\n"
 INSTALL_TIMEOUT = 1800.0
 _AVAILABILITY_TIMEOUT = 600.0
-_OPTIONAL_PACKAGES = {"docker-cli"}  # `apt_install` skips it if the sources lack it.
+_OPTIONAL_PACKAGES = {"docker-cli", "wsdd2"}  # `apt_install` skips or replaces them if the sources lack them.
 
 _INSTALL = """if command -v apt-get >/dev/null; then apt_install "$@"
 else dnf install -y --refresh --setopt=install_weak_deps=False $(for package; do rpm_name "$package"; done)

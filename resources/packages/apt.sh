@@ -39,6 +39,10 @@ apt_install() {
   apt_repair || return
   for package; do
     shift
+    # Debian testing has only the other implementation.
+    if [ "$package" = wsdd2 ] && ! apt-cache show wsdd2 2>/dev/null | grep -q . && apt-cache show wsdd >/dev/null 2>&1; then
+      package=wsdd
+    fi
     # Before Debian 13, and in Ubuntu, the client is part of docker.io.
     [ "$package" = docker-cli ] && ! apt-cache show docker-cli 2>/dev/null | grep -q . || set -- "$@" "$package"
   done

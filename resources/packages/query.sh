@@ -6,6 +6,7 @@ installed_version() {
     case $1 in
       docker.io) installed_version docker-ce ;;
       docker-cli) command -v docker >/dev/null && installed_version docker.io ;;
+      wsdd2) installed_version wsdd ;;
       *) false ;;
     esac
   else

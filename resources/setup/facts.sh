@@ -22,4 +22,5 @@ for volume in /var/lib/glusterd/vols/*; do
     ! grep -qx status=0 "$volume/info" || echo "@never-started ${volume##*/}"
 done
 [ ! -e /var/lib/glusterd/secure-access ] || echo "@gluster-tls"
+[ ! -e /etc/needrestart/needrestart.conf ] || [ -e /etc/needrestart/conf.d/nascluster.conf ] || echo "@needrestart"
 echo "@end"

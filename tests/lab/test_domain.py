@@ -95,6 +95,22 @@ def test_status_and_dns_update(cluster: Lab, controller: DomainController) -> No
     assert {node[check] for node in nodes for check in ("connection", "trust", "login")} <= {"ok", "slow"}
 
 
+def test_timer_renews_the_records(cluster: Lab, controller: DomainController) -> None:
+    def record_version() -> str:
+        return controller.samba_tool("dns", "query", controller.address, "lab.test", "nas", "A", "--machine-pass")
+
+    cluster.sh(2, "systemctl is-active nascluster-dns.timer")
+    controller.samba_tool("dns", "zoneoptions", controller.address, "lab.test", "--aging=1", "--machine-pass")
+    before = record_version()
+    cluster.sh(2, "systemctl start nascluster-dns", timeout=180)
+    after = record_version()
+    assert after != before, cluster.sh(2, "journalctl -u nascluster-dns").stdout
+    assert all(address in after for address in FLOATING_ADDRESSES)
+
+    cluster.sh(2, "systemctl disable nascluster-dns.timer")
+    assert "nascluster-dns.timer" in run_app(cluster, "cluster", "upgrade", "--dry-run")
+
+
 def test_search(cluster: Lab, controller: DomainController) -> None:
     controller.samba_tool("group", "add", "Büro (Nord)")
     expected = {"büro (": ["@LAB\\Büro (Nord)"], "admin": ["LAB\\Administrator"], "*)(cn=*": []}

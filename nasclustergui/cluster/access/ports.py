@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, is_required
 from nasclustergui.subsystems.share.subsystem import SHARE
 
-_PUBLIC_DAEMONS = ("rpcbind", "rpc.statd", "nmbd", "wsdd2", "avahi-daemon")
+_PUBLIC_DAEMONS = ("rpcbind", "rpc.statd", "nmbd", "wsdd", "wsdd2", "avahi-daemon")
 
 
 class Encryption(StrEnum):

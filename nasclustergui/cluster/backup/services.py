@@ -6,6 +6,7 @@ from nasclustergui.cluster.power.ups.backup import ups_backup_service
 from nasclustergui.cluster.setup.checks.ownership import OWNER_FILE
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.machines.needrestart import EXCLUSIONS_FILE
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.subsystem.backup import BackupService
 from nasclustergui.subsystem.rebuild import RebuildStage
@@ -22,7 +23,7 @@ def declared_services(profile: Profile) -> list[BackupService]:
         key="nascluster",
         title="NAS Cluster GUI",
         stage=RebuildStage.STORE,
-        paths=("/etc/nascluster", "/usr/local/lib/nascluster", "/var/lib/nascluster"),
+        paths=("/etc/nascluster", "/usr/local/lib/nascluster", "/var/lib/nascluster", EXCLUSIONS_FILE),
         # These would make a node look shut down, or Loki set up although it is left out.
         excluded_paths=(
             PROGRESS_ROOT,

@@ -81,6 +81,7 @@ class SystemFacts:
     volumes: frozenset[str] = frozenset()
     never_started_volumes: frozenset[str] = frozenset()
     requires_gluster_tls: bool = False
+    lacks_needrestart_exclusions: bool = False
 
     def is_active_and_enabled(self, unit: str) -> bool:
         """Return whether the unit is running and starts at boot."""

@@ -39,6 +39,7 @@ from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Step, in_para
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.local.profile_toml import format_profile
 from nasclustergui.machines.block_devices.steps import brick_disk_consequences, brick_disk_steps
+from nasclustergui.machines.needrestart import exclusions_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.session.node_list.model import NodeEvent
 from nasclustergui.session.node_list.steps import record_step
@@ -161,6 +162,8 @@ def _machine_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[St
     if SetupPart.BASE in machine.pending_parts:
         yield from time_steps(machine.name, machine.system, facts.description.time_servers)
         yield from map(_with_shown_input, glusterd_steps(machine))
+        if machine.system.lacks_needrestart_exclusions:
+            yield exclusions_step(machine.name)
     yield from docker_steps(machine)
 
 

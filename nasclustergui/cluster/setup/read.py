@@ -127,6 +127,7 @@ def parse_system_facts(node: str, result: Result) -> SystemFacts:
         volumes=values("volume"),
         never_started_volumes=values("never-started"),
         requires_gluster_tls="gluster-tls" in tags,
+        lacks_needrestart_exclusions="needrestart" in tags,
     )
 
 

@@ -14,6 +14,7 @@ _BOOT_GUARD_DROP_IN = f"{UNITS_DIR}/glusterd.service.d/nascluster-boot-guard.con
 _SNAPSHOT = "/usr/local/sbin/nasclustergui-snapshot"
 _RECYCLE = "/usr/local/lib/nascluster-recycle"
 _ANNOUNCE = "/usr/local/lib/nascluster-announce"
+_DNS = "/usr/local/lib/nascluster-dns"
 _NFS_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
@@ -35,6 +36,7 @@ _VERIFY_UNITS = (
 )
 _RECYCLE_UNITS = ("nascluster-recycle.service", "nascluster-recycle.timer")
 _ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.service", "nascluster-announce-mdns.service")
+_DNS_UNITS = ("nascluster-dns.service", "nascluster-dns.timer")
 _PROBES_UNITS = ("nascluster-probes.service", "nascluster-probes.timer")
 
 
@@ -152,7 +154,7 @@ RECYCLE_BIN_CLEANER = NodeProgram(
 ANNOUNCEMENTS = NodeProgram(
     name="announce",
     title=N_("Network announcements"),
-    version=1,
+    version=2,
     files=lambda: {
         **_copies(_ANNOUNCE, "share/announcements", "announce.py"),
         **_copies(UNITS_DIR, "share/announcements", *_ANNOUNCE_UNITS),
@@ -163,6 +165,17 @@ ANNOUNCEMENTS = NodeProgram(
     services=("nascluster-announce.service",),
     packages=("wsdd2", "avahi-daemon"),
     removal_command="share server set",
+)
+DNS_RENEWAL = NodeProgram(
+    name="dns",
+    title=N_("DNS renewal"),
+    version=1,
+    files=lambda: _copies(_DNS, "share/domain", "renew_dns.sh") | _copies(UNITS_DIR, "share/domain", *_DNS_UNITS),
+    main_file=f"{_DNS}/renew_dns.sh",
+    paths=(_DNS,),
+    units=_DNS_UNITS,
+    packages=(),
+    in_use_test="false",
 )
 NFS_EVENTS = NodeProgram(
     name="nfs-events",
@@ -181,7 +194,7 @@ NFS_EVENTS = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=2,
+    version=3,
     files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),
@@ -324,6 +337,7 @@ NODE_PROGRAMS = (
     SNAPSHOT_SCRIPT,
     RECYCLE_BIN_CLEANER,
     ANNOUNCEMENTS,
+    DNS_RENEWAL,
     NFS_EVENTS,
     BACKUP_RUNNER,
     BACKEND_SYNC_AGENT,

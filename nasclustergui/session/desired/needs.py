@@ -11,15 +11,16 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather_or_raise
+from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.machines.needrestart import exclusions_step, lacks_exclusions
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session import shared_settings
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Subsystem
-from nasclustergui.subsystem.desired import NodeNeed
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 
 DRIFT_PREFIX = "/cluster/drift/"  # Ignored drift is stored under ignored/KEY.
 
@@ -38,7 +39,10 @@ def read_needs(session: Session, state: ClusterState, job: Job, *, only_alerting
     asked = [subsystem for subsystem in configured_subsystems(session.profile) if subsystem.has_node_needs]
     if only_alerting:
         asked = [subsystem for subsystem, reading in state.subsystem_states if subsystem.watches_endpoints(reading)]
-    parts = gather_or_raise({each.id: partial(_read_subsystem, session, state, each) for each in asked}, job).values()
+    tasks = {each.id: partial(_read_subsystem, session, state, each) for each in asked}
+    if not only_alerting:
+        tasks["needrestart"] = partial(_read_needrestart, session, state)
+    parts = gather_or_raise(tasks, job).values()
     return NeedsReport(
         needs=[need for part in parts for need in part.needs if need.steps],
         errors={name: error for part in parts for name, error in part.errors.items()},
@@ -52,6 +56,26 @@ def _read_subsystem(session: Session, state: ClusterState, subsystem: Subsystem[
         report.needs.extend(subsystem.read_node_needs(reading, session.manager(subsystem), session, job))
     except NasError as error:  # What was found before it is kept.
         report.errors[subsystem.name] = error
+    return report
+
+
+def _read_needrestart(session: Session, state: ClusterState, job: Job) -> NeedsReport:
+    report = NeedsReport()
+    tasks = {
+        node.name: partial(lacks_exclusions, session.nodes[node.name]) for node in state.nodes.nodes if node.online
+    }
+    for node, outcome in gather_outcomes(tasks, job).items():
+        if isinstance(outcome, NasError):
+            report.errors["needrestart"] = outcome
+        elif outcome:
+            need = NodeNeed(
+                key=f"nodes/needrestart/{node}",
+                title=_("Exclusions for needrestart"),
+                node=node,
+                cause=NeedCause.NEW_NODE,
+                steps=(exclusions_step(node),),
+            )
+            report.needs.append(need)
     return report
 
 

@@ -41,6 +41,11 @@ def cluster_time_zone(state: BackupState) -> str:
     return next((node.time_zone for node in state.readable_nodes), "UTC")
 
 
+def default_read_percent(kind: TargetKind) -> int:
+    """Return how much of the data a drill reads. Providers of S3 storage charge for downloads."""
+    return 10 if kind is TargetKind.S3 else 100
+
+
 def default_job(state: BackupState, name: str, target: BackupTarget) -> BackupJob:
     zone = cluster_time_zone(state)
     nodes = state.readable_nodes
@@ -51,7 +56,7 @@ def default_job(state: BackupState, name: str, target: BackupTarget) -> BackupJo
         nodes=tuple(JobNode(node.name) for node in peers[:DEFAULT_NODE_COUNT]),
         retention=Retention(last=3, daily=7, weekly=4, monthly=12),
         schedule=with_rule(RunSchedule(), "01:00", zone),
-        drill=with_rule(DrillSettings(), "Sun 05:00", zone),
+        drill=with_rule(DrillSettings(read_percent=default_read_percent(target.kind)), "Sun 05:00", zone),
     )
 
 

@@ -12,6 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.programs.catalog import DNS_RENEWAL
 from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node
@@ -38,7 +39,15 @@ def backup_services() -> Iterator[BackupService]:
     yield BackupService(
         key="samba",
         title=SAMBA.title,
-        units=("ctdb.service", "smbd.service", "nmbd.service", "winbind.service", mount_unit("*"), f"{CLEANER_UNIT}.*"),
+        units=(
+            "ctdb.service",
+            "smbd.service",
+            "nmbd.service",
+            "winbind.service",
+            mount_unit("*"),
+            f"{CLEANER_UNIT}.*",
+            *DNS_RENEWAL.units,
+        ),
         paths=(
             "/etc/samba",
             "/etc/ctdb",
@@ -46,6 +55,7 @@ def backup_services() -> Iterator[BackupService]:
             "/var/lib/samba/*.tdb",
             "/var/lib/samba/private/*.tdb",
             CLEANER_FOLDER,
+            *DNS_RENEWAL.paths,
         ),
         packages=(
             *SAMBA.packages,

@@ -10,12 +10,18 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.machines.packages import install_step, lacks_apt, read_packages
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.share.domain.dns_renewal import read_dns_renewal_needs
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
 from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
 
 
 def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    yield from _read_bindings_needs(state, cluster, job)
+    yield from read_dns_renewal_needs(state, cluster.nodes, job)
+
+
+def _read_bindings_needs(state: ShareState, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
     """Any member may be asked for Windows ACLs, so all need Samba's Python bindings if one has them."""
     members = [node.name for node in state.clustered_nodes if not node.error]
     tasks = {name: partial(read_packages, cluster.nodes[name], [BINDINGS_PACKAGE]) for name in members}

@@ -62,7 +62,7 @@ def _perform(job_name: str, report: Report, *, is_scheduled: bool) -> str:
     elif not wait_for_turn(repository, report):
         return "skipped"
     if report.result.kind == "drill":
-        run_drill(repository, report)
+        run_drill(repository, report, is_scheduled=is_scheduled)
     else:
         run_backup(repository, report)
     return "succeeded"

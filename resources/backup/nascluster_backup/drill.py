@@ -20,6 +20,9 @@ from nascluster_backup.restic import Restic
 from nascluster_backup.restic_syntax import escape_pattern
 from nascluster_backup.snapshots import DRILL_FAILED, DRILL_PASSED, Snapshot
 
+_SCHEDULED_READ_SECONDS = 6 * 3600  # Backups wait meanwhile, so no further part is begun after this time.
+_PART_BYTES = 64 << 30
+_MAX_PARTS = 256  # restic's limit
 _SCRATCH_BYTES = 1 << 30
 _FILES_PER_RESTORE = 200  # keeps the command line short
 
@@ -45,11 +48,11 @@ class Reservoir:
             self.files[index] = file
 
 
-def run_drill(repository: Repository, report: Report) -> None:
+def run_drill(repository: Repository, report: Report, *, is_scheduled: bool = False) -> None:
     snapshot = repository.good[-1] if repository.good else None
     report.result.snapshot = snapshot
     try:
-        _check_repository(repository, report)  # first, since a damaged snapshot is not listed
+        _check_repository(repository, report, is_scheduled=is_scheduled)  # first: a damaged snapshot is not listed
         if snapshot is None:
             raise BackupError(Cause.NO_GOOD_BACKUP)
         _restore_sample(repository, report, snapshot)
@@ -69,27 +72,44 @@ def _tag_verdict(repository: Repository, snapshot: Snapshot, verdict: str) -> Sn
     return repository.tag(snapshot, add=[f"{verdict}={int(time.time())}"], remove=earlier)
 
 
-def _check_repository(repository: Repository, report: Report) -> None:
+def _check_repository(repository: Repository, report: Report, *, is_scheduled: bool) -> None:
     report.progress("checking")
     percent = repository.job.drill_read_percent
+    size = repository.good[-1].bytes if repository.good else 0
+    is_remote = repository.job.target.get("kind") != "disk"
     if repository.has_failed_drill:  # Another part could miss the known damage.
         percent = 100
-    if 0 < percent <= 50:
-        percent = _check_next_part(repository, parts=100 // percent)
-    elif percent > 0:
-        repository.run_exclusive("check", "--read-data" if percent >= 100 else f"--read-data-subset={percent}%")
-    else:
+        repository.run_exclusive("check", "--read-data")
+    elif percent <= 0:
         repository.run_exclusive("check")
+    elif (parts := count_parts(percent, size if is_remote else 0)) > 1:
+        deadline = time.monotonic() + (_SCHEDULED_READ_SECONDS if is_scheduled else math.inf)
+        percent = _check_next_parts(repository, percent, parts, deadline)
+    else:
+        repository.run_exclusive("check", "--read-data" if percent >= 100 else f"--read-data-subset={percent}%")
     report.result.read_percent = percent
 
 
-def _check_next_part(repository: Repository, parts: int) -> int:
-    """Read the part after the one that this node read last, and return its percentage. Random parts leave gaps."""
+def count_parts(percent: int, size: int) -> int:
+    """Return into how many parts to divide the data. It grows by doubling, since each change reshuffles the parts."""
+    parts = max(1, 100 // percent)
+    while size > parts * _PART_BYTES and 2 * parts <= _MAX_PARTS:
+        parts *= 2
+    return parts
+
+
+def _check_next_parts(repository: Repository, percent: int, parts: int, deadline: float) -> int:
+    """Continue after the part that this node read last, and return the percentage read. Random parts leave gaps."""
     record = system.STATE / repository.job.name / "drill-part.json"
-    part = int((system.read_json(record) or {}).get("part", 0)) % parts + 1
-    repository.run_exclusive("check", f"--read-data-subset={part}/{parts}")
-    system.replace_file(record, json.dumps({"part": part}))
-    return 100 // parts
+    part = int((system.read_json(record) or {}).get("part", 0))
+    done = 0
+    while 100 * done < percent * parts and (not done or time.monotonic() < deadline):
+        part = part % parts + 1
+        cache = ["--with-cache"] if done else []  # The first check has read the index and the trees from the target.
+        repository.run_exclusive("check", f"--read-data-subset={part}/{parts}", *cache)
+        system.replace_file(record, json.dumps({"part": part}))
+        done += 1
+    return 100 * done // parts
 
 
 def _choose_samples(repository: Repository, snapshot: Snapshot) -> list[list[SampleFile]]:

@@ -1,4 +1,5 @@
-"""Run wsdd2 and Avahi under the cluster's name while this node holds the lowest floating IPv4 address.
+# nascluster-announce 2
+"""Run wsdd2 or wsdd, and Avahi under the cluster's name while this node holds the lowest floating IPv4 address.
 
 Usage: announce.py run|check
 """
@@ -77,7 +78,7 @@ def wanted_files() -> dict[str, str]:
     configuration = run("testparm", "-sv")
     settings = dict(re.findall(r"^\t(netbios name|workgroup) = (.*)", configuration, re.MULTILINE))
     name = settings["netbios name"]
-    variables = {"INTERFACE": interface, "NAME": name, "WORKGROUP": settings["workgroup"]}
+    variables = {"ADDRESS": address, "INTERFACE": interface, "NAME": name, "WORKGROUP": settings["workgroup"]}
     return {
         "machine-id": uuid.uuid5(uuid.NAMESPACE_DNS, f"{name}.local").hex + "\n",
         "wsd.env": "".join(f"{key}={shlex.quote(value)}\n" for key, value in variables.items()),

@@ -354,10 +354,30 @@ def test_hourly_listing_leaves_disks_alone_and_survives_a_failure(
 def test_partial_drills_read_one_part_after_the_other(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(system, "STATE", tmp_path)
     (tmp_path / JOB.name).mkdir()
-    repository = Mock(job=replace(JOB, drill_read_percent=30), has_failed_drill=False)
+    repository = Mock(job=replace(JOB, drill_read_percent=30), has_failed_drill=False, good=[])
     for _week in range(4):
-        drill._check_repository(repository, Mock())
+        drill._check_repository(repository, Mock(), is_scheduled=True)
     assert [call.args[1][-3:] for call in repository.run_exclusive.call_args_list] == ["1/3", "2/3", "3/3", "1/3"]
+
+
+def test_scheduled_drill_of_a_large_remote_repository_stops_in_time_and_continues(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(system, "STATE", tmp_path)
+    (tmp_path / JOB.name).mkdir()
+    job = replace(JOB, drill_read_percent=100, target={"kind": "sftp"})
+    repository = Mock(job=job, has_failed_drill=False, good=[Mock(bytes=4 * 10**12)])
+    checks = repository.run_exclusive
+    monkeypatch.setattr(drill, "time", Mock(monotonic=lambda: 2 * 3600 * checks.call_count))
+    report = Mock()
+    for _week in range(2):
+        drill._check_repository(repository, report, is_scheduled=True)
+    assert [call.args[1] for call in checks.call_args_list] == [f"--read-data-subset={n}/64" for n in range(1, 7)]
+    assert report.result.read_percent == 4
+
+    checks.reset_mock()
+    drill._check_repository(repository, report, is_scheduled=False)
+    assert (len({call.args[1] for call in checks.call_args_list}), report.result.read_percent) == (64, 100)
 
 
 def test_only_saved_folders_keep_their_quotas() -> None:

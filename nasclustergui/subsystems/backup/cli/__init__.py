@@ -59,7 +59,7 @@ def _add_job_options(parser: argparse.ArgumentParser) -> None:
     group.add_argument("--drill-schedule", metavar="WHEN", help=_("when to run a drill (default: “Sun 05:00”)"))
     for name, text in {
         "drill-files": _("the number of files that a drill restores (default: 100)"),
-        "drill-percent": _("the percentage of the data that a drill checks (default: 100)"),
+        "drill-percent": _("the percentage of the data that a drill checks (default: 100, or 10 for S3)"),
         "limit-upload": _("the upload limit in KiB/s, or 0 for none"),
     }.items():
         group.add_argument(f"--{name}", type=non_negative_int, metavar="N", help=text)

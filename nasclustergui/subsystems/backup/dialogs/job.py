@@ -28,7 +28,12 @@ from nasclustergui.subsystems.backup.model import (
 from nasclustergui.subsystems.backup.plans.jobs import plan_attach_repository, plan_create_job, plan_edit_job
 from nasclustergui.subsystems.backup.read import read_target_disks
 from nasclustergui.subsystems.backup.texts import retention_labels
-from nasclustergui.subsystems.backup.validation import cluster_time_zone, default_job, require_valid_name
+from nasclustergui.subsystems.backup.validation import (
+    cluster_time_zone,
+    default_job,
+    default_read_percent,
+    require_valid_name,
+)
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.widgets.list_fields import LinesEdit
 from nasclustergui.ui.widgets.parts import Label, as_widget, button, col, side_by_side
@@ -115,6 +120,9 @@ class BackupJobDialog(_RepositoryForm):
         self.schedule = ScheduleFields(self, "schedule", _("Schedule"), job.schedule, zone)
         self.drill = ScheduleFields(self, "drill", _("Restore drill"), job.drill, zone)
         self.drill_percent = QSpinBox(minimum=1, maximum=100, value=job.drill.read_percent)
+        self._default_percent = job.drill.read_percent
+        if not name:
+            self.target.kind_combo.currentIndexChanged.connect(self._follow_default_percent)
         self.upload_limit = _count_box(job.upload_limit_kib, maximum=9_999_999)
         self.upload_limit.setSpecialValueText(_("Unlimited"))
         self.keep = {rule: _count_box(count, maximum=9999) for rule, count in asdict(job.retention).items()}
@@ -153,6 +161,13 @@ class BackupJobDialog(_RepositoryForm):
         else:
             plan = plan_create_job(self._state, job, entered, self._cluster_name, sample=ExclusionSample(job))
         return self._extend_plan(plan, job)
+
+    def _follow_default_percent(self) -> None:
+        """Show the default for the kind of target, unless the user has entered another value."""
+        is_unchanged = self.drill_percent.value() == self._default_percent
+        self._default_percent = default_read_percent(self.target.kind)
+        if is_unchanged:
+            self.drill_percent.setValue(self._default_percent)
 
     def _retention(self) -> Retention:
         return Retention(**{rule: box.value() for rule, box in self.keep.items()})

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.backup.model import BackupJob, StoredBackup, Targe
 
 _EXAMPLE_BYTES = 1 << 40
 _BYTES_PER_SECOND = 100_000_000 // 8
+_SCHEDULED_READ_SECONDS = 6 * 3600  # As in the runner's drill.py
 _LONG_DRILL_SECONDS = 12 * 3600
 
 
@@ -53,6 +54,9 @@ def drill_cost_consequences(job: BackupJob, last_good: StoredBackup | None) -> I
     )
     text = _("At 100 Mbit/s, that takes {duration}, and backups wait meanwhile.")
     text = text.format(duration=format_duration(seconds))
+    if seconds > _SCHEDULED_READ_SECONDS:
+        limit = _("A scheduled drill stops reading after about {duration}, and the next one continues there.")
+        text = join_sentences(text, limit.format(duration=format_duration(_SCHEDULED_READ_SECONDS)))
     is_long = seconds > _LONG_DRILL_SECONDS
     if is_long:
         text = join_sentences(text, _("For hosted storage, check 10 percent or less: each drill reads the next part."))

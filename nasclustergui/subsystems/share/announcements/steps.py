@@ -24,7 +24,12 @@ from nasclustergui.subsystems.share.announcements.model import (
 )
 from nasclustergui.subsystems.share.model import ShareState
 
-PORT_RULES = (PortRule(3702), PortRule(3702, protocol=IpProtocol.UDP), PortRule(5353, protocol=IpProtocol.UDP))
+PORT_RULES = (
+    PortRule(3702),  # wsdd2
+    PortRule(5357),  # wsdd
+    PortRule(3702, protocol=IpProtocol.UDP),
+    PortRule(5353, protocol=IpProtocol.UDP),
+)
 ANNOUNCER_SERVICE = ServiceDefinition(
     key=ANNOUNCER,
     title="WS-Discovery, mDNS",

@@ -13,6 +13,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.packages import install_step, lacks_apt, missing_apt_error
 from nasclustergui.subsystems.share.domain import settings, steps, validation
 from nasclustergui.subsystems.share.domain.consequences import join_consequences, leave_consequences
+from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_removal_step, dns_renewal_steps
 from nasclustergui.subsystems.share.domain.faults import require_usable_domain
 from nasclustergui.subsystems.share.domain.model import (
     DOMAIN_PACKAGES,
@@ -53,6 +54,7 @@ def plan_join_domain(state: ShareState, facts: DomainFacts, spec: DomainJoinSpec
             *in_parallel(_("Prepare the nodes"), _install_steps(facts)),
             *(step for node in nodes for step in _member_steps(node, parameters)),
             *_health_steps(state),
+            *dns_renewal_steps(node.name for node in nodes if spec.updates_dns and addresses),
         ),
         consequences=tuple(join_consequences(state, account, spec, parameters)),
         undo_text=_("Leave the domain."),
@@ -129,7 +131,12 @@ def plan_leave_domain(state: ShareState, facts: DomainFacts, login: DomainLogin 
     return Plan(
         title=_("Leave the domain {domain}").format(domain=account.realm),
         cluster=cluster,
-        steps=(*account_steps, *(steps.standalone_step(node.name) for node in members), *_health_steps(state)),
+        steps=(
+            *account_steps,
+            *(dns_renewal_removal_step(node.name) for node in members),
+            *(steps.standalone_step(node.name) for node in members),
+            *_health_steps(state),
+        ),
         consequences=tuple(leave_consequences(state, account, keeps_account=login is None)),
         undo_text=_("Join the domain again with the same ID mapping."),
         cancel_effect_text=_("Completed steps are kept. To continue, leave again and keep the computer account."),
@@ -157,7 +164,10 @@ def plan_update_dns(state: ShareState, cluster: str) -> Plan:
     return Plan(
         title=_("Update the domain's DNS"),
         cluster=cluster,
-        steps=(steps.dns_step(member.name, account, addresses),),
+        steps=(
+            steps.dns_step(member.name, account, addresses),
+            *dns_renewal_steps(node.name for node in state.clustered_nodes),
+        ),
         consequences=(Consequence(Severity.INFO, title),),
         undo_text=_("Change the records on the DNS server."),
         locked_resources=("share/addresses",),

@@ -16,6 +16,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystems.share.announcements.model import is_announced
 from nasclustergui.subsystems.share.announcements.steps import removal_steps
+from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_removal_step
 from nasclustergui.subsystems.share.guards import unreadable_members_text
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
@@ -106,6 +107,8 @@ def _node_steps(state: ShareState, node: SmbNodeFacts) -> Iterator[Step]:
         driver="nodes",
         postconditions=(files_deleted_postcondition(*units),),
     )
+    if node.share_node.domain:
+        yield dns_renewal_removal_step(node.name)
     stop, *others = leave_steps(node)
     is_released = command_succeeds(_("The node holds no floating address"), shell(_HOLDS_NONE, *node.ctdb.addresses))
     yield replace(stop, risk=Risk.DESTRUCTIVE).with_postconditions(is_released)

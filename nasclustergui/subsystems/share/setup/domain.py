@@ -14,6 +14,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.domain import settings, steps, validation
 from nasclustergui.subsystems.share.domain.commands import python_command
 from nasclustergui.subsystems.share.domain.consequences import dns_consequence
+from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
 from nasclustergui.subsystems.share.domain.faults import require_usable_domain
 from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES, DomainJoinSpec
 from nasclustergui.subsystems.share.model import ShareNode
@@ -142,6 +143,7 @@ def _with_join(
             *_id_import_steps(members),
             *(replace(step, driver="nodes") for step in steps.account_steps(source.name, account, join, addresses)),
         ),
+        when_healthy=(*result.when_healthy, *dns_renewal_steps(node.name for node in joining if join.updates_dns)),
         consequences=(*result.consequences, dns_consequence(account, is_updated=join.updates_dns)),
     )
 
