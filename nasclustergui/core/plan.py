@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_secret_patterns
@@ -131,6 +132,7 @@ class Step:
         shares_earlier_undo: Whether the nearest earlier `undo_command` on its node reverses this step too. It then
             counts as rolled back if its own `undo_postconditions` hold.
         undo_title: What `undo_command` does, such as "Start volume scratch". The default is "Undo:" and the title.
+        daemon_stop: The daemon that it takes down. The reboot check's tests for that daemon then precede the step.
     """
 
     title: str
@@ -154,6 +156,7 @@ class Step:
     parallel_group: str = ""
     shares_earlier_undo: bool = False
     undo_title: str = field(default="", compare=False)
+    daemon_stop: DaemonStop | None = None
 
     def with_postconditions(self, *conditions: Postcondition, after_undo: Iterable[Postcondition] = ()) -> Step:
         """Return the step with additional postconditions for its command and its undo command."""
@@ -162,6 +165,9 @@ class Step:
             postconditions=(*self.postconditions, *conditions),
             undo_postconditions=(*self.undo_postconditions, *after_undo),
         )
+
+    def with_daemon_stop(self, stop: DaemonStop) -> Step:
+        return replace(self, daemon_stop=stop)
 
     def with_undo_title(self, title: str) -> Step:
         return replace(self, undo_title=title)

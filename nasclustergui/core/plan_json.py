@@ -6,9 +6,11 @@ import hashlib
 import json
 import math
 from collections.abc import Mapping
+from dataclasses import asdict
 from typing import Any
 
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -86,6 +88,7 @@ def _step_data(step: Step) -> dict[str, Any]:
         **({"parallel_group": step.parallel_group} if step.parallel_group else {}),
         **({"shares_earlier_undo": True} if step.shares_earlier_undo else {}),
         **({"undo_title": step.undo_title} if step.undo_title else {}),
+        **({"daemon_stop": asdict(step.daemon_stop)} if step.daemon_stop else {}),
         **_verification_data(step),
     }
 
@@ -194,6 +197,16 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         unverified_reason=_typed_value(data, "unverified", str) if "unverified" in data else "",
         parallel_group=_typed_value(data, "parallel_group", str) if "parallel_group" in data else "",
         undo_title=_typed_value(data, "undo_title", str) if "undo_title" in data else "",
+        daemon_stop=_parse_daemon_stop(_as_dict(data["daemon_stop"])) if "daemon_stop" in data else None,
+    )
+
+
+def _parse_daemon_stop(data: Mapping[str, Any]) -> DaemonStop:
+    return DaemonStop(
+        unit=_typed_value(data, "unit", str),
+        restarts=_typed_value(data, "restarts", bool),
+        promises_takeover=_typed_value(data, "promises_takeover", bool),
+        port=_typed_value(data, "port", int),
     )
 
 

@@ -84,6 +84,7 @@ def _undo_step(step: Step) -> Step:
         title=step.undo_title or _undo_title(step.title),
         undo_title=step.title if step.undo_title else "",
         file_change=None,
+        daemon_stop=None,
         command=step.undo_command,
         risk=risk,
         undo_text=_("Undo: apply the change again") if redo else _("Cannot be undone"),

@@ -14,6 +14,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.side_effects import SideEffects
 
 SideEffectFinder = Callable[[], SideEffects]  # Compares the cluster with its state before the plan. Never raises.
+StepCheck = Callable[[Step, Job], None]  # Raises NasError if the step must not run.
 PlanObserver = Callable[[Plan, Job], AbstractContextManager[SideEffectFinder | None]]
 
 

@@ -21,7 +21,7 @@ from nasclustergui.core.plan_json import plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.text import elide_scripts
-from nasclustergui.execution.driver import Driver, PlanChecker, PlanCloser, PlanObserver
+from nasclustergui.execution.driver import Driver, PlanChecker, PlanCloser, PlanObserver, StepCheck
 from nasclustergui.execution.guard import ClusterLockGuard, NullLockHandle
 from nasclustergui.execution.plan_run import PlanRun, PlanRunRecorder, initial_outcomes
 from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
@@ -47,6 +47,7 @@ class Executor:
         replan: Callable[[Plan, Job], Plan] | None = None,
         preflight: Callable[[Plan, Job], None] | None = None,
         closer: PlanCloser | None = None,
+        check_step: StepCheck = lambda _step, _job: None,
     ) -> None:
         """Create an executor.
 
@@ -55,11 +56,13 @@ class Executor:
             replan: Rebuilds a plan from fresh state. Without it, plans run as they were shown.
             preflight: Raises NasError if a plan could not finish. It is called before the first step.
             closer: Adds the closing steps.
+            check_step: Follows each step's own preconditions. A dry run calls it for the first step.
         """
         self.profile = profile
         self.observe_plan: PlanObserver = lambda _plan, _job: nullcontext()
         self._replan = replan
         self._preflight = preflight
+        self._check_step = check_step
         self._closer = closer
         self._guard = cluster_lock_guard
         self._drivers = drivers
@@ -192,7 +195,8 @@ class Executor:
             record = PlanRunRecorder(
                 plan=plan, job=job, profile=self.profile, write_audit_entry=self._audit.write, outcomes=outcomes
             )
-            PlanRun(record, self._drivers, self._shutting_down, hold).run(confirmed.strip(), find_side_effects)
+            plan_run = PlanRun(record, self._drivers, self._shutting_down, hold, self._check_step)
+            plan_run.run(confirmed.strip(), find_side_effects)
             return plan.follow_up_recipe
 
     def _check_unchanged(self, plan: Plan, job: Job) -> Plan:
@@ -229,6 +233,8 @@ class Executor:
         self._check_matches_cluster(plan)
         if not self.profile.is_recording:
             self._check_with_drivers(plan, job)
+            if plan.steps:  # What the later steps find depends on the first.
+                self._check_step(plan.steps[0], job)
         entry = AuditEntry(
             AuditKind.DRY_RUN, plan.cluster, plan_id(plan), plan.title, steps=len(plan.steps), dry_run=True
         )

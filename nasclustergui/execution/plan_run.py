@@ -28,7 +28,7 @@ from nasclustergui.core.postcondition import PostconditionFailed
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.side_effects import SideEffects
 from nasclustergui.core.text import elide_scripts
-from nasclustergui.execution.driver import Driver, ResultDescriber, SideEffectFinder
+from nasclustergui.execution.driver import Driver, ResultDescriber, SideEffectFinder, StepCheck
 from nasclustergui.execution.guard import LockHandle
 from nasclustergui.execution.parallel_steps import ParallelSteps
 from nasclustergui.execution.verification import wait_for_postconditions
@@ -172,7 +172,12 @@ class PlanRun:
     """
 
     def __init__(
-        self, record: PlanRunRecorder, drivers: Mapping[str, Driver], shutting_down: threading.Event, hold: LockHandle
+        self,
+        record: PlanRunRecorder,
+        drivers: Mapping[str, Driver],
+        shutting_down: threading.Event,
+        hold: LockHandle,
+        check_step: StepCheck,
     ) -> None:
         self._plan = record.plan
         self._job = record.job
@@ -180,6 +185,7 @@ class PlanRun:
         self._drivers = drivers
         self._shutting_down = shutting_down
         self._cluster_lock = hold
+        self._check_step = check_step
         self._lock_check_mutex = threading.Lock()  # Parallel steps check the cluster lock one at a time.
         self._applied_steps: list[int] = []  # The steps whose command took effect, in order.
 
@@ -232,6 +238,7 @@ class PlanRun:
             return
         job.report_progress(step.title)
         driver.check_precondition(step, job)
+        self._check_step(step, job)
         job.raise_if_cancelled()
         self._record.begin_step(index, step.command)
         try:

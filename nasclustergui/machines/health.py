@@ -173,6 +173,8 @@ def _disk_problems(node: NodeState) -> Iterator[Problem]:
             title = _("{mount} on {node} is {percent} full")
             title = title.format(mount=fs.mount, node=node.name, percent=format_percent(fs.used_percent))
             text = _("Free space: {free}.").format(free=format_size(fs.free))
+            if fs.mount == find_mount_point("/var/lib", [each.mount for each in node.filesystems]):
+                text = join_sentences(text, _("This is the system disk. When it is full, the node's services fail."))
             advice = _("Free up space on {mount}, or enlarge it.").format(mount=fs.mount)
             show_disks = Action("nodes.disks", node.name, _("Show disks"))
             yield Problem(

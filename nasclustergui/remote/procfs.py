@@ -150,7 +150,10 @@ def parse_df(text: str) -> tuple[FileSystem, ...]:
             continue  # Nobody can free space in a snapshot, and a volume reports on its own bricks.
         kind = kind or ""
         remote = kind in _REMOTE_TYPES or kind.startswith("fuse.") or ":" in device
-        if not remote and kind not in _VIRTUAL_TYPES and (kind or device.startswith("/")) and int(total):
+        # An overlay repeats the usage of another disk, which may be hidden. It matters once the system cannot write.
+        is_full_root = mount == "/" and kind == "overlay" and 100 * int(free) < int(total)
+        is_virtual = kind in _VIRTUAL_TYPES and not is_full_root
+        if not remote and not is_virtual and (kind or device.startswith("/")) and int(total):
             filesystems.append(
                 FileSystem(device=device, type=kind, mount=mount, size=int(total) * size, free=max(0, int(free)) * size)
             )

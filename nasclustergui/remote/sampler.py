@@ -53,6 +53,7 @@ _SCRIPT = ECHO_BEGIN_MARKER + (
     "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; LC_ALL=C; export PATH LC_ALL; "
     "if timeout -s KILL 3 df -l -B1 -P -T / >/dev/null 2>&1; "
     'then df="timeout -s KILL 3 df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs 2>/dev/null"; '
+    'grep -qs "^[^ ]* / overlay " /proc/mounts && df="$df; timeout -s KILL 3 df -B1 -P -T /"; '
     'else df="timeout 3 df -P -T 2>/dev/null || timeout 3 df -P 2>/dev/null"; fi; '
     'facts="cat /etc/os-release 2>/dev/null; echo; echo @kernel; uname -r; echo @cores; '
     r'grep -c \"^cpu[0-9]\" /proc/stat"; '

@@ -19,7 +19,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome
 from nasclustergui.core.parallel import gather_outcomes
-from nasclustergui.core.plan import Plan
+from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import PlanInputReader, Replanner
@@ -132,7 +132,14 @@ class Session:
             replan=self.replan,
             preflight=self._check_before_first_step,
             closer=_SessionCloser(self),
+            check_step=self._check_daemon_stop,
         )
+
+    def _check_daemon_stop(self, step: Step, job: Job) -> None:
+        if step.daemon_stop is not None:
+            from nasclustergui.session.daemon_stop import require_safe_stop
+
+            require_safe_stop(self, step.node, step.daemon_stop, job)
 
     def _check_before_first_step(self, plan: Plan, job: Job) -> None:
         from nasclustergui.machines.programs.downgrade import refuse_downgrades

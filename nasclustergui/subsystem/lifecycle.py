@@ -7,6 +7,7 @@ from enum import StrEnum
 from functools import cached_property
 from typing import TYPE_CHECKING, Generic, NamedTuple
 
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.events import Problem
 from nasclustergui.core.impact import FailureEffect, FailureScenario
 from nasclustergui.core.job import Job
@@ -135,6 +136,19 @@ class ImpactHooks(Generic[S, M]):
         """
         return ()
 
+    @cached_property
+    def checks_daemon_stops(self) -> bool:
+        return overrides(self, ImpactHooks, "check_daemon_stop")
+
+    def check_daemon_stop(
+        self, manager: M, cluster: Cluster, node: str, stop: DaemonStop, job: Job
+    ) -> Iterable[FailureEffect]:
+        """Make those tests of `check_reboot` that concern one daemon, which may be another subsystem's.
+
+        Runs in a worker thread just before the step, so it sees the settings that earlier steps have written.
+        """
+        return ()
+
     def switchover_steps(self, state: S, node: str) -> LifecycleSteps:
         """Return the steps with which a rolling maintenance moves the node's active roles to other nodes.
 
@@ -145,6 +159,10 @@ class ImpactHooks(Generic[S, M]):
     def steps_before_maintenance(self, state: S, node: str) -> Iterable[Step]:
         """Return steps that save what a restart would lose. They follow the drain, and are undone before it ends."""
         return ()
+
+    def state_after_restoration(self, state: S, steps: Iterable[Step]) -> S:
+        """Return the state from which to plan what follows the steps of `read_steps_after_interruption`."""
+        return state
 
     def read_steps_after_interruption(
         self, state: S, cluster: Cluster, node: str, stays_drained: bool, job: Job

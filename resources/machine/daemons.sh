@@ -30,6 +30,8 @@ is_unconfigured() {
         while read -r line; do case $line in ETCD_*) return 1 ;; esac; done 2>/dev/null </etc/default/etcd
 }
 ! is_unconfigured || echo @unconfigured
+set -- /var/lib/glusterd/peers/*
+[ ! -r /var/lib/glusterd/peers ] || [ -e "$1" ] || echo @no-peers
 for file in /var/lib/nascluster/shutdown/*; do [ ! -e "$file" ] || echo @shutdown; done
 [ ! -d /etc/nut ] && [ ! -d /etc/ups ] || echo @nut
 missing_mounts

@@ -38,6 +38,7 @@ from tests.recorded.states import having
 from tests.recorded.troubles import troubles
 from tests.support import balancer_scenes, cluster_scenes, storage_scenes
 from tests.support.object_faults import HEALTHY_STATES, faults, with_probes
+from tests.support.remedies import must_open_plan
 
 TROUBLES = list(troubles())
 
@@ -109,9 +110,11 @@ def test_button_leads_to_its_subject(space: Workspace, what: str, state: Cluster
         assert space.alerts.action_button.text() == problem.action.label
         assert space.run_action(problem.action.command), problem.action
         dialogs = [each for each in QApplication.topLevelWidgets() if isinstance(each, QDialog) and each.isVisible()]
+        has_plan = any(getattr(dialog, "plan", None) for dialog in dialogs)
         for dialog in dialogs:
             assert not isinstance(dialog, ErrorDialog), dialog.findChildren(Label)[0].text()
             dialog.done(QDialog.DialogCode.Rejected)  # Esc would only stop a running check
+        assert has_plan or not must_open_plan(problem.action), f"{problem.action}: see tests/support/remedies.py"
         _assert_target_shown(space, problem.action, bool(dialogs))
     space.services["gluster"].toast_requested.disconnect(note)
     assert refused == []

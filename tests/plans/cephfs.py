@@ -8,7 +8,13 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.ceph.cephfs import client_plans, directory_plans, plans, server_plans
 from nasclustergui.subsystems.ceph.cephfs.model import DirectoryQuota, FileSystemChanges, FileSystemSpec
 from tests.recorded.ceph_states import GIB
-from tests.recorded.ceph_troubles.cephfs import BLOCKLISTED, metadata_host, with_contents, with_file_system
+from tests.recorded.ceph_troubles.cephfs import (
+    BLOCKLISTED,
+    metadata_host,
+    with_contents,
+    with_evicted_client,
+    with_file_system,
+)
 
 CLUSTER = "office"
 
@@ -30,4 +36,4 @@ def examples() -> Iterator[Plan]:
     yield client_plans.plan_create_key(state, "design", "files:/team/design", CLUSTER)
     yield client_plans.plan_delete_key(state, "team", CLUSTER, evict=True)
     yield client_plans.plan_evict_client(state, "4207", CLUSTER)
-    yield client_plans.plan_unblock_client(state, BLOCKLISTED, CLUSTER)
+    yield client_plans.plan_unblock_client(with_evicted_client(), BLOCKLISTED, CLUSTER)

@@ -24,6 +24,11 @@ def _routers(*routers: VrrpRouter) -> BalancerState:
     return replace(healthy(), virtual_ips=(replace(address(), routers=routers),))
 
 
+def _with_stopped_follower() -> BalancerState:
+    hosts = tuple(replace(host, raw_config=host.raw_config + b"\nbackend api\n") for host in healthy().hosts)
+    return with_host(replace(healthy(), hosts=hosts), "node1", service_followers=(ServiceFollower("api", "node1"),))
+
+
 TROUBLES = {
     "a server is down": replace(healthy(), balancers=(web(),)),
     "all servers are down": replace(healthy(), balancers=(replace(web(), servers=web().servers[2:]),)),
@@ -33,7 +38,7 @@ TROUBLES = {
     "HAProxy runs nowhere": replace(healthy(), hosts=tuple(replace(host, running=False) for host in healthy().hosts)),
     "HAProxy is not installed": with_host(healthy(), "node1", running=False, version=""),
     "a configuration is on trial": pending_confirmation(0.0),
-    "a follower has stopped": with_host(healthy(), "node1", service_followers=(ServiceFollower("api", "node1"),)),
+    "a follower has stopped": _with_stopped_follower(),
     "a follower uses the former store": after_store_switch(),
     "the balancers differ": drifted(),
     "a file was not read": with_host(healthy(), "node3", needs_reload=True),

@@ -72,6 +72,7 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     yield "Ceph runs unchecked", running(healthy, node4=(CEPH,))
     yield "etcd is not in the profile", running(without_etcd(healthy), node1=(ETCD,), node2=(ETCD,))
     yield "a node was reinstalled", reinstalled()
+    yield "glusterd has lost its files", running(reinstalled(), node4=NodeDaemons(has_no_gluster_peers=True))
     yield "a rebuild is unfinished", running(healthy, node3=NodeDaemons(rebuilt_from="node3"))
     yield "a replacement is unfinished", running(healthy, node4=NodeDaemons(rebuilt_from="node3"))
     etcd = cluster_scenes.etcd()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
 from hashlib import sha256
@@ -83,6 +83,13 @@ class MaintenanceFacts:
     store: StoreKind = StoreKind.ETCD
     nodes_without_apt: frozenset[str] = frozenset()
     restoration: LifecycleSteps = field(default_factory=LifecycleSteps)
+
+    def with_restoration(self, restoration: LifecycleSteps) -> MaintenanceFacts:
+        """Return the facts with these first steps, and with the state that they leave."""
+        states = dict(self.state.states_by_subsystem)
+        for subsystem, reading in self.state.fresh_subsystem_states:
+            states[subsystem.id] = subsystem.state_after_restoration(reading, restoration.steps)
+        return replace(self, restoration=restoration, state=replace(self.state, states_by_subsystem=states))
 
     def was_rebooted(self, node: str) -> bool:
         """Return whether the node has booted since its pending reboot was recorded."""

@@ -75,7 +75,7 @@ def read_maintenance_facts(
         if (entry := keys.get("maintenance")) and (record := parse_record(name, entry.text)):
             records[name] = record
     facts = replace(facts, drains=drains, records=records, store=store)
-    return facts if session.playback else replace(facts, restoration=_read_restoration(session, facts, job))
+    return facts if session.playback else facts.with_restoration(_read_restoration(session, facts, job))
 
 
 def _read_restoration(session: Session, facts: MaintenanceFacts, job: Job) -> LifecycleSteps:

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from nasclustergui.cluster.reboot.boot_readiness import units_not_enabled
 from nasclustergui.cluster.reboot.probe import probe_node
-from nasclustergui.cluster.reboot.service_start import check_service_start
 from nasclustergui.cluster.reboot.unit_graph import (
     CRYPTSETUP_PREFIX,
     UnitGraph,
@@ -23,6 +22,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.boot_addresses import BootAddresses, addresses_command, lost_address_fault, parse_addresses
 from nasclustergui.machines.scripts import require_tagged_lines, run_tagged_script
+from nasclustergui.machines.service_start import check_service_start
 from nasclustergui.remote.node import Node
 
 

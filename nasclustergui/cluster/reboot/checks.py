@@ -26,6 +26,7 @@ from nasclustergui.cluster.reboot.probe import NodeProbe, probe_node
 from nasclustergui.cluster.reboot.reservation import Reservation, delete_reservation, write_reservation
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.job import Job
@@ -108,7 +109,11 @@ def run_live_checks(
     if isinstance(endpoints, NasError):
         effects.append(not_checked_effect(_("Client access"), endpoints))
         endpoints = PROBES_UNAVAILABLE
-    reasons += probe_effects(endpoints, nodes)
+    problems: list[Problem] = []
+    if any(status.failed_results for status in endpoints.endpoints):
+        for subsystem, reading in state.fresh_subsystem_states:
+            problems += subsystem.problems(reading, ())
+    reasons += probe_effects(endpoints, nodes, problems)
     partners = partner_nodes(endpoints, nodes)
     for name in online:
         answer = results[f"node {name}"]

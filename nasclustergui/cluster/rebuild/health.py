@@ -91,19 +91,32 @@ def _lost_system_problems(state: ClusterState) -> Iterator[Problem]:
         if scan.rebuilt_from:
             yield _unfinished_problem(state, node.name, scan.rebuilt_from)
         elif scan.is_unconfigured and _is_missed(state, node.name):
-            yield Problem(
-                key=f"nodes/{node.name}/reinstalled",
-                severity=Severity.CRITICAL,
-                title=_("{node} was reinstalled").format(node=node.name),
-                text=_("The other nodes still list it as a member, but it has none of the cluster's configuration."),
-                advice=(
-                    _("Rebuild it: nasclustergui node rebuild {node}").format(node=node.name),
-                    _("Leave its data disks as they are. The rebuild keeps what is on them."),
-                ),
-                action=Action(REBUILD_ACTION, node.name, _("Rebuild…")),
-                subject=node.name,
-                urgency=Urgency.SERVICE_OUTAGE,
-            )
+            text = _("The other nodes still list it as a member, but it has none of the cluster's configuration.")
+            yield _lost_configuration_problem(node.name, _("{node} was reinstalled"), text)
+        elif scan.has_no_gluster_peers and _is_rejected(state, node.name):
+            text = _("The pool still lists it as a member, but its glusterd knows no peers.")
+            yield _lost_configuration_problem(node.name, _("{node} has lost its GlusterFS configuration"), text)
+
+
+def _lost_configuration_problem(node: str, title: str, text: str) -> Problem:
+    return Problem(
+        key=f"nodes/{node}/reinstalled",
+        severity=Severity.CRITICAL,
+        title=title.format(node=node),
+        text=text,
+        advice=(
+            _("Rebuild it: nasclustergui node rebuild {node}").format(node=node),
+            _("Leave its data disks as they are. The rebuild keeps what is on them."),
+        ),
+        action=Action(REBUILD_ACTION, node, _("Rebuild…")),
+        subject=node,
+        urgency=Urgency.SERVICE_OUTAGE,
+    )
+
+
+def _is_rejected(state: ClusterState, node: str) -> bool:
+    pool = state.fresh_state_of(GLUSTER)
+    return pool is not None and any(peer.node == node and peer.state is PeerState.REJECTED for peer in pool.peers)
 
 
 def _is_missed(state: ClusterState, node: str) -> bool:

@@ -21,7 +21,7 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.balancer import edits, nonlocal_bind, plans, postconditions
 from nasclustergui.subsystems.balancer.listeners import canonical_ip, configured_listeners, host_part
-from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
+from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus, VirtualIp
 from nasclustergui.subsystems.balancer.presets import free_router_id
 from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, VirtualIpSpec
@@ -119,6 +119,16 @@ def balancer_deletion_steps(state: BalancerState) -> LifecycleSteps:
 
 def server_name(gateway: Gateway) -> str:
     return gateway.name.removeprefix(f"{GATEWAY_GROUP}.")
+
+
+def is_taken_out(state: BalancerState, gateway: Gateway) -> bool:
+    """Return whether any HAProxy node has been told to send the gateway no clients."""
+    balancer = state.balancer(NAME)
+    return balancer is not None and any(
+        server.all_statuses & {ServerStatus.DRAIN, ServerStatus.MAINT} or server.weight == 0 or server.zero_weight_hosts
+        for server in balancer.servers
+        if server.name == server_name(gateway)
+    )
 
 
 def servers_are_up(state: BalancerState, gateways: Sequence[Gateway]) -> list[Postcondition]:

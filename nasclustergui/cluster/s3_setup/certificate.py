@@ -26,9 +26,10 @@ from nasclustergui.subsystems.ceph.gateways.steps import STAGED_CERTIFICATE, sto
 
 def certificate_change(facts: S3Facts, spec: S3SetupSpec, settings: S3Settings, nodes: Sequence[str]) -> LifecycleSteps:
     """Return no steps if the certificate stays. `nodes` are the reachable ones with a gateway. Raises InvalidInput."""
-    current = facts.ceph.gateway_service.certificate
+    service = facts.ceph.gateway_service
+    current = None if service.lacks_private_key else service.certificate
     if spec.uses_cluster_ca:
-        is_needed = spec.renew or _needs_new_certificate(facts, settings, nodes)
+        is_needed = spec.renew or current is None or _needs_new_certificate(facts, settings, nodes)
         return _issue(facts, settings, nodes[0]) if is_needed else LifecycleSteps()
     supplied = parse_chain(spec.certificate.chain_pem) if spec.certificate else current
     if supplied is None or certificate_severity(supplied) is Severity.CRITICAL:

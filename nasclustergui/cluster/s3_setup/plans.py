@@ -9,6 +9,7 @@ from nasclustergui.cluster.s3_setup import balancer
 from nasclustergui.cluster.s3_setup.certificate import certificate_change, require_name
 from nasclustergui.cluster.s3_setup.model import S3Facts, S3SetupSpec
 from nasclustergui.cluster.s3_setup.settings import desired_gateways, desired_settings
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
@@ -143,13 +144,14 @@ def _daemon_steps(
         if not (is_intact and node.is_enabled):
             steps += gateway_steps.gateway_steps(gateway, restart=needs_restart)
         elif needs_restart:
-            steps.append(gateway_steps.restart_step(gateway))
+            steps.append(gateway_steps.restart_step(gateway).with_daemon_stop(DaemonStop(gateway.unit)))
         else:
             continue
         has_restart |= needs_restart
         if balancer.server_name(gateway) in servers:  # It must get clients again before the next one stops.
             steps[-1] = steps[-1].with_postconditions(*balancer.servers_are_up(facts.balancer, [gateway]))
-    has_fallback = sum(balancer.server_name(gateway) in servers for gateway in gateways) > 1
+    in_service = (gateway for gateway in gateways if not balancer.is_taken_out(facts.balancer, gateway))
+    has_fallback = sum(balancer.server_name(gateway) in servers for gateway in in_service) > 1
     return LifecycleSteps(tuple(steps), (restart_consequence(has_fallback=has_fallback),) if has_restart else ())
 
 
@@ -246,7 +248,8 @@ def plan_remove_gateway(facts: S3Facts, name: str) -> Plan:
 
 
 def _is_serving(facts: S3Facts, gateway: Gateway) -> bool:
-    return gateway.node in facts.gateway_nodes and facts.gateway_nodes[gateway.node].serves_certificate
+    node = facts.gateway_nodes.get(gateway.node)
+    return node is not None and node.serves_certificate and not balancer.is_taken_out(facts.balancer, gateway)
 
 
 def _settings_after_removal(facts: S3Facts, before: S3Settings, remaining: Sequence[Gateway]) -> S3Settings:
@@ -268,7 +271,10 @@ def _removal_consequences(
     url = facts.ceph.gateway_service.url
     if not any(_is_serving(facts, other) for other in remaining):
         text = _("Clients of {url} get no answer.").format(url=url)
-        yield Consequence(Severity.CRITICAL, _("No running gateway remains"), text)
+        title = _("No running gateway remains")
+        if any(balancer.is_taken_out(facts.balancer, other) for other in remaining):
+            title = _("No gateway remains to which HAProxy sends clients")
+        yield Consequence(Severity.CRITICAL, title, text)
     elif not settings.has_balancer:
         title = _("Clients that use {node} no longer get an answer").format(node=gateway.node)
         yield Consequence(Severity.WARN, title, _("Point them to {address}.").format(address=settings.address))

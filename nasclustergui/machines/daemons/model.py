@@ -61,6 +61,7 @@ class NodeDaemons:
     has_nut: bool = False
     missing_mounts: tuple[str, ...] = ()
     node_list_revision: int = 0
+    has_no_gluster_peers: bool = False
 
     def daemons_of(self, service: str) -> tuple[Daemon, ...]:
         """Return the daemons of the service with this ID."""

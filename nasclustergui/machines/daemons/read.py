@@ -108,6 +108,7 @@ def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = K
         is_unconfigured="@unconfigured" in lines,
         rebuilt_from=next((match[1] for line in lines if (match := _REBUILD_LINE.fullmatch(line))), ""),
         awaits_start="@shutdown" in lines,
+        has_no_gluster_peers="@no-peers" in lines,
         has_nut="@nut" in lines,
         missing_mounts=tuple(match[1] for line in lines if (match := _UNMOUNTED_LINE.fullmatch(line))),
         node_list_revision=next((int(match[1]) for line in lines if (match := _NODE_LIST_LINE.fullmatch(line))), 0),

@@ -78,6 +78,20 @@ def _balancer_effect(state: BalancerState, balancer: Balancer, scenario: Failure
     return None
 
 
+def last_server_effects(state: BalancerState, node: str, port: int) -> Iterator[FailureEffect]:
+    """Report the load balancers for which some HAProxy node has no other server than the one at this port."""
+    for balancer in state.balancers:
+        for host, servers in serving_by_host(state, balancer).items():
+            if servers and all(server.node == node and server.address.endswith(f":{port}") for server in servers):
+                yield FailureEffect(
+                    Harm.OUTAGE,
+                    _("{balancer} would lose its last server").format(balancer=balancer.name),
+                    _("HAProxy on {node} sends no clients to its other servers.").format(node=host),
+                    _("Put one of them back into service first."),
+                    temporary=any(server.status_on(host) is ServerStatus.DOWN for server in balancer.servers),
+                )
+
+
 def serving_by_host(state: BalancerState, balancer: Balancer) -> dict[str, tuple[BackendServer, ...]]:
     """Return the servers that get clients from each running HAProxy node. The nodes may disagree."""
     hosts = (host.node for host in state.responding_hosts if host.running)

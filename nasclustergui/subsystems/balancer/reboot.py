@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
 from nasclustergui.core.job import Job
@@ -16,7 +17,7 @@ from nasclustergui.machines.volatile_directories import directories_lost_at_boot
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import commands, nonlocal_bind, vrrp_nodes
 from nasclustergui.subsystems.balancer.health import is_down_anywhere, nodes_holding_vip
-from nasclustergui.subsystems.balancer.impact import impact, serving_by_host
+from nasclustergui.subsystems.balancer.impact import impact, last_server_effects, serving_by_host
 from nasclustergui.subsystems.balancer.listeners import binds_cover_vip
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, ServerStatus, VirtualIp
@@ -30,6 +31,13 @@ from nasclustergui.subsystems.balancer.vrrp_source import prepend_config_id_mark
 MAX_PROBES = 5  # servers without a health check that are probed per load balancer
 _SOCKET_PATH = re.compile(r"^\s*(?:stats\s+socket|bind)\s+(?:unix@)?(/[^\s,]+)", re.MULTILINE)
 _CHROOT = re.compile(r"^\s*chroot\s+(/\S+)", re.MULTILINE)
+
+
+def check_daemon_stop(
+    manager: BalancerManager, cluster: Cluster, node: str, stop: DaemonStop, job: Job
+) -> Iterator[FailureEffect]:
+    if stop.promises_takeover and stop.port:
+        yield from last_server_effects(manager.read_for_plan(job), node, stop.port)
 
 
 def check_reboot(

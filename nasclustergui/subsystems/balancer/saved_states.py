@@ -5,7 +5,8 @@ Days may have passed, so unlike the maintenance's own undo, the plan names each 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from typing import NamedTuple
 
 from nasclustergui.core.command import Command
@@ -17,12 +18,14 @@ from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.balancer import commands, plans, postconditions
-from nasclustergui.subsystems.balancer.model import AdminState, BalancerState, ServerStatus
+from nasclustergui.subsystems.balancer.model import AdminState, BackendServer, BalancerState, ServerStatus
 
 # Bits of the column srv_admin_state
 _FORCED_MAINT = 1
 _CONFIGURED_MAINT = 4
 _FORCED_DRAIN = 8
+
+_RESTORED_MAINT = "restored_maint"  # In `Step.driver_args`
 
 
 class SavedServer(NamedTuple):
@@ -73,6 +76,7 @@ def restore_steps(
     states = {}
     weights = {}
     taken_out = []
+    kept_in_maintenance = []
     for balancer in state.balancers:
         for server in balancer.servers:
             name = f"{balancer.name}/{server.name}"
@@ -80,14 +84,37 @@ def restore_steps(
                 continue
             admin_state, weight = saved[name]
             is_own_drain = admin_state is AdminState.DRAIN and server.node == node and not stays_drained
-            if admin_state is not None and not is_own_drain:
+            if server.status_on(node) is ServerStatus.MAINT:  # Someone may have set it since.
+                if admin_state is AdminState.READY:
+                    kept_in_maintenance.append(name)
+            elif admin_state is not None and not is_own_drain:
                 states[name] = admin_state
             if weight is not None:
                 weights[name] = weight
             if weight == 0 or states.get(name) in (AdminState.DRAIN, AdminState.MAINT):
                 taken_out.append((balancer, server))
     steps = [_restore_step(node, states, weights)] if states or weights else []
-    return LifecycleSteps((*steps, _delete_step(node)), tuple(_consequences(node, taken_out)))
+    consequences = list(_consequences(node, taken_out))
+    if kept_in_maintenance:
+        title = _("HAProxy on {node} keeps {servers} in MAINT")
+        title = title.format(node=node, servers=summarize_names(kept_in_maintenance))
+        consequences.append(Consequence(Severity.WARN, title, _("Before the maintenance, the state was READY.")))
+    return LifecycleSteps((*steps, _delete_step(node)), tuple(consequences))
+
+
+def state_after_restoration(state: BalancerState, steps: Iterable[Step]) -> BalancerState:
+    """Show each restored MAINT, so that a drain or its end in the same plan leaves that server alone."""
+    restored = [(step.node, name) for step in steps for name in step.driver_args.get(_RESTORED_MAINT, "").split()]
+
+    def updated(backend: str, server: BackendServer) -> BackendServer:
+        statuses = {host: ServerStatus.MAINT for host, name in restored if name == f"{backend}/{server.name}"}
+        return replace(server, differing_statuses={**server.differing_statuses, **statuses})
+
+    balancers = (
+        replace(balancer, servers=tuple(updated(balancer.name, server) for server in balancer.servers))
+        for balancer in state.balancers
+    )
+    return replace(state, balancers=tuple(balancers))
 
 
 def _restore_step(node: str, states: Mapping[str, AdminState], weights: Mapping[str, int]) -> Step:
@@ -101,6 +128,7 @@ def _restore_step(node: str, states: Mapping[str, AdminState], weights: Mapping[
         command=commands.send_to_socket(*lines),
         driver=plans.DRIVER,
         risk=Risk.CAUTION,
+        driver_args={_RESTORED_MAINT: " ".join(name for name in states if states[name] is AdminState.MAINT)},
         postconditions=tuple(conditions),
     )
 

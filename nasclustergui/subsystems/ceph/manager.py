@@ -38,7 +38,6 @@ from nasclustergui.subsystems.ceph.s3.prober import S3_ROUND_TRIP, run_round_tri
 class CephManager(Manager[CephState]):
     check_table = CheckTable(
         "nasclustergui.subsystems.ceph",
-        "checks",
         "flags.checks",
         "images.checks",
         "metrics.checks",

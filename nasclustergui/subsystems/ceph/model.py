@@ -506,6 +506,11 @@ class CephState:
         """Return all flags that apply to an OSD, wherever they are set."""
         return self.flags | osd.inherited_flags | osd.flags
 
+    def has_release_since(self, major: int) -> bool:
+        """Return whether any daemon runs this major release or a later one."""
+        numbers = (version.partition(".")[0] for version in self.versions)
+        return any(number.isdecimal() and int(number) >= major for number in numbers)
+
     @cached_property
     def running_osd_ids(self) -> frozenset[int]:
         return frozenset(osd.id for osd in self.osds if osd.is_up)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, Harm
@@ -17,15 +18,16 @@ from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.availability import is_clean, osd_ids_on
-from nasclustergui.subsystems.ceph.boot_readiness import start_effects, takeover_effects
+from nasclustergui.subsystems.ceph.boot_readiness import restart_effects, start_effects, takeover_effects
 from nasclustergui.subsystems.ceph.diagnosis import CONTACT_TIMEOUT
-from nasclustergui.subsystems.ceph.gateways.liveness import gateway_liveness_effects
+from nasclustergui.subsystems.ceph.gateways.liveness import gateway_liveness_effects, last_gateway_effects
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.messenger import messenger_probes
-from nasclustergui.subsystems.ceph.model import CephState, Listener
+from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Listener
 from nasclustergui.subsystems.ceph.service_maintenance import pending_services, slow_takeover_effects
 
 LIVENESS_TIMEOUT = 15.0  # Seconds
+_DAEMON_PREFIXES = {"ceph-osd": "osd.", "ceph-mds": "mds.", "ceph-radosgw": ""}  # By unit template
 _ANSWERING_OSD = re.compile(r"^(osd\.\d+): \{", re.MULTILINE)
 
 
@@ -46,6 +48,31 @@ def check_reboot(
     yield from (effect for result in results if not isinstance(result, NasError) for effect in result)
     if error := next((result for result in results if isinstance(result, NasError)), None):
         raise error
+
+
+def check_daemon_stop(
+    manager: CephManager, cluster: Cluster, node: str, stop: DaemonStop, job: Job
+) -> Iterator[FailureEffect]:
+    template, _at, instance = stop.unit.partition("@")
+    if template not in _DAEMON_PREFIXES:
+        return
+    daemon = _DAEMON_PREFIXES[template] + instance
+    state = manager.read(job)
+    if stop.restarts:
+        yield from restart_effects(state, cluster.nodes, node, daemon, job)
+    if not stop.promises_takeover:
+        return
+    if template == "ceph-mds":
+        yield from slow_takeover_effects(state, frozenset({node}))
+        yield from takeover_effects(state, cluster.nodes, {node}, job)
+        servers = state.daemons_of(DaemonKind.METADATA_SERVER)
+        standbys = {each.full_name: each.listeners for each in servers if each.is_standby and each.node != node}
+        yield from _unresponsive_effects(_silent_daemons(state, cluster, standbys, job))
+    elif template == "ceph-osd":
+        others = {osd.name: osd.listeners for osd in state.osds if osd.is_up and osd.name != daemon}
+        yield from _unresponsive_effects(_silent_daemons(state, cluster, others, job))
+    else:
+        yield from last_gateway_effects(state, cluster.nodes, daemon, job)
 
 
 def _flag_effects(state: CephState, nodes: frozenset[str]) -> Iterator[FailureEffect]:
@@ -76,6 +103,10 @@ def _liveness_effects(state: CephState, cluster: Cluster, nodes: frozenset[str],
     unresponsive = _silent_daemons(state, cluster, listeners, job) or _unresponsive_targets(
         state, cluster, targets, job
     )
+    return _unresponsive_effects(unresponsive)
+
+
+def _unresponsive_effects(unresponsive: Sequence[str]) -> list[FailureEffect]:
     if not unresponsive:
         return []
     title = _("Not all Ceph daemons respond: {daemons}").format(daemons=summarize_names(unresponsive))

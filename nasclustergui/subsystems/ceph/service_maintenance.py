@@ -13,6 +13,7 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.cephfs.health import SLOW_TAKEOVER_CHECKS
 from nasclustergui.subsystems.ceph.cephfs.server_plans import TAKEOVER_TIMEOUT, is_available
 from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways, has_setup_name
 from nasclustergui.subsystems.ceph.manager import CephManager
@@ -21,8 +22,6 @@ from nasclustergui.subsystems.ceph.service_impact import file_system_effects
 from nasclustergui.subsystems.ceph.steps import ceph_step
 
 _REPORTS_STANDBY = """timeout 20 "$@" | grep -q '"state": *"up:standby'"""
-# During these, a takeover can take hours or run out of memory, and Ceph 20 refuses `mds fail`.
-_SLOW_TAKEOVER_CHECKS = ("MDS_TRIM", "MDS_CACHE_OVERSIZED")
 
 
 def slow_takeover_effects(state: CephState, nodes: frozenset[str]) -> Iterator[FailureEffect]:
@@ -31,7 +30,7 @@ def slow_takeover_effects(state: CephState, nodes: frozenset[str]) -> Iterator[F
             continue
         for check in state.checks:
             is_named = not check.details or any(line.startswith(f"{server.full_name}(") for line in check.details)
-            if check.code in _SLOW_TAKEOVER_CHECKS and is_named:
+            if check.code in SLOW_TAKEOVER_CHECKS and is_named:
                 title = _("A standby may take very long to take over from {name}").format(name=server.full_name)
                 advice = _("Wait until Ceph no longer reports {check}.").format(check=check.code)
                 yield FailureEffect(Harm.UNKNOWN, title, check.summary, advice=advice, temporary=True)

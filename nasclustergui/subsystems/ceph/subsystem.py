@@ -29,6 +29,7 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")
+    check_daemon_stop = lazy_hook("reboot")
     switchover_steps = lazy_hook("service_maintenance")
     pending_recovery = lazy_hook("reboot")
     lifecycle_steps = lazy_hook("lifecycle")

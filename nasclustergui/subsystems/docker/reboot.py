@@ -7,6 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import FailureEffect, Harm
@@ -51,6 +52,15 @@ def check_reboot(
         yield from _election_effects(state, cluster, nodes, job)
         yield from _failed_update_effects(state, nodes)
         yield from relocation_obstacles(state, manager, cluster, nodes, job=job)
+
+
+def check_daemon_stop(
+    manager: DockerManager, cluster: Cluster, node: str, stop: DaemonStop, job: Job
+) -> Iterator[FailureEffect]:
+    if stop.unit == "docker" and stop.restarts:
+        for engine in manager.read(job).engines:
+            if engine.node == node and engine.is_usable:
+                yield from check_daemon_config(engine, cluster, job)
 
 
 def _election_effects(state: DockerState, cluster: Cluster, nodes: frozenset[str], job: Job) -> Iterator[FailureEffect]:

@@ -48,6 +48,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     endpoints = lazy_hook("endpoints")
     diagnose = lazy_hook("endpoints")
     check_reboot = lazy_hook("reboot")
+    check_daemon_stop = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
 
     def create_manager(self, cluster: Cluster) -> DockerManager:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import PurePosixPath
 from urllib.parse import urlsplit
 
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import CommandFailed, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureEffect, Harm
@@ -21,6 +22,7 @@ from nasclustergui.machines.daemons.read import read_daemons
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start_config
 from nasclustergui.remote.node import Node
+from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.etcd.discovery import process_file_path, read_process, resolve_options
 from nasclustergui.subsystems.etcd.model import Member
 
@@ -37,6 +39,17 @@ def check_next_start(node: Node, member: Member, versions: Collection[str], job:
     scan = read_daemons(node, job)
     for daemon in _processes_of(member, node, scan, job):
         yield from _check_daemon(node, daemon, scan.addresses, versions, job=job)
+
+
+def check_daemon_stop(
+    _manager: object, cluster: Cluster, node: str, stop: DaemonStop, job: Job
+) -> Iterator[FailureEffect]:
+    """Ask only the node. While certificates are being replaced, etcd may not accept this workstation."""
+    if stop.unit == "etcd" and stop.restarts:
+        scan = read_daemons(cluster.nodes[node], job)
+        for daemon in scan.daemons_of(ETCD.id):
+            if daemon.unit == "etcd.service":
+                yield from _check_daemon(cluster.nodes[node], daemon, scan.addresses, versions=(), job=job)
 
 
 def check_peer_certificate(node: Node, member: Member, job: Job) -> Iterator[FailureEffect]:

@@ -46,6 +46,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
 
     id = name = "etcd"
     power_tasks = lazy_hook("power")
+    check_daemon_stop = lazy_hook("boot_readiness")
     start_postconditions = lazy_hook("power")
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(critical_node_sets)

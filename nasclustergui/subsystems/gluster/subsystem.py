@@ -8,6 +8,7 @@ from itertools import pairwise
 from math import nan
 from typing import TYPE_CHECKING
 
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, ngettext
@@ -145,6 +146,15 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         glusterd = check_glusterd(manager.pool, state, nodes, job)
         snapshots = check_snapshots(manager.pool, state, nodes, manager.cluster_name, job)
         return [*mounts, *glusterd, *snapshots, *probe_liveness_effects(manager.pool, state, nodes, job)]
+
+    def check_daemon_stop(
+        self, manager: GlusterManager, cluster: Cluster, node: str, stop: DaemonStop, job: Job
+    ) -> list[FailureEffect]:
+        from nasclustergui.subsystems.gluster.boot.glusterd import check_glusterd
+
+        if stop.unit != "glusterd" or not stop.restarts:
+            return []
+        return list(check_glusterd(manager.pool, manager.read(job), frozenset({node}), job))
 
     def pending_recovery(
         self,

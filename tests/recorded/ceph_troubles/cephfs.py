@@ -69,7 +69,6 @@ def with_file_system(*servers: ServiceDaemon, **settings: Any) -> CephState:
         daemons=(*state.daemons, *(servers or (ACTIVE, STANDBY))),
         file_systems=(CephFileSystem("files", pool_ids=(3, 4), **settings),),
         cephfs=CephFsInventory(is_loaded=True, contents=(CONTENTS,), keys=KEYS),
-        blocklisted_clients=(BlocklistEntry(BLOCKLISTED, expires_at=1_800_003_000.0),),
     )
 
 
@@ -89,10 +88,15 @@ def with_data_pool_tag(value: str, keys: tuple[CephFsKey, ...] = KEYS) -> CephSt
     return replace(state, cephfs=replace(state.cephfs, keys=keys, pool_tags=pool_tags))
 
 
+def with_evicted_client() -> CephState:
+    return replace(with_file_system(), blocklisted_clients=(BlocklistEntry(BLOCKLISTED, expires_at=1_800_003_000.0),))
+
+
 _READ_ONLY = HealthCheck(
     "MDS_READ_ONLY", HealthStatus.WARNING, "1 MDSs are read only", ("mds.node1(mds.0): MDS in read-only mode",)
 )
 TROUBLES = {
+    "a CephFS client was evicted": with_evicted_client(),
     "a metadata server is dead": with_file_system(replace(ACTIVE, status="laggy"), active_rank_count=0),
     "a metadata server replays its journal": with_file_system(replace(ACTIVE, status="replay"), active_rank_count=0),
     "a file system is failed": with_file_system(STANDBY, active_rank_count=0, is_joinable=False),

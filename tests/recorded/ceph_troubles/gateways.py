@@ -41,7 +41,13 @@ def _with_leftover_unit() -> CephState:
     return replace(with_gateways(), hosts=(host,))
 
 
+def _without_private_key() -> CephState:
+    state = with_gateways()
+    return replace(state, gateway_service=replace(state.gateway_service, lacks_private_key=True))
+
+
 TROUBLES = {
+    "the S3 certificate is gone": _without_private_key(),
     "one S3 gateway is left": with_gateways(running=("node1",)),
     "no S3 gateway runs": with_gateways(running=()),
     "the S3 certificate expires soon": with_gateways(days_left=10),

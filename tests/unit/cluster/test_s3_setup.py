@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
-from nasclustergui.subsystems.balancer.model import PendingConfig
+from nasclustergui.subsystems.balancer.model import PendingConfig, ServerStatus
 from nasclustergui.subsystems.ceph.gateways.endpoints import endpoints
 from nasclustergui.subsystems.ceph.gateways.health import problems
 from nasclustergui.subsystems.ceph.gateways.plans import plan_restart_gateway
@@ -204,6 +204,7 @@ def test_problems() -> None:
     assert not list(problems(with_gateways()))
     found = {name: [(item.key, item.severity) for item in problems(state)] for name, state in TROUBLES.items()}
     assert found == {
+        "the S3 certificate is gone": [("ceph/s3/private-key", Severity.WARN)],
         "one S3 gateway is left": [("ceph/s3/gateway/nascluster.node2", Severity.WARN)],
         "no S3 gateway runs": [("ceph/s3/no-gateway", Severity.CRITICAL)],
         "the S3 certificate expires soon": [("ceph/s3/certificate/expiring", Severity.WARN)],
@@ -217,3 +218,14 @@ def test_only_the_virtual_ip_has_no_fallback() -> None:
     (endpoint,) = endpoints(with_gateways())
     requests = {probe.arguments["host"]: probe.has_fallback for probe in endpoint.probes if probe.kind == "ceph.s3"}
     assert requests == {"10.0.0.100": False, "10.0.0.11": True, "10.0.0.12": True}
+
+
+def test_no_takeover_is_promised_by_a_gateway_in_maint() -> None:
+    facts = finished_facts()
+    (balancer,) = facts.balancer.balancers
+    first, second = balancer.servers
+    servers = (replace(first, differing_statuses={"node2": ServerStatus.MAINT}), second)
+    facts = replace(facts, balancer=replace(facts.balancer, balancers=(replace(balancer, servers=servers),)))
+    assert plan_remove_gateway(facts, "node2").consequences[0].severity is Severity.CRITICAL
+    renewal = plan_set_up_s3(facts, replace(SPEC, renew=True))
+    assert "Clients get no answer while their gateway restarts" in [item.title for item in renewal.consequences]

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.docker.endpoints import ipvs_problem
 from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
 from tests.recorded.troubles import troubles
 from tests.support.monitoring_states import no_monitoring
+from tests.support.remedies import LAB_TESTS, PLANNERS, is_remedy
 from tests.support.source import PACKAGE, calls
 from tests.unit.cluster.test_life_events import REFUSED_REMOVALS
 
@@ -23,7 +24,7 @@ TROUBLES = list(troubles())
 
 
 @pytest.mark.parametrize(("what", "state"), TROUBLES, ids=[what for what, _state in TROUBLES])
-def test_every_problem_has_a_button(what: str, state: ClusterState) -> None:
+def test_every_problem_has_a_button_whose_planner_accepts_the_state(what: str, state: ClusterState) -> None:
     for problem in find_problems(state):
         if problem.title.startswith(NOTHING_TO_OFFER):
             assert problem.action is None
@@ -31,6 +32,12 @@ def test_every_problem_has_a_button(what: str, state: ClusterState) -> None:
             assert problem.action is not None, f"{what}: {problem.title}"
             assert problem.action.label
             assert problem.advice or problem.text
+            if is_remedy(problem.action) and problem.action.id in PLANNERS:
+                assert PLANNERS[problem.action.id](state, problem.action.subject).steps
+
+
+def test_lab_tests_of_the_other_remedies_exist() -> None:
+    assert [name for name in LAB_TESTS.values() if not (PACKAGE.parent / f"tests/lab/test_{name}.py").exists()] == []
 
 
 @pytest.mark.extended

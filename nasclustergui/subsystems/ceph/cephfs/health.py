@@ -6,12 +6,16 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.ip_addresses import host_of
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.ceph.cephfs.data_access import keys_without_data_access, tagging_advice, untagged_pools
 from nasclustergui.subsystems.ceph.cephfs.model import ROOT, CephFsDirectory, FileSystemContents
 from nasclustergui.subsystems.ceph.check_advice import advice_for
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
+
+# During these, a takeover can take hours or run out of memory, and Ceph 20 refuses `mds fail` and `fs fail`.
+SLOW_TAKEOVER_CHECKS = ("MDS_TRIM", "MDS_CACHE_OVERSIZED")
 
 
 def problem_key(file_system: str, topic: str) -> str:
@@ -34,12 +38,18 @@ def problems(state: CephState) -> Iterator[Problem]:
             yield from _missing_directory_problems(state, contents)
             if file_system.is_available and file_system.name not in state.unresponsive_file_systems:
                 yield from _listing_problems(contents)
+    if state.file_systems:
+        yield from _evicted_client_problems(state)
+
+
+def server_warnings(state: CephState, file_system: str) -> list[str]:
+    """Return the codes of the health checks that the file system's metadata servers have raised."""
+    prefixes = tuple(f"{server.full_name}(" for server in state.metadata_servers_of(file_system))
+    return [check.code for check in state.checks if any(detail.startswith(prefixes) for detail in check.details)]
 
 
 def is_read_only(state: CephState, file_system: CephFileSystem) -> bool:
-    prefixes = tuple(f"{server.full_name}(" for server in state.metadata_servers_of(file_system.name))
-    details = (detail for check in state.checks if check.code == "MDS_READ_ONLY" for detail in check.details)
-    return any(detail.startswith(prefixes) for detail in details)
+    return "MDS_READ_ONLY" in server_warnings(state, file_system.name)
 
 
 def is_damage_reported(state: CephState) -> bool:
@@ -210,6 +220,24 @@ def _quota_problems(contents: FileSystemContents) -> Iterator[Problem]:
             advice=(_("Raise the quota or delete data."),),
             action=_details_action("cephfs-directories", directory.location),
             subject=contents.name,
+        )
+
+
+def _evicted_client_problems(state: CephState) -> Iterator[Problem]:
+    """Leave out Ceph's own hosts, since each restart of a manager puts its clients on the blocklist."""
+    own_hosts = {monitor.address for monitor in state.monitors}
+    own_hosts.update(listener.host for daemon in state.daemons for listener in daemon.listeners)
+    hostnames = {host_of(session.address): session.hostname for session in state.cephfs.sessions}
+    hosts = (host_of(entry.address) for entry in state.blocklisted_clients if ":0/" in entry.address)
+    if names := sorted({hostnames.get(host) or host for host in hosts if host not in own_hosts}):
+        yield Problem(
+            key="ceph/evicted-clients",
+            severity=Severity.INFO,
+            title=_("Ceph has evicted clients on {hosts}").format(hosts=printable(summarize_names(names))),
+            text=_("Their mounts fail with “transport endpoint shutdown”. This also happens after a network outage."),
+            advice=(_("Unmount the file system there, and mount it again."),),
+            action=_details_action("cephfs-clients", ""),
+            subject="CephFS",
         )
 
 

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey
-from nasclustergui.subsystems.ceph.cephfs.mounting import keyring_text, mount_instructions
+from nasclustergui.subsystems.ceph.cephfs.mounting import client_requirements, keyring_text, mount_instructions
 from nasclustergui.subsystems.ceph.cephfs.read import read_secret
 from nasclustergui.subsystems.ceph.form import CephDialogContext
 from nasclustergui.subsystems.ceph.manager import CephManager
@@ -35,7 +35,7 @@ class MountDialog(SmallDialog):
     def __init__(self, context: CephDialogContext, key: CephFsKey) -> None:
         super().__init__(
             _("Mount with {name}").format(name=key.entity),
-            _("The client needs the package ceph-common or ceph-fuse, these two files and an empty mount point."),
+            client_requirements(context.state),
             profile=context.profile,
             width=720,
             parent=context.parent,

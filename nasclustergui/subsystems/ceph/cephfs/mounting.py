@@ -6,7 +6,7 @@ import shlex
 from dataclasses import dataclass
 
 from nasclustergui.core.command import Secret
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.ceph.cephfs.model import CephFsKey
 from nasclustergui.subsystems.ceph.model import CephState, Monitor
@@ -58,6 +58,14 @@ def mount_instructions(state: CephState, key: CephFsKey) -> list[MountInstructio
                 )
             )
     return instructions
+
+
+def client_requirements(state: CephState) -> str:
+    text = _("The client needs the package ceph-common or ceph-fuse, these two files and an empty mount point.")
+    if not state.has_release_since(19):
+        return text
+    new_keys = _("A key that starts with “Ag” (aes256k) needs Ceph 19.2.6 or 20.2.4, and Linux 7.0 for a kernel mount.")
+    return join_sentences(text, new_keys)
 
 
 def _missing_directory_warning(state: CephState, file_system: str, path: str) -> str:

@@ -15,6 +15,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.ceph.cephfs.checks import FileSystemAbsent, FileSystemHas, FileSystemUnused, mounted_text
+from nasclustergui.subsystems.ceph.cephfs.health import SLOW_TAKEOVER_CHECKS, server_warnings
 from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
 from nasclustergui.subsystems.ceph.cephfs.model import FileSystemChanges, FileSystemSpec
 from nasclustergui.subsystems.ceph.cephfs.server_plans import (
@@ -144,6 +145,7 @@ def plan_change_file_system(state: CephState, name: str, changes: FileSystemChan
 
 def _rank_consequences(state: CephState, file_system: CephFileSystem, max_mds: int) -> Iterator[Consequence]:
     check_range(max_mds, low=1, high=MAX_RANKS, label="max_mds", field="max_mds")
+    _refuse_during(state, server_warnings(state, file_system.name), field="max_mds")
     if max_mds > file_system.max_mds:
         check_joinable(state, file_system.name, field="max_mds")
     spare = len(state.metadata_servers_of("")) + file_system.active_rank_count - max_mds
@@ -152,6 +154,14 @@ def _rank_consequences(state: CephState, file_system: CephFileSystem, max_mds: i
         raise InvalidInput(text, hint=_("Add a metadata server on another node first."), field="max_mds")
     if spare <= 0 and not any(server.is_standby for server in state.metadata_servers_of(file_system.name)):
         yield no_standby_warning()
+
+
+def _refuse_during(state: CephState, checks: Sequence[str], *, field: str = "") -> None:
+    """Raise InvalidInput if there are any of the health checks during which newer releases refuse the command."""
+    if checks and state.has_release_since(19):
+        text = _("Ceph refuses this while a metadata server is unhealthy.")
+        hint = _("Wait until Ceph no longer reports {check}.").format(check=", ".join(checks))
+        raise InvalidInput(text, hint=hint, field=field)
 
 
 def _set_step(state: CephState, file_system: CephFileSystem, field: str, value: int) -> Step:
@@ -215,6 +225,7 @@ def _removal_steps(state: CephState, file_system: CephFileSystem) -> Iterator[St
     contents = state.cephfs.contents_of(name)
     if contents and contents.sessions and not contents.sessions_error:
         raise InvalidInput(mounted_text(name, contents.sessions), hint=_("Unmount it there, or evict the clients."))
+    _refuse_during(state, [code for code in server_warnings(state, name) if code in SLOW_TAKEOVER_CHECKS])
     stop = ceph_step(
         state, _("Take {name} offline").format(name=name), ("fs", "fail", name), risk=Risk.CAUTION
     ).with_postconditions(

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
@@ -20,7 +20,6 @@ from nasclustergui.subsystems.ceph.cephfs.checks import FileSystemHas, MetadataS
 from nasclustergui.subsystems.ceph.cephfs.health import joinable_advice
 from nasclustergui.subsystems.ceph.cephfs.hosts import DAEMON_PORTS, MetadataHost
 from nasclustergui.subsystems.ceph.cephfs.server_steps import metadata_server_name, metadata_server_steps
-from nasclustergui.subsystems.ceph.checks import StandbysCanTakeOver
 from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, DaemonKind, ServiceDaemon
 
@@ -146,9 +145,11 @@ def _removal_steps(state: CephState, node: str, name: str, serving: Sequence[Ser
     entity = f"mds.{name}"
     file_system = next((server.file_system_or_zone for server in serving if server.name == name), "")
     title = _("Stop and disable {unit}").format(unit=entity)
-    stop = unit_step(node, title, UnitVerb.DISABLE_NOW, f"ceph-mds@{name}")
+    unit = f"ceph-mds@{name}"
+    stop = unit_step(node, title, UnitVerb.DISABLE_NOW, unit)
     if file_system:
-        stop = with_preconditions(replace(stop, risk=Risk.CAUTION, driver=DRIVER), StandbysCanTakeOver())
+        handover = DaemonStop(unit, restarts=False, promises_takeover=True)
+        stop = replace(stop, risk=Risk.CAUTION, driver=DRIVER, daemon_stop=handover)
     yield stop
     description = _("{name} no longer exists").format(name=entity)
     conditions = [MetadataServerAbsent(name).as_postcondition(description, timeout=TAKEOVER_TIMEOUT)]

@@ -30,6 +30,16 @@ def problems(state: CephState) -> Iterator[Problem]:
         yield from _gateway_problems(state, service.settings)
     if service.settings is not None and service.certificate is not None:
         yield from _certificate_problems(service.settings, service.certificate)
+    if service.lacks_private_key:
+        yield Problem(
+            key="ceph/s3/private-key",
+            severity=Severity.WARN,
+            title=_("The S3 certificate is missing from Ceph"),
+            text=_("The running gateways keep serving, but none could start again."),
+            advice=(_("Set up S3 again with a new certificate."),),
+            action=_setup_action(),
+            subject="S3",
+        )
 
 
 def certificate_severity(certificate: GatewayCertificate) -> Severity:

@@ -33,6 +33,17 @@ def gateway_liveness_effects(
     return effects
 
 
+def last_gateway_effects(state: CephState, nodes: Nodes, daemon: str, job: Job) -> list[FailureEffect]:
+    """Report a gateway that is the only one of the S3 setup to answer. One that hangs itself may always stop."""
+    gateways = [each for each in state.daemons_of(DaemonKind.GATEWAY) if has_setup_name(each.name)]
+    answering = [each for each in gateways if gateway_answers(state, nodes, each, job)]
+    if [each.full_name for each in answering] != [daemon]:
+        return []
+    names = summarize_names(each.full_name for each in gateways if each.full_name != daemon)
+    text = _("These gateways do not answer: {names}.").format(names=names) if names else ""
+    return [zone_outage(answering[0].file_system_or_zone, text)]
+
+
 def gateway_answers(state: CephState, nodes: Nodes, gateway: ServiceDaemon, job: Job) -> bool:
     """Ask from its own node if possible, since behind a reverse proxy it listens on a loopback address."""
     is_local = gateway.node in nodes.online_names()

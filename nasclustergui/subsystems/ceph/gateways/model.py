@@ -78,6 +78,7 @@ class GatewayService:
         ca_certificate: The PEM certificate with which clients verify it; "" if they trust it already.
         error: Why the record could not be read. The other fields are then from the last time it could.
         dns_names: For the other gateways, by name without "rgw.", the rgw_dns_name in Ceph's configuration database.
+        lacks_private_key: Whether the entry from which the gateways load their certificate and key is gone.
     """
 
     url: str = ""
@@ -87,6 +88,7 @@ class GatewayService:
     is_loaded: bool = False
     error: str = ""
     dns_names: Mapping[str, str] = field(default_factory=dict)
+    lacks_private_key: bool = False
 
 
 @dataclass(frozen=True)

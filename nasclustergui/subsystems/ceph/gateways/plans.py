@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from nasclustergui.core.check import with_preconditions
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.ceph.availability import is_blocked
-from nasclustergui.subsystems.ceph.checks import DaemonWouldStart, NotLastAnsweringGateway
 from nasclustergui.subsystems.ceph.gateways.daemons import (
     all_gateways,
     has_setup_name,
@@ -32,9 +31,8 @@ def plan_restart_gateway(state: CephState, name: str, cluster: str) -> Plan:
     settings = state.gateway_service.settings
     has_other = any(other.is_listed and other != gateway for other in managed_gateways(state))
     has_fallback = has_other and bool(settings and settings.has_balancer)
-    step = with_preconditions(replace(restart_step(gateway), driver=DRIVER), DaemonWouldStart(gateway.full_name))
-    if has_fallback:
-        step = with_preconditions(step, NotLastAnsweringGateway(gateway.full_name))
+    stop = DaemonStop(gateway.unit, promises_takeover=has_fallback, port=settings.gateway_port if settings else 0)
+    step = replace(restart_step(gateway), driver=DRIVER, daemon_stop=stop)
     return Plan(
         title=_("Restart {name}").format(name=gateway.full_name),
         cluster=cluster,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, replace
 
 from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
 from nasclustergui.core.i18n import _
@@ -22,12 +22,17 @@ PUBLIC_PREFIX = "nascluster/s3/"  # Nothing below it is secret.
 SETTINGS_KEY = f"{PUBLIC_PREFIX}settings"
 CHAIN_KEY = f"{PUBLIC_PREFIX}certificate"
 PRIVATE_KEY = "rgw/cert/nascluster"  # The chain together with its private key. Only the gateways read it.
+_LIST_NAMES = "config-key ls"  # "config-key exists" answers only with its exit status.
 
 
 def read_gateway_service(client: CephClient, job: Job) -> GatewayService:
     """Raises NasError."""
     query = f"config-key dump {PUBLIC_PREFIX}"
-    return parse_gateway_service(client.query([query], job)[query])
+    service = parse_gateway_service(client.query([query], job)[query])
+    if service.settings is None:
+        return service
+    names = client.query([_LIST_NAMES], job)[_LIST_NAMES]
+    return replace(service, lacks_private_key=PRIVATE_KEY not in names)
 
 
 def parse_gateway_service(entries: Mapping[str, str]) -> GatewayService:

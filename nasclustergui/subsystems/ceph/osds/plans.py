@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core import units
 from nasclustergui.core.check import with_preconditions
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -179,6 +180,7 @@ def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool =
             responds,
             osd_map_condition(osd, _("{osd} is up"), {"up": "1"}),
         ),
+        daemon_stop=DaemonStop(unit, promises_takeover=True) if osd.is_up and not force else None,
     )
     step = with_preconditions(step, OsdOnNode(osd.id, osd.uuid, osd.node))
     return _osd_plan(

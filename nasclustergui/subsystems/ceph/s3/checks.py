@@ -97,7 +97,10 @@ class BucketHas(_BucketCheck, postcondition="s3.bucket_has"):
     settings: Mapping[str, str]
 
     def compare(self, bucket: Bucket) -> str:
-        return describe_differences(self.settings, bucket_settings(bucket))
+        expected = dict(self.settings)
+        if not bucket.owner and not bucket.is_unreadable:  # What a user of an account creates belongs to the account.
+            expected.pop("owner", None)
+        return describe_differences(expected, bucket_settings(bucket))
 
 
 @dataclass(frozen=True)

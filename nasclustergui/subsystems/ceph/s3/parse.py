@@ -67,6 +67,12 @@ def parse_usages(output: str) -> dict[str, Usage]:
         return {entry["id"]: _usage(entry["usage"]) for entry in entries if "usage" in entry}
 
 
+def parse_owners(output: str) -> dict[str, str]:
+    """Return the owners from the same output. Only this names an account, which has no place in the user's field."""
+    with translate_parse_errors():
+        return {entry["id"]: entry["owner"] for entry in parse_document(output) if "owner" in entry}
+
+
 def _usage(categories: Any) -> Usage:
     counters = [categories[name] for name in _COUNTED_CATEGORIES if name in categories]
     return Usage(

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_
 from nasclustergui.subsystems.ceph.s3 import commands
 from nasclustergui.subsystems.ceph.s3.health import blocked_pools
 from nasclustergui.subsystems.ceph.s3.model import PROBE_NAME, ROOT_POOL, ObjectStore, Usage, Zone
-from nasclustergui.subsystems.ceph.s3.parse import parse_listing, parse_usages
+from nasclustergui.subsystems.ceph.s3.parse import parse_listing, parse_owners, parse_usages
 
 PATIENT_TIMEOUT = 600.0  # Seconds, for a listing that delays nothing else
 
@@ -54,8 +54,11 @@ class ObjectStoreReader:
         return parse_listing(output)
 
     def usages(self, zone: Zone, bucket: str = "") -> dict[str, Usage]:
+        return parse_usages(self._bucket_statistics(zone, bucket))
+
+    def _bucket_statistics(self, zone: Zone, bucket: str = "") -> str:
         command = commands.bucket_usages(self._profile, zone, bucket=bucket, timeout=self._timeout)
-        return parse_usages(run_checked(self._node, command, self._job).stdout)
+        return run_checked(self._node, command, self._job).stdout
 
     def secret_key(self, zone: Zone, user_id: str, key_id: str) -> Secret:
         result = self._node.run(commands.user_with_secrets(self._profile, zone, user_id), self._job)
@@ -69,13 +72,21 @@ class ObjectStoreReader:
     def _with_usages(self, store: ObjectStore, previous: ObjectStore) -> ObjectStore:
         if store.zone is None or not store.buckets:
             return store
+        owners = {bucket.id: bucket.owner for bucket in previous.buckets}
         try:
-            usages = self.usages(store.zone)
+            statistics = self._bucket_statistics(store.zone)
+            usages = parse_usages(statistics)
+            if not all(bucket.owner for bucket in store.buckets):
+                owners = parse_owners(statistics)
             store = self._without_deleted_buckets(store, store.zone, measured_ids=usages.keys())
         except NasError as error:
             usages = {bucket.id: bucket.usage for bucket in previous.buckets if bucket.usage is not None}
             store = replace(store, usage_error=str(error))
-        return replace(store, buckets=tuple(replace(bucket, usage=usages.get(bucket.id)) for bucket in store.buckets))
+        buckets = (
+            replace(bucket, usage=usages.get(bucket.id), owner=bucket.owner or owners.get(bucket.id, ""))
+            for bucket in store.buckets
+        )
+        return replace(store, buckets=tuple(buckets))
 
     def _without_deleted_buckets(self, store: ObjectStore, zone: Zone, measured_ids: Collection[str]) -> ObjectStore:
         """Tell a bucket that was deleted since the listing from one whose index cannot be read."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from html import escape
@@ -16,6 +17,7 @@ from nasclustergui.subsystems.ceph.s3.routing import route_to_gateways
 from nasclustergui.subsystems.ceph.s3.validation import require_user, require_zone
 from nasclustergui.subsystems.ceph.steps import admin_step
 
+_ACCOUNT_ID = re.compile(r"RGW\d{17}")
 _NAMESPACE = 'xmlns="http://s3.amazonaws.com/doc/2006-03-01/"'
 
 
@@ -23,6 +25,10 @@ def request_step(
     state: CephState, title: str, bucket: Bucket, arguments: Sequence[str], *, body: str = "", risk: Risk = Risk.SAFE
 ) -> Step:
     """Return a step that runs `s3_request.py` as the bucket's owner. The first argument is the operation."""
+    if not bucket.owner or _ACCOUNT_ID.fullmatch(bucket.owner):
+        text = _("This change is made with a key of the owner, but bucket {bucket} belongs to an account.")
+        hint = _("Make it with an S3 client and a key of that account.")
+        raise InvalidInput(text.format(bucket=bucket.name), hint=hint, field="owner")
     owner = require_user(state, bucket.owner, field="owner")
     if owner.is_suspended:
         raise InvalidInput(

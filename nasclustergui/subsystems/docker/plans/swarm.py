@@ -9,6 +9,7 @@ from ipaddress import ip_address
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
@@ -352,7 +353,9 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     steps.append(
         docker_step(
             title.format(node=node), node, restart, risk=risk, background_task="quorum", driver_args={"node": node}
-        ).with_postconditions(is_leader)
+        )
+        .with_daemon_stop(DaemonStop("docker"))
+        .with_postconditions(is_leader)
     )
     text = _(
         "Together, these managers would continue as the old swarm, with all its services. "

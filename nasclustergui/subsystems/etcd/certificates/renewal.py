@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.clock import wall_time
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
@@ -168,6 +169,7 @@ def restart_steps(inventory: CertificateInventory, *, keep_quorum: bool) -> Iter
             title=_("Restart etcd on {node}").format(node=member.node),
             node=member.node,
             command=unit_command(UnitVerb.RESTART, "etcd") if keep_quorum else _RESTART_WITHOUT_WAITING,
+            daemon_stop=DaemonStop("etcd") if keep_quorum else None,
             driver="nodes",
             risk=Risk.CAUTION,
         )

@@ -72,6 +72,7 @@ class PeerDiagnosis:
     nodes_by_version: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     node_errors: Mapping[str, str] = field(default_factory=dict)
     unseen_peers: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    nodes_with_unknown_uuid: tuple[str, ...] = ()
 
     @property
     def has_mixed_versions(self) -> bool:
@@ -98,6 +99,7 @@ def diagnose_peers(survey: PoolSurvey, state: GlusterState) -> PeerDiagnosis:
         nodes_by_version=group_by_version({node: config.version for node, config in members.items()}),
         node_errors=dict(survey.node_errors),
         unseen_peers=_find_unseen_peers(survey, members, state, rejected),
+        nodes_with_unknown_uuid=tuple(node for node in survey.configs if node not in members),
     )
 
 

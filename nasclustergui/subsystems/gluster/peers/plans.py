@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
@@ -249,7 +250,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(reset_start_limit, restart),
+        steps=(reset_start_limit, restart.with_daemon_stop(DaemonStop("glusterd"))),
         consequences=consequences,
         undo_text=undo,
         locked_resources=touches,
@@ -409,6 +410,9 @@ def _validate_repair(node: str, diagnosis: PeerDiagnosis, state: GlusterState) -
         text = _("No majority of peers has the same configuration, so the correct one cannot be determined.")
         hint = _("Compare the settings, decide which node is correct, and repair the others manually.")
         raise InvalidInput(text, hint=hint)
+    if node in diagnosis.nodes_with_unknown_uuid:
+        text = _("glusterd on {node} no longer has the UUID by which the pool knows it.").format(node=node)
+        raise InvalidInput(text, hint=_("Rebuild it: nasclustergui node rebuild {node}").format(node=node))
     if node not in diagnosis.rejected_nodes:
         text = _("{node} is not rejected by the majority of the pool.").format(node=node)
         raise InvalidInput(text, hint=_("Refresh to see the current state."))

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
@@ -319,7 +320,7 @@ def _restart_step(volume: Volume, node: str) -> Step:
         risk=Risk.CAUTION,
         background_task=WaitFor.BRICKS_ONLINE,
         export_success_marker="",
-    )
+    ).with_daemon_stop(DaemonStop("glusterd"))
 
 
 def _validate(volume: Volume, nodes: Sequence[str], then_rebalance: bool) -> None:

@@ -7,6 +7,7 @@ import time
 
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
@@ -64,6 +65,7 @@ def plan_renew_certificates(survey: HostSurvey, cluster: str) -> Plan:
     for host in due:
         if host not in expired_servers:
             step = _restart_step(host).with_postconditions(*recovery_conditions(host))
+            step = step.with_daemon_stop(DaemonStop(host.unit.removesuffix(".service")))
             steps.append(with_preconditions(step, OtherServersReady()) if host.is_server else step)
     consequences = [untested_plan_warning()]
     if unknown:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step, sharing_earlier_undo
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active
@@ -129,6 +130,7 @@ def enable_winbind_step(node: str) -> Step:
 def restart_step(node: str) -> Step:
     command = _file_command(domain_script("enable_winbind"), "restart")
     step = Step(_("Enable winbind and restart Samba"), node, command, driver="nodes", risk=Risk.CAUTION)
+    step = step.with_daemon_stop(DaemonStop("smbd"))
     return step.with_postconditions(unit_is_active("winbind"), unit_is_active("smbd"))
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from nasclustergui.core.command import Command
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, FileChange, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
@@ -35,12 +36,14 @@ def config_step(
     restart = restart or not server.responds or before is None or requires_restart(before, config)
     text = render_config(config)
     has_undo = before is not None and text != server.config_text  # A mere restart has none.
+    interrupts_clients = restart and server.responds and before is not None
     return Step(
         title=_("Configure and restart NFS-Ganesha") if restart else _("Update the exports"),
         node=server.node,
         command=_apply_command(text, restart=restart),
         driver="nodes",
-        risk=Risk.CAUTION if restart and server.responds and before else Risk.SAFE,
+        risk=Risk.CAUTION if interrupts_clients else Risk.SAFE,
+        daemon_stop=DaemonStop(UNIT) if interrupts_clients else None,
         undo_text=_("Undo: restore the previous file") if has_undo else "",
         undo_command=_apply_command(server.config_text, restart=restart) if has_undo else None,
         driver_args=SHOW_STDIN,

@@ -15,7 +15,13 @@ from nasclustergui.ui.theme import manager as theme
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.gui.subsystems.ceph.test_page import SIZE, page_with
 from tests.recorded.ceph_states import healthy
-from tests.recorded.ceph_troubles.cephfs import BLOCKLISTED, TROUBLES, metadata_host, with_file_system
+from tests.recorded.ceph_troubles.cephfs import (
+    BLOCKLISTED,
+    TROUBLES,
+    metadata_host,
+    with_evicted_client,
+    with_file_system,
+)
 from tests.support.page_actions import run_on_page
 
 pytestmark = pytest.mark.extended
@@ -65,7 +71,7 @@ def test_search_results_open_their_pages() -> None:
     ],
 )
 def test_row_action_proposes_its_plan(qtbot: QtBot, action: str, title: str) -> None:
-    page = page_with(with_file_system())
+    page = page_with(with_evicted_client())
     with qtbot.waitSignal(page.plan_proposed) as proposal:
         assert page.run_action(f"ceph.{action}")
     assert proposal.args[0].title == title

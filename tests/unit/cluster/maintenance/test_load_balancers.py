@@ -145,3 +145,20 @@ def test_restoration_comes_first_and_warns_of_taking_out_the_last_server(build) 
     plan = build(facts)
     assert plan.steps[0].postconditions[0].description == "HAProxy on node2 reports web-ui/node3=maint"
     assert plan.consequences[0].title == "web-ui has no other available server"
+
+
+@pytest.mark.parametrize("flags", [4, 8], ids=["ready", "drain"])
+def test_restoration_lifts_no_maint_that_was_set_since(flags: int) -> None:
+    saved = parse_saved_servers(saved_file("node3", flags))
+    (deletion,) = restore_steps(with_servers(CHECKED, IN_MAINTENANCE), "node2", saved, stays_drained=False).steps
+    assert deletion.command.argv[0] == "rm"
+
+
+def test_resumed_drain_keeps_the_maint_that_it_has_restored() -> None:
+    state = with_servers(CHECKED, server(3, 8080))
+    restoration = restore_steps(state, "node2", parse_saved_servers(saved_file("node2", flags=1)), stays_drained=False)
+    record = MaintenanceRecord(MaintenanceWork(upgrade=True), at=1.0, boot_id="boot")
+    facts = MaintenanceFacts(cluster(balancer=state), boot_ids={"node2": "boot"}, records={"node2": record})
+    steps = plan_resume_maintenance(facts.with_restoration(restoration)).steps
+    words = (str(word) for step in steps if step.node == "node2" for word in step.command.argv)
+    assert [word for word in words if word.startswith("set server")] == ["set server web-ui/node2 state maint"]

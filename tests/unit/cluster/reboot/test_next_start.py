@@ -2,7 +2,7 @@
 
 import pytest
 
-from nasclustergui.cluster.reboot.service_start import start_requirements
+from nasclustergui.machines.service_start import start_requirements
 from nasclustergui.machines.unit_files import ServiceStartConfig, parse_unit
 
 

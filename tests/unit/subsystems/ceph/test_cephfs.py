@@ -94,7 +94,7 @@ def test_healthy_file_system_has_no_problem() -> None:
     assert file_system_badge(STATE, STATE.file_systems[0]).state is DisplayState.OK
 
 
-@pytest.mark.parametrize("trouble", [trouble for trouble in TROUBLES if "missing" not in trouble])
+@pytest.mark.parametrize("trouble", [each for each in TROUBLES if "missing" not in each and "evicted" not in each])
 def test_trouble_reaches_the_status(trouble: str) -> None:
     state = TROUBLES[trouble]
     is_critical = not any(word in trouble for word in ("directory", "listed", "joinable", "share a node"))

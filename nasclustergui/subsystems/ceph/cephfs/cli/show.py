@@ -22,7 +22,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.cephfs import columns
 from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.cephfs.model import CephFsDirectory, FileSystemContents
-from nasclustergui.subsystems.ceph.cephfs.mounting import keyring_text, mount_instructions
+from nasclustergui.subsystems.ceph.cephfs.mounting import client_requirements, keyring_text, mount_instructions
 from nasclustergui.subsystems.ceph.cephfs.read import read_secret
 from nasclustergui.subsystems.ceph.cephfs.validation import require_file_system, require_key
 from nasclustergui.subsystems.ceph.cli.show import read_state
@@ -136,7 +136,7 @@ def show_key(session: Session, options: Namespace) -> Exit:
     instructions = mount_instructions(state, key)
     sections = []
     for each in instructions[:1]:
-        needs = _("The client needs the package ceph-common or ceph-fuse, these two files and an empty mount point.")
+        needs = client_requirements(state)
         sections.append(f"# {needs}\n")
         sections.append(f"# /etc/ceph/ceph.conf\n{each.configuration}")
         sections.append(f"# {each.keyring_path}\n{_('Print it with --keyring, and let only root read it.')}\n")

@@ -1,0 +1,144 @@
+"""How it is shown, for each button of a problem, that its planner accepts the state that raised the problem.
+
+A button that is not listed here must open a finished plan in the window; tests/gui/test_problem_buttons.py checks that.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.cluster.maintenance.model import MaintenanceFacts, MaintenanceRecord, MaintenanceWork
+from nasclustergui.cluster.maintenance.plans import plan_resume_maintenance
+from nasclustergui.cluster.membership.leave.model import DrainFacts
+from nasclustergui.cluster.membership.leave.plans import plan_drain, plan_undrain
+from nasclustergui.cluster.membership.lifecycle_steps import merge_drain_renewal_steps
+from nasclustergui.cluster.s3_setup.plans import plan_set_up_s3
+from nasclustergui.core.events import Action
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.nodes.drain import DrainKeyState
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
+from nasclustergui.subsystems.balancer.following.plans import plan_follow_service
+from nasclustergui.subsystems.docker.plans.access import plan_unlock
+from nasclustergui.subsystems.drbd.roles.plans import plan_promote
+from nasclustergui.subsystems.drbd.split_brain.plans import plan_resolve_split_brain
+from nasclustergui.subsystems.drbd.sync.plans import plan_repair
+from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_rebalance
+from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
+from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
+from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
+from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
+from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
+from tests.plans.docker import UNLOCK_KEY
+from tests.support import nfs
+from tests.support.s3_setup_states import SPEC, finished_facts
+from tests.support.share_speed import volume_options
+
+CLUSTER = "office"
+
+
+def _of(state: ClusterState, subsystem: str) -> Any:
+    return state.states_by_subsystem[subsystem]
+
+
+def _drain_facts(state: ClusterState, node: str) -> DrainFacts:
+    etcd = _of(state, "etcd")
+    renewal = merge_drain_renewal_steps(state.subsystem_states, node)
+    return DrainFacts(node, etcd, DrainKeyState(etcd.drains[node], 1), lifecycle_steps=renewal)
+
+
+def _resume_maintenance(state: ClusterState, node: str) -> Plan:
+    record = MaintenanceRecord(MaintenanceWork(reboot=True), at=1.0, boot_id="boot")
+    return plan_resume_maintenance(MaintenanceFacts(state, {node: "boot"}, records={node: record}))
+
+
+def _set_up_s3(state: ClusterState, _subject: str) -> Plan:
+    ceph = _of(state, "ceph")
+    facts = replace(finished_facts(), ceph=ceph)
+    running = {daemon.node for daemon in ceph.daemons if daemon.name.startswith("nascluster.")}
+    nodes = {
+        name: node if name in running else replace(node, is_active=False, serves_certificate=False)
+        for name, node in facts.gateway_nodes.items()
+    }
+    return plan_set_up_s3(replace(facts, gateway_nodes=nodes), SPEC)
+
+
+def _follow_service(state: ClusterState, name: str) -> Plan:
+    return plan_follow_service(
+        _of(state, "balancer"),
+        FollowerPrerequisites(),
+        balancer=name,
+        service=name,
+        store=_of(state, "balancer").cluster_store or StoreKind.ETCD,
+        cluster=CLUSTER,
+    )
+
+
+def _rebalance(state: ClusterState, name: str) -> Plan:
+    pool = _of(state, "gluster")
+    return plan_rebalance(pool.volume(name), pool, CLUSTER)
+
+
+def _repair_announcements(state: ClusterState, _subject: str) -> Plan:
+    return plan_change_smb_server(_of(state, "share"), AnnouncerFacts(("node1", "node3")), CLUSTER, announce=True)
+
+
+def _tune(state: ClusterState, name: str) -> Plan:
+    spec = TuningSpec(name, next(iter(WorkloadProfile)), benchmark=None)
+    return plan_tune_share(_of(state, "share"), spec, volume_options(), state.profile)
+
+
+# These need a choice or a further reading. Each takes the problem's state and the action's subject.
+PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
+    "balancer.follow": _follow_service,
+    "docker.unlock": lambda state, node: plan_unlock(_of(state, "docker"), node.split(), UNLOCK_KEY, CLUSTER),
+    "drbd.promote": lambda state, path: plan_promote(_of(state, "drbd"), *path.split("/"), CLUSTER, force=True),
+    "drbd.repair": lambda state, name: plan_repair(_of(state, "drbd"), name, "node1", CLUSTER),
+    "drbd.resolve": lambda state, name: plan_resolve_split_brain(_of(state, "drbd"), name, "node1", CLUSTER),
+    "gluster.rebalancing": _rebalance,
+    "node.drain": lambda state, node: plan_drain(_drain_facts(state, node), "", "anna", CLUSTER),
+    "node.resume_maintenance": _resume_maintenance,
+    "node.undrain": lambda state, node: plan_undrain(_drain_facts(state, node), CLUSTER),
+    "s3.setup": _set_up_s3,
+    "share.nfs.setup": lambda state, _subject: plan_setup_nfs(_of(state, "share"), nfs.setup_facts(), CLUSTER),
+    "share.smb.server": _repair_announcements,
+    "share.smb.tune": _tune,
+}
+# These plan from their own survey of the nodes, so a module of tests/lab runs them against real ones.
+LAB_TESTS = {
+    "cluster.gluster_tls": "gluster_tls",
+    "cluster.replace_credentials": "replace_credentials",
+    "consul.recover": "consul_faults",
+    "discovery.review": "discovery_window",
+    "drbd.replace-disk": "drbd_operations",
+    "gluster.add-brick": "window_bricks",
+    "gluster.failed-disk": "window_disk",
+    "gluster.peers": "window_peers",
+    "gluster.replace-brick": "window_disk",
+    "gluster.split-brain": "window_split_brain",
+    "k3s.certificates": "k3s_stand_in",
+    "node.heartbeat": "window_join",
+    "node.join": "window_join",
+    "node.rebuild": "rebuild",
+    "node.remove": "window_leave",
+    "node.replace": "rebuild_interrupted",
+    "power.start": "power",
+    "service.install": "add_service",
+    "share.setup": "smb_setup",
+}
+# These open a view, an editor or a login.
+WITHOUT_PLAN = frozenset({
+    "balancer.certificates", "balancer.edit-config", "balancer.versions", "config.access", "consul.login", "nodes.add",
+    "nodes.connect", "power.ups", "share.users.domain-status",
+})  # fmt: skip
+
+
+def is_remedy(action: Action) -> bool:
+    return action.label.endswith("…") and action.id not in WITHOUT_PLAN
+
+
+def must_open_plan(action: Action) -> bool:
+    return is_remedy(action) and action.id not in (*PLANNERS, *LAB_TESTS)
