@@ -85,6 +85,21 @@ def test_merged_directories_get_possible_times_and_stay_open(cluster: Lab) -> No
     cluster.sh(3, f"{MOUNT} -o acl && setpriv --reuid=nobody ls /mnt/merged && umount /mnt")
 
 
+def test_symbolic_links_that_were_unpacked_while_a_brick_was_down_are_healed(cluster: Lab) -> None:
+    cluster.sh(2, "mkdir /mnt/links")
+    cluster.sh(3, "kill $(cat /run/gluster/vols/data/*.pid)")
+    assert wait_until(lambda: cluster.sh(3, "pgrep -x glusterfsd", check=False).returncode, 60, pause=1)
+    cluster.sh(2, "cd /mnt/links && for name in a b c; do ln -s target $name; done && chown -h 4711 a b c")
+    cluster.sh(2, f"{GLUSTER} volume start data force")
+
+    def is_healed() -> bool:
+        links = cluster.sh(3, f"find {BRICK}/links -type l -uid 4711 -lname target").stdout.split()
+        return len(links) == 3 and cluster.sh(2, f"{GLUSTER} volume heal data info").stdout.count("entries: 0") == 3
+
+    assert wait_until(is_healed, 180, pause=3)
+    assert any("unblocked" in cluster.exec(node, "journalctl", "-u", GUARD_UNIT).stdout for node in NODES)
+
+
 def test_heal_daemon_that_glusterd_has_lost_is_started_again(cluster: Lab) -> None:
     cluster.sh(3, f"rm /run/gluster/shd/data/data-shd.pid && {GLUSTER} volume start data force")
 

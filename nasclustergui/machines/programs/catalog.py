@@ -87,7 +87,7 @@ CONSUL_HEARTBEAT = NodeProgram(
 BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
-    version=2,
+    version=3,
     files=lambda: {
         **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),

@@ -16,6 +16,7 @@ from nascluster_guard.lost_writes import BootRecord, KernelLog, record_clean_shu
 from nascluster_guard.pool_guard import PoolGuard
 from nascluster_guard.pool_usage import pool_below
 from nascluster_guard.recovery import Recovery
+from nascluster_guard.symbolic_links import SymbolicLinkWatch
 from nascluster_guard.system import RepeatingThread, logging_errors, read_json, write_json
 
 STATUS_FILE = Path("/run/nascluster-brick-guard/status.json")  # systemd removes it when the service ends.
@@ -52,7 +53,11 @@ def main() -> None:
     kernel_log = KernelLog()
     guards: dict[str, PoolGuard] = {}
     recovery = RepeatingThread(Recovery().advance, RECOVERY_INTERVAL)
-    repairs = (recovery, RepeatingThread(DirectoryTimesWatch().advance, INTERVAL))
+    repairs = (
+        recovery,
+        RepeatingThread(DirectoryTimesWatch().advance, INTERVAL),
+        RepeatingThread(SymbolicLinkWatch().advance, INTERVAL),
+    )
     for thread in repairs:
         thread.start()
     try:

@@ -23,6 +23,9 @@ class StoredBrick(NamedTuple):
     real_path: str
     position: int  # within its set
 
+    def handle_path(self, gfid: str) -> str:
+        return f"{self.real_path}/.glusterfs/{gfid[:2]}/{gfid[2:4]}/{gfid}"
+
 
 class StoredVolume(NamedTuple):
     name: str

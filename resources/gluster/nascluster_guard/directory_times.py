@@ -11,13 +11,11 @@ import os
 import re
 import struct
 import time
-from contextlib import suppress
-from pathlib import Path
 
 from nascluster_guard.bricks import StoredBrick, StoredVolume, own_bricks, read_volumes
+from nascluster_guard.heal_log import HealLog
 from nascluster_guard.system import log, logging_errors, run
 
-HEAL_LOG = Path("/var/log/glusterfs/glustershd.log")
 ROOT_GFID = "00000000-0000-0000-0000-000000000001"
 RETRY_DELAY = 20.0
 BATCH_SIZE = 500
@@ -37,14 +35,13 @@ class DirectoryTimesWatch:
     """Checks the directories that the daemon's log names, and once the root of each volume."""
 
     def __init__(self) -> None:
-        self._log_inode = 0
-        self._log_offset = 0
+        self._heal_log = HealLog()
         self._unchecked: dict[str, set[str]] = {}  # GFIDs by volume
         self._retry_at: dict[str, float] = {}
 
     def advance(self) -> None:
-        with suppress(FileNotFoundError):
-            self._read_log()
+        for volume_name, gfid in self._heal_log.new_matches(_MERGE):
+            self._unchecked_in(volume_name).add(gfid)
         for volume in read_volumes():
             is_due = time.monotonic() >= self._retry_at.get(volume.name, 0)
             if volume.is_started and is_due and self._unchecked_in(volume.name):
@@ -53,18 +50,6 @@ class DirectoryTimesWatch:
 
     def _unchecked_in(self, volume: str) -> set[str]:
         return self._unchecked.setdefault(volume, {ROOT_GFID})
-
-    def _read_log(self) -> None:
-        with HEAL_LOG.open("rb") as file:
-            status = os.fstat(file.fileno())
-            if status.st_ino != self._log_inode or status.st_size < self._log_offset:
-                self._log_inode = status.st_ino
-                self._log_offset = 0
-            file.seek(self._log_offset)
-            while (line := file.readline()).endswith(b"\n"):
-                self._log_offset += len(line)
-                if merge := _MERGE.search(line):
-                    self._unchecked_in(merge[1].decode()).add(merge[2].decode())
 
     def _repair(self, volume: StoredVolume) -> None:
         bricks = own_bricks(volume)
@@ -79,7 +64,7 @@ class DirectoryTimesWatch:
 
 def _has_impossible_times(brick: StoredBrick, gfid: str) -> bool:
     # Each parent is a link, and the kernel follows only 40.
-    directory = os.path.realpath(f"{brick.real_path}/.glusterfs/{gfid[:2]}/{gfid[2:4]}/{gfid}")
+    directory = os.path.realpath(brick.handle_path(gfid))
     try:
         times = _TIMES.unpack_from(os.getxattr(directory, "trusted.glusterfs.mdata"))
     except (OSError, struct.error):
