@@ -9,7 +9,7 @@ done
 echo "@cores $(nproc)"
 awk '$1 == "MemTotal:" { print "@memory-kib", $2 }' /proc/meminfo
 df -Pk / /usr /var/lib /var/cache 2>/dev/null | awk 'NR > 1 { print "@free-kib", $4, $6 }'
-[ -f "$1" ] && sed 's/^/@owner /' "$1"
+print_owner "$1" /etc/hosts "$(uname -n)"
 grep -qsx base "$2" && echo "@set-up yes"
 # cloud-init's templates put a comment with this setting at the top of the file.
 grep -qs '^#.*manage_etc_hosts' /etc/hosts && [ ! -e /etc/cloud/cloud-init.disabled ] && echo "@generated-hosts yes"

@@ -213,3 +213,19 @@ def test_each_heal_daemon_must_be_connected_to_all_bricks() -> None:
     assert describe(first) == ""
     assert f"on node1 is not connected to {bricks[2]}." in describe(replace(first, bricks=bricks[:2]))
     assert "on node1" in describe(replace(first, name="Mount"))
+
+
+@pytest.mark.parametrize(
+    ("hosts", "names"),
+    [
+        ("10.0.0.2\tnas2 attic # nascluster\n", ["nas2", "attic"]),
+        ("10.0.0.2 nas2 # attic\n10.0.0.4 attic\n127.0.1.1 nas2 attic\n", ["nas2"]),
+    ],
+    ids=["renamed", "cloned"],
+)
+def test_setup_recognises_a_renamed_node_but_not_a_clone(tmp_path, hosts, names):
+    (tmp_path / "marker").write_text("office\nnas2\n")
+    (tmp_path / "hosts").write_text(hosts)
+    script = resource_text("setup", "owner.sh") + "print_owner marker hosts attic.example.org"
+    output = subprocess.check_output(["sh", "-c", script], cwd=tmp_path, text=True)
+    assert output.splitlines() == [f"@owner {name}" for name in ("office", *names)]

@@ -65,7 +65,8 @@ def check_machines(
 
 
 def survey_machine(description: ClusterDescription, node: Node, job: Job) -> MachineSurvey:
-    command = shell(resource_text("setup", "survey.sh"), OWNER_FILE, COMPLETED_FILE).as_side_effect_free()
+    script = resource_text("setup", "owner.sh") + resource_text("setup", "survey.sh")
+    command = shell(script, OWNER_FILE, COMPLETED_FILE).as_side_effect_free()
     survey = parse_machine_survey(node.name, node.run(command, job))
     storage = survey.address_in(description.storage.network) if description.storage.network else None
     address = description.machine(node.name).address
@@ -106,7 +107,7 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
             free_bytes_by_mount={path: int(kib) * 1024 for kib, _space, path in free_space},
             interfaces=tuple(_parse_address(line) for line in tags.get("address", ())),
             programs_by_port={int(port): program for port, _space, program in listeners},
-            owner=ClusterOwner(cluster=tags["owner"][0], node=tags["owner"][-1]) if "owner" in tags else None,
+            owner=_parse_owner(tags["owner"], node) if "owner" in tags else None,
             is_set_up="set-up" in tags,
             cloud_init_manages_hosts="generated-hosts" in tags,
             masked_units=frozenset(unit.removesuffix(".service") for unit in tags.get("masked", ())),
@@ -163,3 +164,7 @@ def _probe_paths(node: Node, payload_sizes: Mapping[str, int], job: Job) -> dict
         }
     except ValueError as error:
         raise unexpected_output_error(node.name, result) from error
+
+
+def _parse_owner(lines: Sequence[str], described_name: str) -> ClusterOwner:
+    return ClusterOwner(cluster=lines[0], node=described_name if described_name in lines[1:] else lines[-1])
