@@ -43,6 +43,10 @@ def match_filesystems(
         filesystem = min(remaining, key=lambda candidate: len(remaining[candidate]))
         paths = remaining[filesystem]
         rivals = [other for other in remaining if remaining[other] == paths]
+        retired = [other for other in rivals if _is_retired(other, references)]
+        if retired and len(rivals) - len(retired) >= len(paths):
+            del candidates[retired[0]]
+            continue
         has_files = any(brick.sample for other in rivals for brick in other.bricks)
         if len(rivals) > len(paths) or (len(paths) > 1 and has_files):
             text = _("It is not clear which disk belongs where. Disks: {disks}. Mount points: {paths}.")
@@ -50,6 +54,12 @@ def match_filesystems(
             raise InvalidInput(text, hint=_("Mount the right disks at their former mount points, then try again."))
         matches[min(paths)] = filesystem
     return matches
+
+
+def _is_retired(filesystem: DataFilesystem, references: References) -> bool:
+    """Return whether its bricks are as a shrink leaves them: without a hash range, and with no file of another set."""
+    known_files = {gfid for other in references.values() for gfid in other.sample | other.synced_sample}
+    return not any(found.hash_range.strip("0") or found.sample & known_files for found in filesystem.bricks)
 
 
 def _possible_mount_points(filesystem: DataFilesystem, slots: Sequence[BrickSlot], references: References) -> set[str]:

@@ -93,6 +93,11 @@ def test_two_copies_of_one_brick_are_refused():
         peer_rebuild_steps(facts_with(FIRST, FIRST, SECOND))
 
 
+def test_disk_that_a_shrink_has_emptied_is_left_alone():
+    emptied = BrickDirectory("id", "/data", hash_range="00", last_active_at=4000)
+    assert titles(facts_with(emptied, FIRST, SECOND), "Mount") == ["Mount /dev/1 at /a", "Mount /dev/2 at /b"]
+
+
 def test_snapshot_is_not_taken_for_its_origin():
     facts = facts_with(FIRST, SECOND)
     snapshot = replace(facts.search.filesystems[0], device=f"/dev/mapper/group-{'a0' * 16}_0")
