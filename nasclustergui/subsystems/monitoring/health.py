@@ -77,7 +77,10 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             target_name = target.node or target.address
             title = _("Prometheus on {node} cannot scrape {other}").format(node=target.scraped_by, other=target_name)
             text = join_sentences(target.error, _("PromQL rules do not cover this target, and charts have a gap."))
-            advice = (_("Use “Set up Prometheus” to start any stopped components."),)
+            advice = (
+                _("Use “Set up Prometheus” to start any stopped components."),
+                _("If the target is new and works, restart the Prometheus that scrapes it."),
+            )
             show_targets = Action("monitoring.targets", subject="", label=_("Show targets"))
             yield Problem(
                 key=f"monitoring/target/{target.scraped_by}/{target.address}",

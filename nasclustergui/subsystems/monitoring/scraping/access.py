@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import (
     NO_BACKUP,
     replace_file_command,
@@ -61,11 +62,11 @@ def allowlist_steps(
     for node in state.nodes:
         if node.node not in servers or node.node == leaving_node or node.unreachable or node.scraping_facts is None:
             continue
-        if (node.scraping_facts.allowed_node_addresses, node.scraping_facts.allowed_sources) != (
-            addresses,
-            tuple(sources),
-        ):
-            yield _restrict_step(node.node, addresses, sources)
+        facts = node.scraping_facts
+        if (facts.allowed_node_addresses, facts.allowed_sources) != (addresses, tuple(sources)):
+            allowed = {*facts.allowed_node_addresses, *facts.allowed_sources}
+            widens_filter = bool(allowed) and not allowed.issuperset((*addresses, *sources))
+            yield _restrict_step(node.node, addresses, sources, restart=widens_filter)
 
 
 def allowlist_consequence(sources: Sequence[str]) -> Consequence:
@@ -98,14 +99,18 @@ def _node_addresses(state: MonitoringState, leaving: str) -> tuple[str, ...]:
     return tuple(sorted(addresses))
 
 
-def _restrict_step(node: str, addresses: Sequence[str], sources: Sequence[str]) -> Step:
+def _restrict_step(node: str, addresses: Sequence[str], sources: Sequence[str], *, restart: bool) -> Step:
     text = (
         f"# Nodes: {' '.join(addresses)}\n# Others: {' '.join(sources)}\n"
         f"[Service]\nIPAddressDeny=any\nIPAddressAllow=localhost {' '.join((*addresses, *sources))}\n"
     )
-    reload = replace(DAEMON_RELOAD, timeout=120.0)  # systemd applies the filter without a restart.
+    title = _("Restrict the access to Prometheus")
+    reload = replace(DAEMON_RELOAD, timeout=120.0)
+    if restart:
+        title = _("Restart Prometheus with the new IP filter")
+        reload = replace(reload, argv=("bash", "-c", resource_text("monitoring", "replace_ip_filter.sh")))
     command = replace_file_command(
         ACCESS_FILE, text, filter_argv=shell(_NOTE_IF_UNSUPPORTED).argv, reload=reload, backup_suffix=NO_BACKUP
     )
-    step = Step(_("Restrict the access to Prometheus"), node, command, driver="nodes", driver_args=SHOW_STDIN)
+    step = Step(title, node, command, driver="nodes", driver_args=SHOW_STDIN)
     return step.with_postconditions(command_succeeds(_("systemd has loaded the IP filter"), shell(_IS_LOADED)))

@@ -28,6 +28,15 @@ def test_offline_node_keeps_its_access_until_it_leaves() -> None:
     assert step.command.stdin.endswith(b"IPAddressAllow=localhost 10.0.0.1\n")
 
 
+@pytest.mark.parametrize(
+    ("allowed", "restarts"), [((), False), (("10.0.0.1", "10.0.0.2"), False), (("10.0.0.2",), True)]
+)
+def test_only_a_wider_filter_restarts_prometheus(allowed: tuple[str, ...], restarts: bool) -> None:
+    state = MonitoringState((MonitoringNode("node1", scraping_facts=FACTS._replace(allowed_node_addresses=allowed)),))
+    (step,) = allowlist_steps(state, ["node1"], sources=())
+    assert ("try-restart prometheus" in step.command_text) == restarts
+
+
 def test_ignored_filter_is_reported() -> None:
     state = MonitoringState((MonitoringNode("node1", scraping_facts=FACTS._replace(supports_ip_filter=False)),))
     assert [drift.running_value for drift in allowlist_drift(state)] == ["not restricted"]
