@@ -72,6 +72,7 @@ nav:
           - user/client-access/access.md
           - user/client-access/nfs.md
           - user/client-access/adopting-shares.md
+          - user/client-access/moving-in.md
           - user/client-access/clients.md
           - user/client-access/shares.md
           - user/client-access/share-users.md
@@ -186,6 +187,7 @@ nav:
           - de/client-access/access.md
           - de/client-access/nfs.md
           - de/client-access/adopting-shares.md
+          - de/client-access/moving-in.md
           - de/client-access/clients.md
           - de/client-access/shares.md
           - de/client-access/share-users.md
@@ -287,6 +289,7 @@ nav:
           - design/domain.md
           - design/nfs.md
           - design/share-permissions.md
+          - design/share-import.md
           - design/access.md
           - design/etcd.md
           - design/key-value.md

@@ -14,7 +14,11 @@ from typing import BinaryIO
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.core.secret import Secret
+from nasclustergui.core.text import decode_text
 from nasclustergui.core.units import format_size
+
+_MAX_CREDENTIAL_BYTES = 2**20
 
 if sys.platform == "win32":
     import msvcrt
@@ -177,6 +181,11 @@ def read_limited(path: str | Path, limit: int, *, allow_pipes: bool = False) -> 
     if not content and stat.S_ISFIFO(status.st_mode):
         raise FileRefused(_("It is an empty pipe"))
     return content
+
+
+def read_credential_file(path: str, *, field: str) -> Secret:
+    """Read a key, host keys or a certificate. Raises InvalidInput."""
+    return Secret(decode_text(read_file(path, _MAX_CREDENTIAL_BYTES, field=field)).replace("\r\n", "\n").strip())
 
 
 def read_file(path: str | Path, limit: int = DEFAULT_MAX_FILE_BYTES, field: str = "file") -> bytes:

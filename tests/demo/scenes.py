@@ -38,6 +38,7 @@ from tests.support.grafana_states import grafana_facts
 from tests.support.replica_states import DIFFERENCES
 from tests.support.restore_dialogs import restore_browser
 from tests.support.restore_scenes import BACKUP
+from tests.support.share_import_dialogs import share_import_dialogs
 from tests.support.share_permission_dialogs import share_permission_dialogs
 
 
@@ -147,6 +148,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     "scaling": DemoScene("window:Scaling"),
     "search": DemoScene("window:Overview", ("Search or run…",), typed="nas3"),
     "service-discovery": DemoScene("window:Service discovery"),
+    "share-import": DialogScene(lambda window: next(share_import_dialogs(window))),
     "share-permissions": DialogScene(lambda window: next(share_permission_dialogs(window))),
     "share-users": DemoScene("share.users"),
     "shares": DemoScene("share.smb"),

@@ -100,6 +100,7 @@ from tests.support.k3s_dialogs import k3s_dialogs
 from tests.support.nfs_dialogs import nfs_dialogs
 from tests.support.restore_dialogs import recovery_dialog, restore_browser
 from tests.support.share_dialogs import share_dialogs
+from tests.support.share_import_dialogs import share_import_dialogs
 from tests.support.share_permission_dialogs import share_permission_dialogs
 from tests.support.smb_setup_dialog import smb_setup_dialog
 
@@ -194,6 +195,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield from k3s_dialogs(window)
     yield from share_dialogs(window)
     yield from share_permission_dialogs(window)
+    yield from share_import_dialogs(window)
     yield from monitoring_dialogs(window, opener.jobs)
     assert opener.workspace is not None
     yield DetailChartDialog(opener.workspace.nodes_page.visible_charts().charts["cpu"], "node1", window)

@@ -34,7 +34,7 @@ _PARTS = (QScrollBar, QHeaderView, QSplitterHandle)
 MARK = "\N{COMBINING GRAPHEME JOINER}"  # Added to translated texts; it has no width and counts as printable
 _WORD = re.compile(r"[^\W\d_]{3,}")
 _DATA = re.compile(  # Not translated: names in the cluster, products, units, dates, and anything with a digit or slash
-    r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|http|"
+    r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|http|ssh://|"
     r"\b(?:[Cc]eph|Consul|DRBD|StatefulSet)\b|^(?:min_size|default)$|"
     r"^(?:pause|no(?:out|in|down|up|rebalance|backfill|recover|scrub|deep-scrub|snaptrim))$|"  # Ceph's flags
     r"^@?(?:alice|bob|interns|sales)$|"  # SMB users and groups

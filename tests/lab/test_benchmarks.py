@@ -25,6 +25,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "s3",
     "setup",
     "share",
+    "share_import",
     "smb_failover",
     "usage",
 )

@@ -15,6 +15,7 @@ _SNAPSHOT = "/usr/local/sbin/nasclustergui-snapshot"
 _RECYCLE = "/usr/local/lib/nascluster-recycle"
 _ANNOUNCE = "/usr/local/lib/nascluster-announce"
 _DNS = "/usr/local/lib/nascluster-dns"
+_IMPORT = "/usr/local/lib/nascluster-import"
 _NFS_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
@@ -34,6 +35,7 @@ _VERIFY_UNITS = (
     *("nascluster-verify-agent@.service", "nascluster-verify.service", "nascluster-verify@.service"),
     *("nascluster-verify-agent.socket", "nascluster-verify.timer"),
 )
+_VOLUME_MOUNT_MODULES = ("__init__.py", "client_graph.py", "isolation.py", "volume_mount.py")
 _RECYCLE_UNITS = ("nascluster-recycle.service", "nascluster-recycle.timer")
 _ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.service", "nascluster-announce-mdns.service")
 _DNS_UNITS = ("nascluster-dns.service", "nascluster-dns.timer")
@@ -191,6 +193,22 @@ NFS_EVENTS = NodeProgram(
     packages=(),
     removal_command="share teardown",
 )
+FILE_IMPORT = NodeProgram(
+    name="import",
+    title=N_("File import"),
+    version=1,
+    files=lambda: {
+        **_copies(f"{_IMPORT}/nascluster_backup", "backup/nascluster_backup", *_VOLUME_MOUNT_MODULES),
+        **_copies(_IMPORT, "share/permissions", "accounts.py"),
+        **_copies(_IMPORT, "share_import", "nascluster_import/*.py", "nascluster-import"),
+    },
+    main_file=f"{_IMPORT}/nascluster-import",
+    paths=(_IMPORT,),
+    tasks=("nascluster-import-*.service",),
+    packages=("python3", "rsync", "rclone"),
+    in_use_test="ls -d /var/lib/nascluster-import/*/credentials",
+    removal_command="share import finish",
+)
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
@@ -339,6 +357,7 @@ NODE_PROGRAMS = (
     ANNOUNCEMENTS,
     DNS_RENEWAL,
     NFS_EVENTS,
+    FILE_IMPORT,
     BACKUP_RUNNER,
     BACKEND_SYNC_AGENT,
     SCALING_ENGINE,

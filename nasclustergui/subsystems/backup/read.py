@@ -15,8 +15,7 @@ from nasclustergui.core.errors import CommandFailed, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
-from nasclustergui.core.text import decode_text, printable
-from nasclustergui.local.files import read_file
+from nasclustergui.core.text import printable
 from nasclustergui.machines.config_copy import read_config_files
 from nasclustergui.machines.files import files_checksum
 from nasclustergui.machines.scripts import require_tagged_lines, unexpected_output_error
@@ -51,7 +50,6 @@ T = TypeVar("T")
 _PARSE_ERRORS = (ValueError, TypeError, LookupError, AttributeError, RecursionError)
 _LIST_DISKS = Command(("lsblk", "--json", "--bytes", "--output", "NAME,PATH,UUID,FSTYPE,LABEL,SIZE,MOUNTPOINT"))
 _TARGET_FILE_SYSTEMS = ("ext3", "ext4", "xfs", "btrfs", "exfat")
-_MAX_CREDENTIAL_BYTES = 2**20
 _LISTING_TIMEOUT = 45.0
 
 
@@ -207,8 +205,3 @@ def _with_descendants(device: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
     yield device
     for child in device.get("children", ()):
         yield from _with_descendants(child)
-
-
-def read_credential_file(path: str, file: CredentialFile) -> Secret:
-    """Read a key, host keys or a certificate on this workstation. Raises InvalidInput."""
-    return Secret(decode_text(read_file(path, _MAX_CREDENTIAL_BYTES, field=file)).replace("\r\n", "\n").strip())

@@ -72,6 +72,15 @@ def _share_actions() -> list[RowAction]:
             keywords="acl permissions denied why",
         ),
         RowAction(
+            "import-files",
+            _("Import files…"),
+            "download",
+            _dialog("file_import.dialogs.import_files:ImportFilesDialog"),
+            applies_to=lambda share: share.volume,
+            unavailable_reason=unavailable_in_recordings,
+            keywords="migrate move copy old nas rsync usb",
+        ),
+        RowAction(
             "adopt",
             _("Adopt share…"),
             "download",

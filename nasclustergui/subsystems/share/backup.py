@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.packages import install_step
-from nasclustergui.machines.programs.catalog import DNS_RENEWAL
+from nasclustergui.machines.programs.catalog import DNS_RENEWAL, FILE_IMPORT
 from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node
@@ -56,6 +56,7 @@ def backup_services() -> Iterator[BackupService]:
             "/var/lib/samba/private/*.tdb",
             CLEANER_FOLDER,
             *DNS_RENEWAL.paths,
+            *FILE_IMPORT.paths,
         ),
         packages=(
             *SAMBA.packages,

@@ -12,6 +12,8 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystems.share.file_import.plans import leave_blockers
+from nasclustergui.subsystems.share.file_import.read import read_import_facts
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
@@ -31,7 +33,9 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
         return join_steps(read_smb_facts(cluster, job), node)
     if event is LifecycleEvent.LEAVE:
         facts = read_smb_facts(cluster, job)
-        return with_nfs_removal(leave_steps(facts, node), facts.share_state, node)
+        part = with_nfs_removal(leave_steps(facts, node), facts.share_state, node)
+        imports = read_import_facts(cluster.nodes, job, {node}.intersection(cluster.nodes))
+        return part._replace(blockers=part.blockers + leave_blockers(imports))
     return LifecycleSteps()
 
 

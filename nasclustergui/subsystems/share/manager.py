@@ -10,6 +10,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
+from nasclustergui.core.plan import Step
 from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.execution.checks import CheckTable
 from nasclustergui.recording.states import record_and_replay
@@ -22,6 +23,9 @@ from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
 from nasclustergui.subsystems.share.domain.errors import domain_error
 from nasclustergui.subsystems.share.domain.model import DomainFacts
 from nasclustergui.subsystems.share.domain.read import read_domain_facts
+from nasclustergui.subsystems.share.file_import.driver import wait_for_import
+from nasclustergui.subsystems.share.file_import.model import ImportFacts
+from nasclustergui.subsystems.share.file_import.read import read_import_facts
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
@@ -95,6 +99,9 @@ class ShareManager(Manager[ShareState]):
             raise error
         return check_result(node, command, result)
 
+    def wait_for_task(self, step: Step, job: Job) -> None:
+        wait_for_import(self.nodes[step.node], step, job)
+
     def check_source(self) -> Nodes:
         return self.nodes
 
@@ -104,5 +111,6 @@ class ShareManager(Manager[ShareState]):
                 self.nodes, replanner.read_cached(ShareState, self.read_fresh), old.realm, replanner.job
             ),
             ShareState: lambda _old, replanner: replanner.read_cached(ShareState, self.read_fresh),
+            ImportFacts: lambda _old, replanner: read_import_facts(self.nodes, replanner.job),
             AnnouncerFacts: lambda _old, replanner: read_announcer_facts(self.cluster, replanner.job),
         }

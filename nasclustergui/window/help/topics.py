@@ -111,6 +111,7 @@ MODULE_TOPICS = {
     "subsystems.share.domain": "domain",
     "subsystems.share.nfs": "nfs",
     "subsystems.share.adoption": "adopting-shares",
+    "subsystems.share.file_import": "moving-in",
     "subsystems.share.benchmark": "share-speed",
     "subsystems.share.tuning": "share-speed",
     "subsystems.share.permissions": "permissions",

@@ -100,6 +100,7 @@ _WITHOUT_EXAMPLE = (
     "monitoring silence show",
     "share domain search",
     "share group show",
+    "share import",
 )
 
 

@@ -52,6 +52,7 @@ from nasclustergui.subsystems.logs.loki_setup.model import LokiSpec
 from nasclustergui.subsystems.monitoring.grafana.model import GrafanaSpec
 from nasclustergui.subsystems.monitoring.model import Acknowledgement, AlertRule, MonitoringState, Receivers, Silence
 from nasclustergui.subsystems.scaling.model import ScalingPause, ScalingPolicy, ScalingState
+from nasclustergui.subsystems.share.file_import.model import FileImport, ImportFinding
 from nasclustergui.subsystems.share.model import ShareState
 
 RECORDED = Path(__file__).parents[2] / "recorded"
@@ -96,6 +97,8 @@ STORED_TYPES = {
     "scaling_policy": ScalingPolicy,
     "scaling_stop": ScalingPause,
     "silence": Silence,
+    "import": FileImport,
+    "import-finding": ImportFinding,
 }
 
 

@@ -15,13 +15,13 @@ from nasclustergui.console.terminal import ask_new_password, read_password_file
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
+from nasclustergui.local.files import read_credential_file
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.backup.cli.common import read_state, read_stored_credentials, retention_from_options
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample, read_exclusion_sample
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState
 from nasclustergui.subsystems.backup.plans.jobs import plan_attach_repository, plan_create_job, plan_edit_job
-from nasclustergui.subsystems.backup.read import read_credential_file
 from nasclustergui.subsystems.backup.schedule import with_rule
 from nasclustergui.subsystems.backup.targets import parse_target, target_address, target_user
 from nasclustergui.subsystems.backup.validation import cluster_time_zone, default_job, with_nodes
@@ -96,7 +96,7 @@ def _credentials(options: Namespace, *, needs_password: bool) -> JobCredentials:
         CredentialFile.KNOWN_HOSTS: options.known_hosts,
         CredentialFile.CA_CERTIFICATE: options.ca_cert,
     }
-    credentials = {file: read_credential_file(path, file) for file, path in files.items() if path}
+    credentials = {file: read_credential_file(path, field=file) for file, path in files.items() if path}
     if options.password_file:
         credentials[CredentialFile.PASSWORD] = read_password_file(options.password_file)
     elif needs_password:

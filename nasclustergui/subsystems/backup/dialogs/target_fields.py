@@ -13,10 +13,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.object_storage import OfferedBucket
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_size
+from nasclustergui.local.files import read_credential_file
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.dialogs.fields import CheckList
 from nasclustergui.subsystems.backup.model import BackupJob, BackupState, TargetDisk, TargetKind
-from nasclustergui.subsystems.backup.read import read_credential_file
 from nasclustergui.subsystems.backup.targets import TARGET_EXAMPLES, parse_target, target_address, target_user
 from nasclustergui.subsystems.backup.validation import credential_files, with_nodes
 from nasclustergui.ui.dialogs.form import FormDialog
@@ -148,7 +148,7 @@ class TargetFields:
         """Return what has been entered. Raises InvalidInput."""
         used = credential_files(self.kind)
         paths = {file: field.edit.text() for file, field in self.files.items() if file in used}
-        entered = {file: read_credential_file(path, file) for file, path in paths.items() if path}
+        entered = {file: read_credential_file(path, field=file) for file, path in paths.items() if path}
         if self.bucket.currentIndex() >= 0 and (certificate := self._certificate_of_endpoint()):
             entered.setdefault(CredentialFile.CA_CERTIFICATE, Secret(certificate.strip()))
         if self.secret.text() and CredentialFile.TARGET_SECRET in used:

@@ -8,6 +8,7 @@ from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.subsystems.share.cli import (
     adoption_arguments,
     domain_arguments,
+    import_arguments,
     nfs_arguments,
     permission_arguments,
     setup_arguments,
@@ -23,6 +24,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     smb_arguments.add_commands(commands)
     speed_arguments.add_commands(commands)
     permission_arguments.add_commands(commands)
+    import_arguments.add_commands(commands)
     domain_arguments.add_commands(commands)
     nfs_arguments.add_commands(commands)
     adoption_arguments.add_commands(commands)

@@ -4,7 +4,6 @@ import pytest
 from PySide6.QtWidgets import QWidget
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.subsystems.share.adoption.dialogs import AdoptExportsDialog
 from nasclustergui.subsystems.share.permissions.dialogs import PermissionsDialog
@@ -12,19 +11,9 @@ from nasclustergui.subsystems.share.permissions.model import AclEntry, BindingsM
 from nasclustergui.ui.dialogs.form import DialogContext
 from tests.plans.share_adoption import NFS_FILES
 from tests.plans.share_permissions import POSIX_FOLDER, WINDOWS_FOLDER
+from tests.support.manual_reader import ManualReader
 from tests.support.nfs import NOT_SET_UP
 from tests.support.shares import PROFILE
-
-
-class ManualReader:
-    """Keeps the callbacks of the queries, so that the test answers them."""
-
-    def __init__(self) -> None:
-        self.answers = []
-
-    def read(self, owner, work, on_done, on_failed) -> Job:
-        self.answers.append(on_done)
-        return Job("read")
 
 
 @pytest.fixture

@@ -1,0 +1,1 @@
+"""Import the files of another server or a disk into a share."""

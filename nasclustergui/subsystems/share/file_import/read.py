@@ -1,0 +1,63 @@
+"""Read the imports and their reports from the nodes. They are not part of the polls."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.codec import from_json_data
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.core.resources import load_script
+from nasclustergui.machines.files import files_checksum
+from nasclustergui.machines.programs.catalog import FILE_IMPORT
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
+from nasclustergui.remote.node import Node, Nodes, run_checked
+from nasclustergui.subsystems.share.file_import.commands import program_command
+from nasclustergui.subsystems.share.file_import.model import (
+    FileImport,
+    ImportFacts,
+    ImportFinding,
+    ImportNode,
+    ImportRunKind,
+)
+
+
+def read_import_facts(nodes: Nodes, job: Job, names: Iterable[str] | None = None) -> ImportFacts:
+    """Ask these nodes, or all of them, since a node that no longer serves shares may still have an import."""
+    tasks = {name: partial(read_import_node, nodes[name]) for name in (nodes if names is None else names)}
+    outcomes = gather_outcomes(tasks, job)
+    return ImportFacts(
+        nodes={name: outcome for name, outcome in outcomes.items() if not isinstance(outcome, NasError)},
+        errors={name: str(outcome) for name, outcome in outcomes.items() if isinstance(outcome, NasError)},
+    )
+
+
+def read_import_node(node: Node, job: Job) -> ImportNode:
+    files = FILE_IMPORT.files()
+    command = shell(load_script("share_import", "read.sh"), FILE_IMPORT.main_file, *files, timeout=90.0)
+    result = node.run(replace(command, include_in_recording=False, read_only=True), job)
+    tags = require_tagged_lines(node.name, result)
+    try:
+        imports = from_json_data(tuple[FileImport, ...], json.loads(tags["imports"][0]))
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise unexpected_output_error(node.name, result) from error
+    return ImportNode(
+        name=node.name,
+        imports=tuple(replace(item, node=node.name) for item in imports),
+        missing_programs=tuple(tags.get("missing", ())),
+        is_program_current=files_checksum(files) in tags.get("checksum", ()),
+    )
+
+
+def read_report(nodes: Nodes, item: FileImport, kind: ImportRunKind, job: Job, limit: int = 0) -> list[ImportFinding]:
+    """Return the findings of the last run of a kind: all of them, or `limit` of each kind."""
+    command = program_command("report", item.settings.share, f"--of={kind}", f"--limit={limit}")
+    result = run_checked(nodes[item.node], command.as_side_effect_free(), job)
+    try:
+        return [from_json_data(ImportFinding, json.loads(line)) for line in result.stdout.splitlines()]
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise unexpected_output_error(item.node, result) from error

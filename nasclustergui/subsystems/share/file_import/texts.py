@@ -1,0 +1,194 @@
+"""Describe imports, their runs and their findings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.plan import Consequence
+from nasclustergui.core.text import printable
+from nasclustergui.core.units import format_count, format_duration, format_size, short_time
+from nasclustergui.subsystems.share.file_import.model import (
+    FileImport,
+    ImportPermissions,
+    ImportRun,
+    ImportRunKind,
+    ImportRunState,
+    ImportSourceKind,
+    ImportSpec,
+    SourceSurvey,
+)
+from nasclustergui.subsystems.share.file_import.validation import source_address
+
+
+def permissions_label(permissions: ImportPermissions) -> str:
+    is_mapped = permissions is ImportPermissions.SOURCE
+    return _("The source's, mapped by name") if is_mapped else _("The share's own")
+
+
+def run_label(kind: ImportRunKind) -> str:
+    return {
+        ImportRunKind.CHECK: _("Last check"),
+        ImportRunKind.COPY: _("Last pass"),
+        ImportRunKind.VERIFY: _("Last verification"),
+    }[kind]
+
+
+def finding_label(kind: str) -> str:
+    labels = {
+        "renamed": _("Gets another name"),
+        "excluded": _("Excluded"),
+        "special-file": _("Special file, left out"),
+        "outside-link": _("Link to the outside, left out"),
+        "existing-folder": _("Existing folder keeps its permissions"),
+        "more-open-folder": _("Existing folder may be more open, left out"),
+        "deleted": _("Deleted"),
+        "deleted-at-source": _("Deleted at the source, kept"),
+        "deletion-withheld": _("Kept, since the source looks incomplete"),
+        "unreadable": _("Unreadable at the source"),
+        "unmapped-denial": _("Denies an unmapped account, left out"),
+        "conflict": _("Conflict with a change on the cluster"),
+        "in-use": _("Open on the cluster"),
+        "no-folder": _("Its folder is missing or was replaced"),
+        "failed": _("Failed"),
+        "outdated": _("Changed at the source"),
+        "missing": _("Missing on the cluster"),
+        "different": _("Contents differ"),
+    }
+    return labels.get(kind, printable(kind))
+
+
+def findings_text(counts: Mapping[str, int]) -> str:
+    return "; ".join(f"{finding_label(kind)}: {format_count(count)}" for kind, count in counts.items())
+
+
+def failure_error(run: ImportRun) -> NasError:
+    """Explain a run that was interrupted or has failed."""
+    again = _("Start it again. What has been copied is kept.")
+    if run.state is ImportRunState.INTERRUPTED:
+        return NasError(_("The run was cancelled, or its node has restarted."), hint=again)
+    edit = _("Correct the import's settings.")
+    mount = _("Nothing was deleted. Check the path, and that its disk is mounted.")
+    causes = {
+        "source-unreachable": (_("The source cannot be read."), _("Check the address and the connection.")),
+        "source-untrusted": (
+            _("The source's host key is not the one in the known_hosts file."),
+            _("Compare the key on the source itself before you replace the file."),
+        ),
+        "source-denied": (_("The source refused the login."), edit),
+        "source-lacks-program": (_("The source needs rsync and Python 3."), _("Install them, or import over SMB.")),
+        "source-empty": (_("The source has no files."), mount),
+        "source-unmounted": (_("The source is not on the same mount as before."), mount),
+        "source-overlaps": (_("The source and the destination overlap."), edit),
+        "unknown-account": (
+            _("A mapped user or group cannot be found."),
+            _("Create it or correct the mapping. Write a group as @NAME."),
+        ),
+        "share-unavailable": (_("The share's files cannot be reached."), _("Check the volume and its mount.")),
+        "share-full": (_("The share has no space left for the import."), _("Free some space, or raise its limit.")),
+        "node-full": (_("The node's system disk has no space left for the list of files."), ""),
+    }
+    text, hint = causes.get(run.cause, (_("The run has failed."), again))
+    evidence = printable(run.detail.partition("\n")[0].strip("@\r"))
+    return NasError(text, hint=f"{hint} ({evidence})".strip() if evidence else hint, details=run.detail)
+
+
+def progress_text(run: ImportRun) -> str:
+    phases = {
+        "listing": _("Listing the source: {done} files and folders"),
+        "copying": _("Copying: {done} of {total} files and folders"),
+        "comparing": _("Comparing: {done} of {total} files and folders"),
+    }
+    text = phases.get(run.phase, _("Finishing the pass"))
+    return text.format(done=format_count(run.done_entries), total=format_count(run.total_entries))
+
+
+def run_text(run: ImportRun) -> str:
+    if run.state is ImportRunState.RUNNING:
+        if run.seconds_left is None:
+            return progress_text(run)
+        time_left = _("About {duration} left.").format(duration=format_duration(round(run.seconds_left)))
+        return join_sentences(progress_text(run), time_left)
+    if run.state is not ImportRunState.ENDED:
+        return failure_error(run).message_with_hint
+    results = {
+        ImportRunKind.CHECK: _("The source was listed."),
+        ImportRunKind.COPY: _("Files copied: {files} ({size})."),
+        ImportRunKind.VERIFY: _("Files with equal sizes and checksums: {files} ({size})."),
+    }
+    result = results[run.kind].format(files=format_count(run.files), size=format_size(run.size))
+    return join_sentences(result, findings_text(run.findings))
+
+
+def status_label(item: FileImport) -> str:
+    run = item.last_run
+    if item.finished_at is not None:
+        return _("Finished and verified") if item.is_verified else _("Finished, not verified")
+    if run is None:
+        return _("Not checked")
+    if run.is_complete:
+        return {
+            ImportRunKind.CHECK: _("Source checked"),
+            ImportRunKind.COPY: _("Copied, not verified"),
+            ImportRunKind.VERIFY: _("Verified"),
+        }[run.kind]
+    return {
+        ImportRunState.RUNNING: _("Running"),
+        ImportRunState.ENDED: _("Incomplete"),
+        ImportRunState.FAILED: _("Failed"),
+        ImportRunState.INTERRUPTED: _("Interrupted"),
+    }[run.state]
+
+
+def summary_rows(item: FileImport) -> Iterator[tuple[str, str]]:
+    spec = item.settings
+    yield _("Status"), status_label(item)
+    yield _("Source"), printable(source_address(spec.source))
+    yield _("Folder"), printable(f"/{spec.folder}")
+    yield _("Node"), item.node
+    yield _("Permissions"), permissions_label(spec.permissions)
+    if survey := item.survey:
+        yield _("Files"), f"{format_count(survey.files)} ({format_size(survey.size)})"
+        yield _("Space"), _space_text(survey)
+
+
+def run_notes(item: FileImport) -> Iterator[Consequence]:
+    """Yield the result of each run, newest first."""
+    for run in reversed(item.runs):
+        severity = Severity.OK if run.is_complete else Severity.WARN
+        title = f"{run_label(run.kind)}: {short_time(run.started_at)}"
+        yield Consequence(Severity.INFO if run.state is ImportRunState.RUNNING else severity, title, run_text(run))
+
+
+def _space_text(survey: SourceSurvey) -> str:
+    text = _("Up to {needed} to copy, {free} available")
+    return text.format(needed=format_size(survey.needed_bytes), free=format_size(survey.free_bytes))
+
+
+def survey_notes(spec: ImportSpec, survey: SourceSurvey | None) -> Iterator[Consequence]:
+    """Yield what does not fit or cannot be carried over."""
+    if spec.source.kind is ImportSourceKind.SMB:
+        text = _(
+            "Owners, ACLs, streams, attributes, creation times, hard links and holes are lost. "
+            "Files that the server hides from this user are neither copied nor reported."
+        )
+        yield Consequence(Severity.WARN, _("Only contents and modification times are copied over SMB"), text)
+    if survey is None:
+        return
+    if survey.needed_bytes > survey.free_bytes:
+        yield Consequence(Severity.CRITICAL, _("The files may not fit into the share"), _space_text(survey))
+    if survey.with_streams and not spec.destination.has_streams:
+        text = _("They are copied, but clients see them only if the share has macOS support.")
+        yield Consequence(Severity.WARN, _("Some files have alternate data streams"), text)
+    if spec.permissions is ImportPermissions.SHARE:
+        return
+    if unmapped := sorted({printable(account.name or account.id) for account in survey.accounts if not account.target}):
+        text = _("Their files go to root, and their ACL entries are dropped. Create these accounts, or map them.")
+        yield Consequence(Severity.WARN, _("Not mapped: {names}").format(names=summarize_names(unmapped)), text)
+    text = _("Only owners, modes and POSIX ACLs are carried over, and these may allow more.")
+    if survey.with_windows_acls and not spec.destination.has_windows_acls:
+        yield Consequence(Severity.CRITICAL, _("The source has Windows ACLs, which this share does not use"), text)
+    if survey.with_other_acls:
+        yield Consequence(Severity.CRITICAL, _("The source has ACLs of another kind, such as NFS 4"), text)

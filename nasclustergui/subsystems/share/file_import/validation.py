@@ -1,0 +1,139 @@
+"""Parse and check the settings of an import."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from dataclasses import replace
+
+from nasclustergui.core.errors import InvalidInput, raise_first_invalid
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.file_import.model import (
+    REQUIRED_CREDENTIALS,
+    ImportCredential,
+    ImportCredentials,
+    ImportDestination,
+    ImportPermissions,
+    ImportSource,
+    ImportSourceKind,
+    ImportSpec,
+)
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.permissions.model import AclKind
+from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
+
+SOURCE_FORMS = "ssh://root@HOST/PATH, smb://USER@HOST/SHARE, /PATH"
+_PORTS = {ImportSourceKind.SSH: 22, ImportSourceKind.SMB: 445}
+_HOST = r"(?P<host>[A-Za-z0-9][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])"
+_ADDRESS = re.compile(rf"(?P<kind>ssh|smb)://(?P<user>[^:/]+)@{_HOST}(:(?P<port>[1-9][0-9]{{0,4}}))?(?P<path>/.*)")
+_SSH_USER = re.compile(r"\w[\w.@-]*", re.ASCII)
+_UNUSABLE_FOLDER = re.compile(r'[\\:*?"<>|]|[. ](/|$)|(^|/)\.(ctdb|snaps|meta|glusterfs|trashcan|nascluster-)')
+
+
+def parse_source(address: str) -> ImportSource:
+    """Also accept rsync's USER@HOST:/PATH. The error never repeats the address, which may contain a password."""
+    address = re.sub(rf"^([\w.-]+@{_HOST}):/", r"ssh://\1/", address.strip())
+    source = ImportSource(ImportSourceKind.PATH, address)
+    if match := _ADDRESS.fullmatch(address):
+        kind = ImportSourceKind(match["kind"])
+        port = int(match["port"] or _PORTS[kind])
+        source = ImportSource(kind, match["path"], host=match["host"].strip("[]"), port=port, user=match["user"])
+    path = posixpath.normpath(source.path)
+    has_valid_user = source.kind is not ImportSourceKind.SSH or _SSH_USER.fullmatch(source.user)
+    if not (re.match("/[^/]", path) and address.isprintable() and has_valid_user and source.port < 2**16):
+        text = _("Enter the source as {forms}, without a password.").format(forms=SOURCE_FORMS)
+        raise InvalidInput(text, field="source")
+    return replace(source, path=path)
+
+
+def source_address(source: ImportSource) -> str:
+    if source.kind is ImportSourceKind.PATH:
+        return source.path
+    host = f"[{source.host}]" if ":" in source.host else source.host
+    port = "" if source.port == _PORTS[source.kind] else f":{source.port}"
+    return f"{source.kind}://{source.user}@{host}{port}{source.path}"
+
+
+def default_permissions(share: SmbShare, source: ImportSource) -> ImportPermissions:
+    """Only a source over SSH is sure to name its users, and a forced group makes their groups pointless."""
+    is_mapped = source.kind is ImportSourceKind.SSH and not share.parameter_value("force group")
+    return ImportPermissions.SOURCE if is_mapped else ImportPermissions.SHARE
+
+
+def import_nodes(state: ShareState, share: SmbShare) -> list[str]:
+    """Return the nodes that can run an import. Raises InvalidInput if there is none."""
+    if share.volume and not share.uses_libgfapi and "%" not in share.path:
+        names = [
+            node.name
+            for node in storage_nodes(state, share)
+            if any(volume.name == share.volume for volume in node.volumes)
+            and (mount := node.mount_of(share.path))
+            and not mount.directory
+        ]
+        if names:
+            return names
+    raise InvalidInput(_("Files can be imported only into a share with a fixed path on a mounted volume of the pool."))
+
+
+def find_destination(state: ShareState, name: str, node_name: str) -> ImportDestination:
+    share = state.require_share(name)
+    node = state.node(node_name)
+    if node is None or node_name not in import_nodes(state, share):
+        text = _("{node} cannot reach the files of {name} now.").format(node=node_name, name=share.name)
+        raise InvalidInput(text, field="node")
+    storage = share_storage(node, share)
+    return ImportDestination(
+        volume=share.volume,
+        directory=share.directory,
+        mount=storage.mount,
+        has_windows_acls=storage.kind is AclKind.WINDOWS,
+        has_streams="streams_xattr" in share.vfs_modules,
+        has_user_directories=share.has_user_directories,
+    )
+
+
+def validate_spec(spec: ImportSpec) -> None:
+    is_mapped = spec.permissions is ImportPermissions.SOURCE
+    if spec.destination.has_user_directories and not is_mapped and not spec.folder:
+        raise InvalidInput(_("The folders of this share are private. Choose one user's folder."), field="folder")
+    raise_first_invalid(
+        {
+            "folder": (
+                not spec.folder.isprintable() or bool(_UNUSABLE_FOLDER.search(spec.folder)),
+                _("Enter a path inside the share, such as projects/2027."),
+            ),
+            "permissions": (
+                is_mapped and spec.source.kind is ImportSourceKind.SMB,
+                _("Owners and permissions cannot be read over SMB. Use the share's permissions, or SSH."),
+            ),
+            "map": (
+                bool(spec.account_map) and not is_mapped,
+                _("Users and groups are mapped only with the source's permissions."),
+            ),
+            "exclude": (
+                any("/" in pattern for pattern in spec.excludes),
+                _("A pattern matches the name of a file or folder, so it cannot contain a slash."),
+            ),
+            "encoding": (not _is_name_encoding(spec.encoding), _("Enter an encoding such as cp1252 or cp850.")),
+        }
+    )
+
+
+def _is_name_encoding(encoding: str) -> bool:
+    try:
+        return b"a.txt".decode(encoding, "replace") == "a.txt"
+    except (LookupError, ValueError):
+        return False
+
+
+def validate_credentials(kind: ImportSourceKind, credentials: ImportCredentials, *, has_stored: bool) -> None:
+    messages = {
+        ImportCredential.SSH_KEY: _("SSH needs a private key without a passphrase."),
+        ImportCredential.KNOWN_HOSTS: _("SSH needs a known_hosts file with the source's host key."),
+        ImportCredential.PASSWORD: _("Enter the password for the source."),
+    }
+    for name in REQUIRED_CREDENTIALS[kind]:
+        value = credentials.get(name, "")
+        is_valid = "PRIVATE KEY" in value if name is ImportCredential.SSH_KEY else bool(value)
+        if not is_valid and (name in credentials or not has_stored):
+            raise InvalidInput(messages[name], field=name)

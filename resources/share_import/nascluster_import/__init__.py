@@ -1,0 +1,1 @@
+"""Import files into a share. See docs/design/share-import.md."""

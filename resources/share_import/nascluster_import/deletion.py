@@ -1,0 +1,98 @@
+"""Deal with imported files that the source no longer has."""
+
+from __future__ import annotations
+
+import errno
+import os
+from collections.abc import Iterator
+from functools import partial
+
+from nascluster_import.changes import Changes
+from nascluster_import.destination import Folder, open_below
+from nascluster_import.folders import folder_identity
+from nascluster_import.index import IS_FOLDER, Index
+from nascluster_import.model import FOLDER, Finding, Record, Skipped
+from nascluster_import.run import Run
+
+_UNLISTED = "imported LEFT JOIN listed USING (path, kind) WHERE listed.path IS NULL"
+_LEFT_OUT = (Finding.EXCLUDED, Finding.UNREADABLE, Finding.UNMAPPED_DENIAL, Finding.SPECIAL_FILE, Finding.OUTSIDE_LINK)
+
+
+def handle_deleted(run: Run, *, delete: bool) -> None:
+    """Report them, or delete them unless the source looks damaged. Contents come before their folder."""
+    index = run.index
+    unlisted = index.execute(f"SELECT count(*) FROM {_UNLISTED} AND NOT {IS_FOLDER}")[0][0]
+    has_lost_most = unlisted > index.measure(f"NOT {IS_FOLDER}")[0]
+    for path, kind in index.stream(f"SELECT path, kind FROM {_UNLISTED} ORDER BY path DESC"):
+        record = index.record(path, kind)
+        if record is None or any(_is_left_out(index, above) for above in _path_and_parents(path)):
+            continue
+        with run.reporting(path):
+            if not exists(run, record.target):
+                index.forget(path, kind)
+            elif has_lost_most or any(_looks_unmounted(index, above, path) for above in _path_and_parents(path)):
+                raise Skipped(Finding.DELETION_WITHHELD)
+            elif not delete:
+                raise Skipped(Finding.DELETED_AT_SOURCE)
+            else:
+                run.visit([record], partial(_delete, run))
+
+
+def exists(run: Run, target: str) -> bool:
+    folder, name = os.path.split(os.path.join(run.destination.directory, target))
+    try:
+        with run.destination.open_in_volume(folder) as parent:
+            if parent.look_up(name or "."):
+                return True
+    except Skipped:
+        pass
+    run.destination.require_complete()
+    return False
+
+
+def _path_and_parents(path: bytes) -> Iterator[bytes]:
+    yield path
+    while path:
+        path = os.path.dirname(path)
+        yield path
+
+
+def _is_left_out(index: Index, path: bytes) -> bool:
+    return any(
+        Finding(kind) in _LEFT_OUT for (kind,) in index.execute("SELECT kind FROM findings WHERE path = ?", path)
+    )
+
+
+def _looks_unmounted(index: Index, folder: bytes, deleted: bytes) -> bool:
+    """Over SMB, a file system that is no longer mounted shows only as an empty folder."""
+    record = index.record(folder, FOLDER)
+    listed = index.execute(f"SELECT is_mount FROM listed WHERE path = ? AND {IS_FOLDER}", folder)
+    if record and record.is_mount and not (listed and listed[0][0]):
+        return True
+    is_listed_parent = bool(listed) and folder != deleted
+    return is_listed_parent and not index.execute("SELECT 1 FROM listed WHERE parent = ? LIMIT 1", folder)
+
+
+def _delete(run: Run, parent: Folder, name: str, record: Record) -> None:
+    run.index.mark_parents_changed(record.path)
+    if record.kind == FOLDER:
+        _delete_folder(parent, name, record)
+    else:
+        changes = Changes(run)
+        if changes.claim(parent, name, record):
+            os.unlink(name, dir_fd=parent.private)
+        changes.settle()
+    run.index.forget(record.path, record.kind)
+    run.index.add_finding(record.path, Finding.DELETED)
+
+
+def _delete_folder(parent: Folder, name: str, record: Record) -> None:
+    with open_below(parent.live, name) as fd:
+        if not folder_identity(fd).startswith(record.identity):
+            raise Skipped(Finding.CONFLICT)
+    try:
+        os.rmdir(name, dir_fd=parent.private)
+    except OSError as error:
+        if error.errno == errno.ENOTEMPTY:
+            raise Skipped(Finding.CONFLICT) from error
+        raise

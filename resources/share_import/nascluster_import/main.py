@@ -1,0 +1,143 @@
+"""The command line. A run may be killed at any moment, which is also how it is cancelled."""
+
+from __future__ import annotations
+
+import argparse
+import fcntl
+import json
+import os
+import shutil
+import socket
+import sys
+import time
+from collections import Counter
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from nascluster_import.progress import Progress, write_json_lines
+
+STATE = Path("/var/lib/nascluster-import")
+RUN_KINDS = ("check", "copy", "verify")
+_LOCK_ATTEMPTS = 20  # `status` holds the lock for a moment.
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="nascluster-import")
+    parser.add_argument("action", choices=("status", "prepare", *RUN_KINDS, "report", "finish"))
+    parser.add_argument("id", nargs="?", default="")
+    parser.add_argument("--delete", action="store_true", help="copy: delete what the source no longer has")
+    parser.add_argument("--of", choices=RUN_KINDS, default="verify", help="report: the run")
+    parser.add_argument("--limit", type=int, default=0, help="report: the most findings of each kind")
+    options = parser.parse_args()
+    directory = STATE / options.id
+    if options.action == "status":
+        sys.stdout.write(json.dumps([_read_status(file.parent) for file in sorted(STATE.glob("*/settings.json"))]))
+    elif not options.id.isalnum():
+        parser.error("the ID of an import is required")
+    elif options.action == "prepare":
+        _prepare(directory)
+    elif options.action == "report":
+        _print_report(directory / f"{options.of}-report.jsonl", options.limit)
+    elif options.action == "finish":
+        _finish(directory)
+    else:
+        _run(directory, options.action, delete=options.delete)
+    return 0
+
+
+def _read_json(file: Path) -> Any:
+    try:
+        return json.loads(file.read_bytes())
+    except FileNotFoundError:
+        return None
+
+
+def _read_runs(directory: Path) -> list[dict[str, Any]]:
+    """Return the last run of each kind, oldest first."""
+    runs = (_read_json(directory / f"{kind}.json") for kind in RUN_KINDS)
+    return sorted(filter(None, runs), key=lambda run: run["number"])
+
+
+def _try_lock(fd: int, mode: int) -> bool:
+    try:
+        fcntl.flock(fd, mode | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
+def _lock_until_exit(directory: Path) -> None:
+    fd = os.open(directory, os.O_DIRECTORY)
+    for _attempt in range(_LOCK_ATTEMPTS):
+        if _try_lock(fd, fcntl.LOCK_EX):
+            return
+        time.sleep(0.25)
+    sys.exit("The import is running.")
+
+
+def _read_status(directory: Path) -> dict[str, Any]:
+    fd = os.open(directory, os.O_DIRECTORY)
+    is_idle = _try_lock(fd, fcntl.LOCK_SH)
+    runs = _read_runs(directory)
+    os.close(fd)
+    for run in runs if is_idle else runs[:-1]:
+        if run["state"] == "running":
+            run.update(state="interrupted", seconds_left=None)
+    return {
+        "settings": _read_json(directory / "settings.json"),
+        "survey": _read_json(directory / "survey.json"),
+        "finished_at": _read_json(directory / "finished.json"),
+        "runs": runs,
+    }
+
+
+def _prepare(directory: Path) -> None:
+    if (directory / "settings.json").exists() and not (directory / "finished.json").exists():
+        sys.exit("The share has an unfinished import.")
+    with suppress(FileNotFoundError):
+        shutil.rmtree(directory)
+    for folder in (STATE, directory, directory / "credentials"):
+        folder.mkdir(mode=0o700, exist_ok=True)
+
+
+def _run(directory: Path, kind: str, *, delete: bool) -> None:
+    os.environ["SQLITE_TMPDIR"] = str(directory)  # SQLite reads it when it is loaded.
+    from nascluster_import.runner import execute
+
+    _lock_until_exit(directory)
+    if (directory / "finished.json").exists():
+        sys.exit("The import is finished.")
+    number = max((run["number"] for run in _read_runs(directory)), default=0) + 1
+    progress = Progress(directory / f"{kind}.json", kind, number)
+    (directory / f"{kind}-report.jsonl").write_bytes(b"")
+    if address := os.environ.pop("NOTIFY_SOCKET", ""):  # From now on, `status` shows this run.
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+            systemd.sendto(b"READY=1", "\0" + address[1:] if address.startswith("@") else address)
+    execute(directory, kind, progress, delete=delete)
+
+
+def _print_report(file: Path, limit: int) -> None:
+    counts: Counter[str] = Counter()
+    with file.open() as lines:
+        for line in lines:
+            kind = json.loads(line)["kind"]
+            counts[kind] += 1
+            if not limit or counts[kind] <= limit:
+                sys.stdout.write(line)
+
+
+def _finish(directory: Path) -> None:
+    """Keep only the settings, results and reports. The volume may no longer exist."""
+    from nascluster_import.destination import STAGING_PREFIX, is_private_to_root
+
+    _lock_until_exit(directory)
+    with suppress(FileNotFoundError):
+        shutil.rmtree(directory / "credentials")
+    for file in directory.glob("index.sqlite*"):
+        file.unlink()
+    write_json_lines(directory / "finished.json", [time.time()])
+    staging = Path(_read_json(directory / "settings.json")["destination"]["mount"], STAGING_PREFIX + directory.name)
+    with suppress(FileNotFoundError):
+        if is_private_to_root(staging.lstat()):
+            shutil.rmtree(staging)

@@ -1,0 +1,135 @@
+"""The settings, entries and outcomes of an import. The application translates the codes."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from enum import Enum
+from typing import Any, NamedTuple
+
+FILE = "file"
+FOLDER = "folder"
+SYMLINK = "symlink"
+NANOSECONDS = 10**9
+
+
+class Cause(Enum):
+    """Why a run stops."""
+
+    SOURCE_UNREACHABLE = "source-unreachable"
+    SOURCE_UNTRUSTED = "source-untrusted"
+    SOURCE_DENIED = "source-denied"
+    SOURCE_LACKS_PROGRAM = "source-lacks-program"
+    SOURCE_EMPTY = "source-empty"
+    SOURCE_UNMOUNTED = "source-unmounted"
+    SOURCE_OVERLAPS = "source-overlaps"
+    UNKNOWN_ACCOUNT = "unknown-account"
+    SHARE_UNAVAILABLE = "share-unavailable"
+    SHARE_FULL = "share-full"
+    NODE_FULL = "node-full"
+    ERROR = "error"
+
+
+class Finding(Enum):
+    """What the report says about one path."""
+
+    RENAMED = "renamed"
+    EXCLUDED = "excluded"
+    SPECIAL_FILE = "special-file"
+    OUTSIDE_LINK = "outside-link"
+    EXISTING_FOLDER = "existing-folder"
+    MORE_OPEN_FOLDER = "more-open-folder"
+    DELETED = "deleted"
+    DELETED_AT_SOURCE = "deleted-at-source"
+    DELETION_WITHHELD = "deletion-withheld"
+    UNREADABLE = "unreadable"
+    UNMAPPED_DENIAL = "unmapped-denial"
+    CONFLICT = "conflict"
+    IN_USE = "in-use"
+    NO_FOLDER = "no-folder"
+    FAILED = "failed"
+    OUTDATED = "outdated"
+    MISSING = "missing"
+    DIFFERENT = "different"
+
+
+class RunFailed(Exception):
+    def __init__(self, cause: Cause, detail: str = "") -> None:
+        super().__init__(cause.value, detail)
+        self.cause = cause
+        self.detail = detail.strip()[-1500:]
+
+
+class Skipped(Exception):
+    """One path is left as it is, and the run continues."""
+
+    def __init__(self, finding: Finding, detail: str = "") -> None:
+        super().__init__(finding.value, detail)
+        self.finding = finding
+        self.detail = detail
+
+
+class Settings(NamedTuple):
+    """The part of settings.json that this program needs. The application's `ImportSpec` describes the fields."""
+
+    source: dict[str, Any]
+    destination: dict[str, Any]
+    folder: str
+    permissions: str
+    account_map: dict[str, str]
+    excludes: list[str]
+    encoding: str
+    limit_kib: int
+
+    @property
+    def maps_permissions(self) -> bool:
+        return self.permissions == "source"
+
+
+class Entry(NamedTuple):
+    """A file, folder or symbolic link of the source.
+
+    Attributes:
+        path: Relative to the source, whose top is b"".
+        target: Its path in the destination.
+        used: Its size without holes.
+        version: Changes whenever it changes at the source.
+        link: The text of a symbolic link, or what the hard links of a file have in common.
+        attributes: Its extended attributes without the ACLs, as JSON.
+        permissions: The number of its permissions in the index.
+    """
+
+    path: bytes
+    kind: str
+    target: str
+    size: int
+    used: int
+    mtime: int
+    version: str
+    link: bytes
+    attributes: str
+    permissions: int
+    is_mount: bool
+
+
+class Record(NamedTuple):
+    """What the import has put into the destination.
+
+    Attributes:
+        rights: The digest of the permissions that it was given.
+        identity: With `stamp`, it shows whether somebody has changed it since.
+        stamp: For a folder, "" while its modification time has yet to be set.
+    """
+
+    path: bytes
+    kind: str
+    target: str
+    version: str
+    rights: str
+    identity: str
+    stamp: str = ""
+    is_mount: bool = False
+
+
+def digest(*values: object) -> str:
+    return hashlib.sha256(json.dumps(values, sort_keys=True).encode()).hexdigest()[:24]

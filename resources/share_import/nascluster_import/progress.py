@@ -1,0 +1,73 @@
+"""The record of a run, which the application reads as its progress and its result."""
+
+from __future__ import annotations
+
+import json
+import os
+import threading
+import time
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+_SAVE_SECONDS = 2.0
+_ESTIMATE_AFTER_SECONDS = 10.0
+_BYTES_PER_ENTRY = 256 * 1024  # Creating a file takes about as long as writing this much.
+
+
+def write_json_lines(path: Path, items: Iterable[object]) -> None:
+    new_file = path.with_suffix(".new")
+    with new_file.open("w") as file:
+        file.writelines(json.dumps(item) + "\n" for item in items)
+        file.flush()
+        os.fsync(file.fileno())
+    new_file.replace(path)
+
+
+class Progress:
+    """`growing_files` are the paths of large files that are being received."""
+
+    def __init__(self, file: Path, kind: str, number: int) -> None:
+        self.growing_files: set[str] = set()
+        self._file = file
+        self._lock = threading.Lock()
+        self._record: dict[str, Any] = {"kind": kind, "number": number, "state": "running", "started_at": time.time()}
+        self._record.update(files=0, bytes=0)
+        self.begin_phase("listing")
+        write_json_lines(file, [self._record])
+        self._has_ended = threading.Event()
+        self._saver = threading.Thread(target=self._keep_saving, daemon=True)
+        self._saver.start()
+
+    def begin_phase(self, phase: str, entries: int = 0, size: int = 0) -> None:
+        with self._lock:
+            self._record.update(phase=phase, done_entries=0, done_bytes=0, total_entries=entries, total_bytes=size)
+            self._phase_start = time.monotonic()
+
+    def add(self, **counts: int) -> None:
+        with self._lock:
+            for name, count in counts.items():
+                self._record[name] += count
+
+    def end(self, **result: object) -> None:
+        self._has_ended.set()
+        self._saver.join()
+        write_json_lines(self._file, [{**self._record, "ended_at": time.time(), **result}])
+
+    def _keep_saving(self) -> None:
+        while not self._has_ended.wait(_SAVE_SECONDS):
+            with self._lock:
+                record = dict(self._record)
+                elapsed = time.monotonic() - self._phase_start
+            for path in list(self.growing_files):
+                with suppress(OSError):
+                    record["done_bytes"] += os.lstat(path).st_size
+            done = record["done_bytes"] + record["done_entries"] * _BYTES_PER_ENTRY
+            total = record["total_bytes"] + record["total_entries"] * _BYTES_PER_ENTRY
+            if 0 < done < total:
+                record["fraction"] = done / total
+                if elapsed > _ESTIMATE_AFTER_SECONDS:
+                    record["seconds_left"] = elapsed * (total - done) / done
+            with suppress(OSError):
+                write_json_lines(self._file, [record])

@@ -1,0 +1,88 @@
+"""Carry out a check, a pass or a verification, and store its result and report."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import traceback
+from pathlib import Path
+
+from nascluster_import.changes import settle_interrupted_changes
+from nascluster_import.comparison import compare_all
+from nascluster_import.deletion import handle_deleted
+from nascluster_import.destination import open_destination
+from nascluster_import.files import copy_files
+from nascluster_import.folders import check_top_folder, create_top_folder, set_folder_times, update_folders
+from nascluster_import.index import IS_PENDING, Index
+from nascluster_import.model import Cause, Finding, RunFailed, Settings
+from nascluster_import.progress import Progress, write_json_lines
+from nascluster_import.run import Run, stopping_on_volume_errors
+from nascluster_import.sources import open_source
+from nascluster_import.survey import MIN_FREE_BYTES, Survey
+
+_BLOCKED = f"findings.kind IN ('{Finding.CONFLICT.value}', '{Finding.NO_FOLDER.value}')"
+
+
+def execute(directory: Path, kind: str, progress: Progress, *, delete: bool) -> None:
+    findings: dict[str, int] = {}
+    try:
+        stored = json.loads((directory / "settings.json").read_bytes())
+        settings = Settings(*(stored[name] for name in Settings._fields))
+        source = open_source(settings.source, directory / "credentials")
+        index = Index(directory / "index.sqlite")
+        try:
+            with open_destination(settings) as destination, stopping_on_volume_errors():
+                _run_phases(Run(directory, settings, source, destination, index, progress), kind, delete=delete)
+        finally:
+            findings = _write_report(index, directory / f"{kind}-report.jsonl")
+    except RunFailed as error:
+        progress.end(state="failed", findings=findings, cause=error.cause.value, detail=error.detail)
+    except Exception as error:
+        traceback.print_exc()
+        cause = Cause.NODE_FULL if shutil.disk_usage(directory).free < MIN_FREE_BYTES else Cause.ERROR
+        progress.end(state="failed", findings=findings, cause=cause.value, detail=f"{type(error).__name__}: {error}")
+    else:
+        progress.end(state="ended", findings=findings)
+
+
+def _run_phases(run: Run, kind: str, *, delete: bool) -> None:
+    settle_interrupted_changes(run)
+    survey = Survey(run)
+    survey.take()
+    if kind == "copy":
+        survey.commit()
+        _run_pass(run, delete=delete)
+    else:
+        check_top_folder(run)
+        handle_deleted(run, delete=False)
+    if kind == "verify":
+        compare_all(run)
+    survey.save()
+
+
+def _run_pass(run: Run, *, delete: bool) -> None:
+    """Deleting comes after copying, so that a file that was moved at the source is never absent from the share."""
+    create_top_folder(run)
+    _copy_pending(run)
+    run.progress.begin_phase("finishing")
+    handle_deleted(run, delete=delete)
+    blocked = f"FROM findings WHERE {_BLOCKED} AND path IN (SELECT path FROM listed)"
+    if delete and run.index.execute(f"SELECT 1 {blocked} LIMIT 1"):  # Their names may be free now.
+        run.index.execute(f"DELETE {blocked}")
+        _copy_pending(run)
+    set_folder_times(run)
+
+
+def _copy_pending(run: Run) -> None:
+    run.progress.begin_phase("copying", *run.index.measure(IS_PENDING))
+    update_folders(run)
+    copy_files(run)
+
+
+def _write_report(index: Index, file: Path) -> dict[str, int]:
+    """Return the number of findings of each kind."""
+    rows = index.stream("SELECT kind, path, detail FROM findings ORDER BY kind, path")
+    items = ({"kind": kind, "path": os.fsdecode(path), "detail": os.fsdecode(detail)} for kind, path, detail in rows)
+    write_json_lines(file, items)
+    return dict(index.execute("SELECT kind, count(*) FROM findings GROUP BY kind"))

@@ -1,0 +1,198 @@
+"""List the source, and decide on names and permissions. Every run begins with this; it changes nothing in the share."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+from collections import Counter
+from itertools import islice
+from typing import Any
+
+from nascluster_import.account_map import AccountMap, accounts_in
+from nascluster_import.index import IS_FOLDER
+from nascluster_import.model import FOLDER, SYMLINK, Cause, Entry, Finding, RunFailed, Skipped, digest
+from nascluster_import.names import assign_names
+from nascluster_import.permissions import ACL_ATTRIBUTES, WINDOWS_ACL, Permissions, build_permissions
+from nascluster_import.progress import write_json_lines
+from nascluster_import.run import Run
+
+_INTERNAL_NAMES = [".snaps", ".zfs", ".glusterfs", ".trashcan", ".shard", ".ctdb", ".nascluster-*", "lost+found"]
+_LEFT_OUT = {"excluded": Finding.EXCLUDED, "special": Finding.SPECIAL_FILE}
+_INTERNAL_ATTRIBUTES = ("user.SAMBA_PAI", "user.glusterfs", "user.nascluster")  # The first holds the source's IDs.
+MIN_FREE_BYTES = 256 * 1024**2
+_MAX_TIME = 2**63 - 1
+
+
+class Survey:
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self._index = run.index
+        self._features: Counter[str] = Counter()
+        self._accounts: list[dict[str, Any]] = []
+        self._mount_point = ""
+
+    def take(self) -> None:
+        self._require_separate_folders()
+        self._mount_point = self._run.source.probe()
+        expected = self._index.fact("mount_point", self._mount_point)
+        if self._mount_point != expected:
+            raise RunFailed(Cause.SOURCE_UNMOUNTED, expected)
+        self._list_source()
+        if self._run.source.probe() != expected:
+            raise RunFailed(Cause.SOURCE_UNMOUNTED, expected)
+        if not self._index.execute(f"SELECT 1 FROM listed WHERE NOT {IS_FOLDER} LIMIT 1"):
+            raise RunFailed(Cause.SOURCE_EMPTY)
+        if self._run.settings.maps_permissions:
+            self._translate_permissions()
+        self._assign_targets()
+        self.save()
+
+    def commit(self) -> None:
+        """Remember what later runs must find again."""
+        self._index.store_fact("mount_point", self._mount_point)
+        self._index.store_fact("mapped", [account["id"] for account in self._accounts if account["target"]])
+
+    def save(self) -> None:
+        files, size = self._index.measure(f"NOT {IS_FOLDER}")
+        summary = {
+            "files": files,
+            "bytes": size,
+            "folders": self._index.measure(f"{IS_FOLDER} AND depth")[0],
+            "needed_bytes": self._index.measure("imported.version IS NOT listed.version")[1],
+            "free_bytes": self._run.destination.free_bytes(),
+            "accounts": self._accounts,
+            **self._features,
+        }
+        write_json_lines(self._run.directory / "survey.json", [summary])
+
+    def _require_separate_folders(self) -> None:
+        settings = self._run.settings
+        target = os.path.join(settings.destination["mount"], self._run.destination.directory)
+        if not settings.source["host"]:
+            paths = [os.path.realpath(settings.source["path"]), os.path.realpath(target)]
+            if os.path.commonpath(paths) in paths:
+                raise RunFailed(Cause.SOURCE_OVERLAPS)
+
+    def _list_source(self) -> None:
+        items = self._run.source.list_tree(_INTERNAL_NAMES + self._run.settings.excludes)
+        insert = f"INSERT OR IGNORE INTO listed VALUES ({'?, ' * len(Entry._fields)}?, ?)"
+        while chunk := list(islice(items, 1000)):
+            if shutil.disk_usage(self._run.directory).free < MIN_FREE_BYTES:
+                raise RunFailed(Cause.NODE_FULL, str(self._run.directory))
+            rows = []
+            for item in chunk:
+                path = os.fsencode(item["path"])
+                parts = path.split(b"/") if path else []
+                if b"\0" in path or not {b"", b".", b".."}.isdisjoint(parts):
+                    raise RunFailed(Cause.ERROR, f"The source lists the invalid path {path!r}.")
+                with self._run.reporting(path):
+                    rows.append((*self._build_entry(path, item), os.path.dirname(path) if path else None, len(parts)))
+            self._index.execute_many(insert, rows)
+            self._run.progress.add(done_entries=len(chunk))
+
+    def _build_entry(self, path: bytes, item: dict[str, Any]) -> Entry:
+        if "error" in item:
+            raise Skipped(Finding.UNREADABLE, item["error"])
+        if item["kind"] in _LEFT_OUT:
+            raise Skipped(_LEFT_OUT[item["kind"]])
+        if item["kind"] == SYMLINK and _leads_outside(item["path"], item["link"]):
+            raise Skipped(Finding.OUTSIDE_LINK, item["link"])
+        attributes = item.get("attributes", {})
+        self._features["with_windows_acls"] += WINDOWS_ACL in attributes
+        self._features["with_streams"] += any(name.startswith("user.DosStream.") for name in attributes)
+        self._features["with_other_acls"] += any(map(_is_other_acl, attributes))
+        kept = {
+            name: value
+            for name, value in attributes.items()
+            if name.startswith("user.") and not name.startswith(_INTERNAL_ATTRIBUTES)
+        }
+        size = item.get("size", 0)
+        return Entry(
+            path=path,
+            kind=item["kind"],
+            target="",
+            size=size,
+            used=item.get("used", size),
+            mtime=max(-_MAX_TIME, min(item["mtime"], _MAX_TIME)),
+            version=digest(size, item["mtime"], item.get("ctime"), kept),
+            link=os.fsencode(item.get("link", "")),
+            attributes=json.dumps(kept),
+            permissions=self._number_permissions(item),
+            is_mount=item.get("is_mount", False),
+        )
+
+    def _number_permissions(self, item: dict[str, Any]) -> int:
+        text = ""
+        if self._run.settings.maps_permissions:
+            attributes = item.get("attributes", {})
+            if not self._run.settings.destination["has_windows_acls"]:
+                attributes = {**attributes, WINDOWS_ACL: ""}
+            text = json.dumps(build_permissions(item["uid"], item["gid"], item["mode"], attributes))
+        while not (rows := self._index.execute("SELECT number FROM permissions WHERE original = ?", text)):
+            self._index.execute("INSERT INTO permissions (original) VALUES (?)", text)
+        return int(rows[0][0])
+
+    def _translate_permissions(self) -> None:
+        query = "SELECT number, original, count(*) FROM listed JOIN permissions ON number = permissions GROUP BY number"
+        uses: Counter[str] = Counter()
+        for _number, text, count in self._index.stream(query):
+            uses.update(dict.fromkeys(accounts_in(Permissions(*json.loads(text))), count))
+        account_map = self._map_accounts(uses)
+        for number, text, _count in self._index.stream(query):
+            try:
+                translated = account_map.translate(Permissions(*json.loads(text)))
+            except Skipped as reason:
+                for (path,) in self._index.stream(f"SELECT path FROM listed WHERE permissions = {number}"):
+                    self._index.add_finding(path, reason.finding, reason.detail)
+                self._index.execute("DELETE FROM listed WHERE permissions = ?", number)
+            else:
+                update = "UPDATE permissions SET translated = ?, rights = ? WHERE number = ?"
+                self._index.execute(update, json.dumps(translated), digest(translated), number)
+
+    def _map_accounts(self, uses: Counter[str]) -> AccountMap:
+        known = self._run.source.account_names(sorted(uses))
+        names = {account: known.get(account, "") for account in sorted(uses)}
+        needs_sids = bool(self._features["with_windows_acls"])
+        account_map = AccountMap(names, self._run.settings.account_map, needs_sids=needs_sids)
+        # Otherwise, an outage of a domain controller would take the imported files from their owners.
+        expected = set(self._index.fact("mapped", [])) - account_map.corrected
+        if lost := [account for account in names if account in expected and not account_map.targets[account]]:
+            raise RunFailed(Cause.UNKNOWN_ACCOUNT, ", ".join(sorted({names[account] or account for account in lost})))
+        self._accounts = [
+            {"id": account, "name": name, "target": account_map.targets[account], "files": uses[account]}
+            for account, name in names.items()
+        ]
+        return account_map
+
+    def _assign_targets(self) -> None:
+        children = "SELECT path, imported.target FROM listed LEFT JOIN imported USING (path, kind) WHERE parent = ?"
+        for (folder,) in self._index.stream(f"SELECT path FROM listed WHERE kind = '{FOLDER}' ORDER BY depth"):
+            folder_target = self._index.execute("SELECT target FROM listed WHERE path = ?", folder)[0][0]
+            if folder and not folder_target:
+                continue
+            known = {os.path.basename(path): target for path, target in self._index.execute(children, folder)}
+            earlier = {name: os.path.basename(target) for name, target in known.items() if target}
+            rows = []
+            for name, new_name in assign_names(known, earlier, self._run.settings.encoding).items():
+                path = os.path.join(folder, name)
+                target = os.path.join(folder_target, new_name)
+                rows.append((target, path))
+                if new_name.encode() != name:
+                    self._index.add_finding(path, Finding.RENAMED, target)
+            self._index.execute_many("UPDATE listed SET target = ? WHERE path = ?", rows)
+        # These are the contents of folders that are left out.
+        for (path,) in self._index.stream("SELECT path FROM listed WHERE depth AND target = ''"):
+            self._index.add_finding(path, Finding.NO_FOLDER)
+        self._index.execute("DELETE FROM listed WHERE depth AND target = ''")
+
+
+def _is_other_acl(attribute: str) -> bool:
+    return attribute.startswith("system.") and "acl" in attribute and attribute not in ACL_ATTRIBUTES
+
+
+def _leads_outside(path: str, link: str) -> bool:
+    """A ".." after a name counts too, because that name may be another link."""
+    parts = [part for part in link.split("/") if part not in ("", ".")]
+    steps_up = parts.count("..")
+    return link.startswith("/") or steps_up > path.count("/") or ".." in parts[steps_up:]

@@ -1,0 +1,113 @@
+"""The attribute in which Samba stores a Windows ACL: librpc/idl/xattr.idl around a descriptor of MS-DTYP 2.4.6."""
+
+from __future__ import annotations
+
+import struct
+from typing import NamedTuple
+
+DENY = 1
+_FILES = 1
+_FOLDERS = 2
+_NO_PROPAGATE = 4
+_INHERIT_ONLY = 8
+_INHERITED = 16
+_SELF_RELATIVE_WITH_DACL = 0x8004
+_AUTO_INHERITED = 0x400
+_PROTECTED = 0x1000
+_HEADER = struct.Struct("<BxHIIII")
+_DESCRIPTOR_OFFSETS = {1: 8, 2: 28, 3: 80}
+_DESCRIPTION_OFFSET = 78  # In version 4, where a time and a second hash follow
+_TIME_AND_HASH_BYTES = 72
+
+
+class WindowsEntry(NamedTuple):
+    kind: int
+    flags: int
+    rights: int
+    sid: str
+
+
+class WindowsAcl(NamedTuple):
+    owner: str
+    group: str
+    control: int
+    entries: tuple[WindowsEntry, ...]
+
+
+_OPEN_TO_EVERYONE = (WindowsEntry(kind=0, flags=0, rights=0x1F01FF, sid="S-1-1-0"),)
+
+
+def unpack_acl(data: bytes) -> WindowsAcl:
+    """Raises ValueError. Entries for auditing are left out."""
+    try:
+        if data[0] == 4:
+            start = (data.index(b"\0", _DESCRIPTION_OFFSET) + 4) // 4 * 4 + _TIME_AND_HASH_BYTES
+        else:
+            start = _DESCRIPTOR_OFFSETS[data[0]]
+        revision, control, owner, group, _audit, entries = _HEADER.unpack_from(data, start)
+        if revision != 1:
+            raise ValueError("The Windows ACL has an unknown revision.")
+        return WindowsAcl(
+            owner=_unpack_sid(data, owner) if owner else "S-1-22-1-0",
+            group=_unpack_sid(data, group) if group else "S-1-22-2-0",
+            control=control & (_AUTO_INHERITED | _PROTECTED),
+            entries=_unpack_entries(data, entries) if entries else _OPEN_TO_EVERYONE,
+        )
+    except (LookupError, struct.error) as error:
+        raise ValueError("The Windows ACL has an unknown format.") from error
+
+
+def _unpack_entries(data: bytes, offset: int) -> tuple[WindowsEntry, ...]:
+    (count,) = struct.unpack_from("<H", data, offset + 4)
+    offset += 8
+    entries = []
+    for _number in range(count):
+        kind, flags, size, rights = struct.unpack_from("<BBHI", data, offset)
+        if kind > DENY:
+            raise ValueError("The Windows ACL has entries other than allow and deny.")
+        entries.append(WindowsEntry(kind, flags, rights, _unpack_sid(data, offset + 8)))
+        offset += size
+    return tuple(entries)
+
+
+def _unpack_sid(data: bytes, offset: int) -> str:
+    authority = int.from_bytes(data[offset + 2 : offset + 8], "big")
+    parts = struct.unpack_from(f"<{data[offset + 1]}I", data, offset + 8)
+    return "-".join(map(str, ("S-1", authority, *parts)))
+
+
+def _pack_sid(sid: str) -> bytes:
+    authority, *parts = map(int, sid.split("-")[2:])
+    return bytes((1, len(parts))) + authority.to_bytes(6, "big") + struct.pack(f"<{len(parts)}I", *parts)
+
+
+def pack_acl(acl: WindowsAcl) -> bytes:
+    """Return version 1 of the attribute, which Samba accepts without a hash of the POSIX ACL."""
+    entries = b""
+    for entry in acl.entries:
+        sid = _pack_sid(entry.sid)
+        entries += struct.pack("<BBHI", entry.kind, entry.flags, 8 + len(sid), entry.rights) + sid
+    owner = _pack_sid(acl.owner)
+    group = _pack_sid(acl.group)
+    start = _DESCRIPTOR_OFFSETS[1] + _HEADER.size
+    control = acl.control | _SELF_RELATIVE_WITH_DACL
+    version = struct.pack("<HHI", 1, 1, 0x20000)
+    header = _HEADER.pack(1, control, start, start + len(owner), 0, start + len(owner) + len(group))
+    return version + header + owner + group + struct.pack("<HHI", 2, 8 + len(entries), len(acl.entries)) + entries
+
+
+def inherit_acl(parent: WindowsAcl, *, is_folder: bool) -> WindowsAcl | None:
+    """Return the ACL of something that the parent's owner creates, or None if no entry is inherited."""
+    creators = {"S-1-3-0": parent.owner, "S-1-3-1": parent.group}
+    entries = []
+    for entry in parent.entries:
+        applies = entry.flags & (_FOLDERS if is_folder else _FILES)
+        passed_on = entry.flags & (_FILES | _FOLDERS) if is_folder and not entry.flags & _NO_PROPAGATE else 0
+        if applies and entry.sid not in creators:
+            entries.append(entry._replace(flags=_INHERITED | passed_on))
+            continue
+        if applies:
+            entries.append(entry._replace(sid=creators[entry.sid], flags=_INHERITED))
+        if passed_on:
+            entries.append(entry._replace(flags=_INHERITED | _INHERIT_ONLY | passed_on))
+    return parent._replace(control=_AUTO_INHERITED, entries=tuple(entries)) if entries else None

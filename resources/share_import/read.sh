@@ -1,0 +1,13 @@
+# Report this node's imports and software. Arguments: the program's main file, and then all of its files.
+program=$1
+shift
+imports='[]'
+if ls /var/lib/nascluster-import/*/settings.json >/dev/null 2>&1; then
+  [ ! -e "$program" ] || imports=$(/usr/bin/python3 -ISBXutf8 "$program" status) || exit
+fi
+printf '@imports %s\n' "$imports"
+for name in rsync rclone ssh; do
+  command -v "$name" >/dev/null || echo "@missing $name"
+done
+echo "@checksum $(cat "$@" 2>/dev/null | sha256sum | cut -d ' ' -f 1)"
+echo @end

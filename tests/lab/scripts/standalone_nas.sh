@@ -1,0 +1,43 @@
+# shellcheck shell=sh
+# Run a standalone Samba and sshd with their own accounts. It must be started in its own mount and PID namespaces.
+# Arguments: its directory, its address, its first ID, the folder with rsync and rclone, and the users' password.
+set -eu
+directory=$1 address=$2 first_id=$3 programs=$4 password=$5
+ip link set lo up
+ip address replace "$address/32" dev lo
+for folder in /run /srv /root /var/lib /var/log; do
+  mount -t tmpfs -o mode=755 tmpfs "$folder"
+done
+mkdir -p /run/etc /run/work /run/sshd /run/samba /srv/data /var/lib/samba/private /var/log/samba
+mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work overlay /etc
+mount --bind "$directory/data" /srv/data
+mount --bind "$programs" /usr/local/bin
+cat >/etc/samba/smb.conf <<END
+[global]
+netbios name = NAS$first_id
+interfaces = $address/32
+bind interfaces only = yes
+cache directory = /run/samba
+load printers = no
+[office]
+path = /srv/data/office
+read only = no
+admin users = alice
+vfs objects = streams_xattr acl_xattr
+map acl inherit = yes
+END
+id=$first_id
+for user in carol alice bob; do
+  useradd --uid "$id" --gid users "$user"
+  printf '%s\n' "$password" "$password" | smbpasswd -s -a "$user" >/dev/null
+  id=$((id + 1))
+done
+groupadd --gid "$((first_id + 1000))" --users bob,carol clerks
+groupadd --gid "$((first_id + 1001))" --users alice,bob sales
+usermod --password '*' --shell /bin/sh root
+/usr/sbin/sshd -f /dev/null -h "$directory/host_key" -o "ListenAddress=$address" -o StrictModes=no \
+  -o "AuthorizedKeysFile=$directory/key.pub" -o PasswordAuthentication=no -o KexAlgorithms=curve25519-sha256
+smbd --daemon
+until ss -Hltn "src $address:445" | grep -q .; do sleep 0.1; done
+echo ready
+cat >/dev/null # Everything ends when the test closes its input.

@@ -1,0 +1,143 @@
+"""A single NAS to import from, with sample files, and a real client's view of a share."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from tests.lab import roots
+from tests.lab.package_source import PackageSource
+from tests.lab.services.shares import SMB_PASSWORD
+
+COPY_PROGRAMS = PackageSource("copy-programs", ("rsync", "rclone"))
+SCRIPTS = Path(__file__).parent / "scripts"
+RENAMED = {
+    b"caf\xe9.txt": "café.txt",
+    b"a:b?.txt": "a_b_.txt",
+    b"Readme": "Readme (2)",
+    b"line\nbreak": "line_break",
+    b"dot.": "dot_",
+    b"aux.c": "aux_.c",
+}
+KEPT_NAMES = ("README", "#draft", "-n", " [a] $x 'q'", "Größe：1／2")
+WINDOWS_ACLS = {
+    "private": "ACL:bob:ALLOWED/OI|CI/FULL",
+    "reading": "ACL:carol:ALLOWED/OI|CI/READ,ACL:Unix Group\\sales:ALLOWED/OI|CI/CHANGE",
+    "denied": "ACL:bob:DENIED/OI|CI/0x00000116,ACL:Unix Group\\clerks:ALLOWED/OI|CI/FULL",
+}
+_ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "LANG": "C.UTF-8", "HOME": "/root"}
+_SAMPLE_FILES = """
+mkdir private reading denied posix links
+for folder in private reading denied posix; do echo "$folder" >$folder/file; done
+chown -R carol:sales posix; chmod 2750 posix; chmod 640 posix/file
+echo linked >links/one; ln links/one two; ln -s one links/inside; ln -s /etc links/outside; mkfifo links/pipe
+truncate -s 8M sparse; echo end >>sparse
+echo orphan >orphan; chown 4242:4242 orphan; chmod 4700 orphan
+touch -d '2019-05-06 07:08:09' posix/file links
+"""
+
+
+def _unpack_programs(target: Path, lock: int) -> None:
+    (target / "usr/bin").mkdir(parents=True)
+    for archive in COPY_PROGRAMS.ensure(roots.NodeOS.HOST).glob("*.deb"):
+        roots.run_build(archive.stem, ["dpkg-deb", "--extract", str(archive), str(target)], lock)
+
+
+def copy_programs() -> Path:
+    """Return the folder with rsync and rclone. The first call needs the host's network."""
+    return (
+        roots.build_once(roots.cache_path("unpacked-copy-programs", COPY_PROGRAMS.packages), _unpack_programs)
+        / "usr/bin"
+    )
+
+
+@dataclass(frozen=True)
+class StandaloneNas:
+    """It serves `files`, which is /srv/data/office there, as the share "office". alice is its administrator."""
+
+    directory: Path
+    address: str
+    pid: int
+
+    @property
+    def files(self) -> Path:
+        return self.directory / "data" / "office"
+
+    @property
+    def network(self) -> Path:
+        return Path(f"/proc/{self.pid}/ns/net")
+
+    def command(self, *argv: str) -> list[str]:
+        variables = map("=".join, _ENVIRONMENT.items())
+        namespaces = (f"--target={self.pid}", "--mount", "--net", f"--pid=/proc/{self.pid}/ns/pid_for_children")
+        return ["nsenter", *namespaces, "env", "-i", "--chdir=/srv/data/office", *variables, *argv]
+
+    def run(self, *argv: str) -> str:
+        result = subprocess.run(self.command(*argv), capture_output=True, errors="replace", timeout=1800)
+        assert result.returncode == 0, f"{argv}: {result.stdout}{result.stderr}"
+        return result.stdout
+
+    def sh(self, script: str) -> str:
+        return self.run("sh", "-ec", script)
+
+    def smbclient(self, share: str, commands: str, user: str = "alice") -> str:
+        return self.run("smbclient", share, f"--user={user}%{SMB_PASSWORD}", "--timeout=120", "-c", commands)
+
+    def add_sample_files(self) -> None:
+        self.sh(_SAMPLE_FILES)
+        (self.files / "names").mkdir()
+        for name in (*RENAMED, *map(str.encode, KEPT_NAMES)):
+            (self.files / "names" / os.fsdecode(name)).write_text(name.hex())
+        share = f"//{self.address}/office"
+        self.smbclient(share, "put /etc/debian_version tagged; put /etc/issue tagged:note; setmode tagged +h")
+        for folder, acl in WINDOWS_ACLS.items():
+            for path, entries in ((folder, acl), (f"{folder}\\file", acl.replace("OI|CI", "0"))):
+                self.run("smbcacls", share, f"--user=alice%{SMB_PASSWORD}", path, "--set", entries)
+
+    def view_of_samples(self, address: str) -> list[str]:
+        """Return the contents, streams, attributes and times that a client of that server sees."""
+        share = f"//{address}/office"
+        contents = self.smbclient(share, "get tagged -; get tagged:note -; get two -; get private\\file -")
+        tagged = self.smbclient(share, "allinfo tagged")
+        others = self.smbclient(share, "allinfo posix\\file; allinfo links; allinfo sparse")
+        details = re.findall(r"^(?:create_time|write_time|attributes|stream):.*", tagged, re.MULTILINE)
+        return [contents, *details, *re.findall(r"^(?:write_time|stream):.*", others, re.MULTILINE)]
+
+    def rights_in_samples(self, address: str) -> dict[tuple[str, str], str]:
+        """Return the results of trying every operation on that server. This changes and deletes files."""
+        script = str(SCRIPTS / "smb_operations.py")
+        order = {"private": "carol bob", "reading": "carol bob", "denied": "bob carol", "posix": "bob carol"}
+        return {
+            (folder, user): self.run("python3", "-I", script, address, "office", folder, user, SMB_PASSWORD)
+            for folder, users in order.items()
+            for user in users.split()
+        }
+
+    @contextmanager
+    def unplugged(self) -> Iterator[None]:
+        self.run("ip", "address", "del", f"{self.address}/32", "dev", "lo")
+        try:
+            yield
+        finally:
+            self.run("ip", "address", "add", f"{self.address}/32", "dev", "lo")
+
+
+@contextmanager
+def running_nas(directory: Path, address: str, *, first_id: int, network: Path | None) -> Iterator[StandaloneNas]:
+    """Run it in that network namespace, or in a new one. carol, alice and bob get their IDs in this order."""
+    (directory / "data" / "office").mkdir(parents=True)
+    for name in ("key", "host_key"):
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory / name], check=True)
+    (directory / "known_hosts").write_text(f"{address} {(directory / 'host_key.pub').read_text()}")
+    (directory / "password").write_text(f"{SMB_PASSWORD}\n")
+    argv = ["nsenter", f"--net={network}"] if network else ["unshare", "--net"]
+    argv += ["unshare", "--mount-proc", "--pid", "--kill-child", "sh", str(SCRIPTS / "standalone_nas.sh")]
+    argv += [str(directory), address, str(first_id), str(copy_programs()), SMB_PASSWORD]
+    with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=_ENVIRONMENT) as process:
+        assert process.stdout.readline() == b"ready\n"
+        yield StandaloneNas(directory, address, process.pid)

@@ -1,0 +1,148 @@
+"""`share import` from a standalone Samba into clustered shares, judged by Samba's clients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from nasclustergui.console.exit_codes import Exit
+from tests.lab import share_permissions
+from tests.lab.cluster import Lab
+from tests.lab.docker_cli import CommandLine
+from tests.lab.procs import wait_until
+from tests.lab.services.shares import MOUNT_POINT, VOLUME, wait_for_ctdb
+from tests.lab.standalone_nas import COPY_PROGRAMS, RENAMED, StandaloneNas, running_nas
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {"nodes": 3, "disks": 1, "disk_mb": 512, "etcd": False, "shares": True}
+NODE = 3
+QUOTA = ("gluster", "volume", "quota", VOLUME)
+
+
+@pytest.fixture(scope="module")
+def run(cluster: Lab) -> CommandLine:
+    share_permissions.prepare(cluster)
+    cluster.exec(1, "net", "conf", "setparm", "office", "vfs objects", "streams_xattr acl_xattr glusterfs_fuse")
+    cluster.exec(1, *QUOTA, "enable", timeout=300)
+    cluster.exec(1, *QUOTA, "limit-usage", "/office", "100MB", timeout=300)
+    COPY_PROGRAMS.add_to(cluster, NODE)
+    return CommandLine(cluster)
+
+
+@pytest.fixture(scope="module")
+def old(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[StandaloneNas]:
+    """Each of its IDs is somebody else's on the cluster."""
+    network = cluster.paths.hub_netns_file
+    with running_nas(tmp_path_factory.mktemp("old"), "10.77.0.50", first_id=2001, network=network) as nas:
+        yield nas
+
+
+def ssh_source(old: StandaloneNas, folder: str) -> str:
+    files = f"--ssh-key {old.directory}/key --known-hosts {old.directory}/known_hosts"
+    return f"ssh://root@{old.address}/srv/data/{folder} {files} --node node{NODE}"
+
+
+def last_run(run: CommandLine, share: str) -> dict[str, Any]:
+    return run.data(f"share import show {share}")["runs"][-1]
+
+
+def test_office_moves_in_over_ssh(cluster: Lab, run: CommandLine, old: StandaloneNas) -> None:
+    share = f"//{cluster.address(2)}/office"
+    old.add_sample_files()
+    old.sh("echo first | tee edited updated deleted")
+    assert "Not mapped: group:4242, user:4242" in run(f"share import create office {ssh_source(old, 'office')} --yes")
+    assert 90 < run.data("share import show office")["survey"]["free_bytes"] / 2**20 < 100
+    run("share import copy office --yes")
+
+    assert old.smbclient(share, "get updated -; put /etc/issue edited") == "first\n"
+    old.sh("echo second | tee edited updated two; rm deleted; chmod 750 names")
+    run("share import set office --map user:4242=bob --yes")
+    assert "do not match" in run("share import copy office --delete --yes --confirm office", Exit.FAILED)
+    findings = run.data("share import report office")["findings"]
+    assert {item["detail"] for item in findings if item["kind"] == "renamed"} == {
+        f"names/{n}" for n in RENAMED.values()
+    }
+    assert {item["path"]: item["kind"] for item in findings if item["kind"] != "renamed"} == {
+        "edited": "conflict",
+        "deleted": "deleted",
+        "links/outside": "outside-link",
+        "links/pipe": "special-file",
+    }
+    assert old.smbclient(share, "get edited -; rename edited mine") == old.run("cat", "/etc/issue")
+    assert "Files copied: 1 " in run("share import copy office --yes")
+    run("share import verify office --yes")
+    run("share import finish office --yes")
+    assert "Finished and verified" in run("share import list")
+    assert not cluster.sh(
+        NODE, f"grep -rl PRIVATE /var/lib/nascluster-import; ls -A {MOUNT_POINT} | grep import; :"
+    ).stdout
+
+    assert old.smbclient(share, "get updated -; get orphan -", user="bob") == "second\norphan\n"
+    assert old.smbclient(share, "get names\\café.txt -") == b"caf\xe9.txt".hex()
+    cluster.sh(1, f"cd {MOUNT_POINT}/office && test two -ef links/one && test $(stat -c %b sparse) -lt 1000")
+    assert old.view_of_samples(cluster.address(2)) == old.view_of_samples(old.address)
+    assert old.rights_in_samples(cluster.address(2)) == old.rights_in_samples(old.address)
+
+
+def test_new_stream_counts_as_a_change(cluster: Lab, run: CommandLine, old: StandaloneNas) -> None:
+    """GlusterFS keeps the change time when an extended attribute is set."""
+    old.sh("mkdir ../notes; cd ../notes; echo first | tee marked read; ln read link; setfattr -n user.own -v 1 read")
+    share_permissions.add_share(cluster, "notes", "")
+    share = f"//{cluster.address(1)}/notes"
+    run(f"share import create notes {ssh_source(old, 'notes')} --yes")
+    run("share import copy notes --yes")
+    assert old.smbclient(share, "get read -") == "first\n"
+    cluster.exec(1, "setfattr", "-n", "user.DosStream.tag:$DATA", "-v", "red", f"{MOUNT_POINT}/notes/marked")
+    old.sh("cd ../notes; echo second | tee marked read")
+    assert "on the cluster: 1." in run("share import copy notes --yes", Exit.FAILED)
+    assert old.smbclient(share, "get marked -; get read -; get link -").split() == ["first", "second", "second"]
+
+
+def test_smb_source_is_writable_in_a_team_share(cluster: Lab, run: CommandLine, old: StandaloneNas) -> None:
+    old.sh("mkdir -p plans/2027; echo plan >plans/2027/file")
+    share_permissions.add_share(cluster, "common", "force group = users")
+    cluster.exec(1, "install", "-d", "-m", "2770", "-g", "users", f"{MOUNT_POINT}/common")
+    source = f"smb://bob@{old.address}/office/plans --password-file {old.directory}/password --node node{NODE}"
+    run(f"share import create common {source} --folder old --yes")
+    run("share import copy common --yes")
+    assert "checksums: 1 " in run("share import verify common --yes")
+    assert not any(share_permissions.client_errors(cluster, 1, "common", "old\\2027", "carol").values())
+
+
+def test_pass_completes_after_each_failure(cluster: Lab, run: CommandLine, old: StandaloneNas) -> None:
+    def start_and_wait_for_data() -> None:
+        run("share import copy team --yes --no-wait")
+        is_receiving = f"pgrep rsync && find {MOUNT_POINT}/.nascluster-import-* -size +100k | grep large"
+        assert wait_until(
+            lambda: not cluster.exec(NODE, "sh", "-c", is_receiving, check=False).returncode, 300, pause=2
+        )
+
+    old.sh("mkdir ../media; head -c 70M /dev/urandom >../media/large")
+    run(f"share import create team {ssh_source(old, 'media')} --bwlimit 100 --yes")
+    for n in cluster.spec.numbers:
+        cluster.sh(n, "fallocate -l $(($(df -m --output=avail /bricks/d1 | tail -1) - 40))M /bricks/d1/filler")
+    assert "no space left" in run("share import copy team --yes", Exit.FAILED)
+    for n in cluster.spec.numbers:
+        cluster.exec(n, "rm", "/bricks/d1/filler")
+
+    start_and_wait_for_data()
+    with old.unplugged():
+        is_running = ("pgrep", "-f", "nascluster-import copy")
+        assert wait_until(lambda: bool(cluster.exec(NODE, *is_running, check=False).returncode), 600, pause=3)
+    assert last_run(run, "team")["cause"] == "source-unreachable"
+
+    start_and_wait_for_data()
+    run("share import cancel team --yes")
+    start_and_wait_for_data()
+    cluster.poweroff(NODE)
+    cluster.poweron(NODE)
+    wait_for_ctdb(cluster.spec)
+    assert last_run(run, "team")["state"] == "interrupted"
+    assert "large" not in old.smbclient(f"//{cluster.address(1)}/team", "ls")
+
+    run("share import set team --bwlimit 0 --yes")
+    run("share import copy team --yes")
+    old.smbclient(f"//{cluster.address(1)}/team", "get large ../received")
+    old.run("cmp", "../media/large", "../received")

@@ -1,0 +1,140 @@
+"""The settings, plans and verdicts of imports. `lab/share_import_program` tests the program on the nodes."""
+
+from __future__ import annotations
+
+import runpy
+from dataclasses import replace
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from nasclustergui.core.errors import InvalidInput, NameTaken, ServiceDown
+from nasclustergui.core.plan import Risk
+from nasclustergui.core.resources import bundled_path
+from nasclustergui.subsystems.share.file_import import plans
+from nasclustergui.subsystems.share.file_import.model import ImportFacts, ImportRun, ImportRunKind, ImportRunState
+from nasclustergui.subsystems.share.file_import.texts import failure_error, finding_label, survey_notes
+from nasclustergui.subsystems.share.file_import.validation import parse_source, source_address
+from tests.plans.share_import import (
+    CHECKED,
+    COPIED,
+    COPYING,
+    NO_IMPORT,
+    SPEC,
+    SURVEY,
+    VERIFIED,
+    facts_after,
+    ssh_credentials,
+)
+from tests.support.shares import OFFICE
+
+NODE_NAMES = runpy.run_path(str(bundled_path("share_import", "nascluster_import", "names.py")))
+NODE_MODEL = runpy.run_path(str(bundled_path("share_import", "nascluster_import", "model.py")))
+
+
+@pytest.mark.parametrize(
+    ("typed", "stored"),
+    [
+        (" root@old:/srv/My Files/ ", "ssh://root@old/srv/My Files"),
+        ("ssh://root@[fd00::1]:2222/a#b", "ssh://root@[fd00::1]:2222/a#b"),
+        ("smb://LAB\\anna@old:445/büro/a@b", "smb://LAB\\anna@old/büro/a@b"),
+        ("/media/usb/", "/media/usb"),
+    ],
+)
+def test_source_is_parsed(typed: str, stored: str) -> None:
+    assert source_address(parse_source(typed)) == stored
+
+
+@pytest.mark.parametrize(
+    "typed", ["smb://a:hunter2@old/x", "ssh://-o@old/x", "smb://a@old/", "//old/x", "usb", "/", ""]
+)
+def test_invalid_source_is_not_repeated(typed: str) -> None:
+    with pytest.raises(InvalidInput) as refusal:
+        parse_source(typed)
+    assert "hunter2" not in str(refusal.value)
+
+
+@pytest.mark.parametrize(
+    ("changes", "field"),
+    [
+        ({"folder": "a/../.."}, "folder"),
+        ({"folder": ".ctdb"}, "folder"),
+        ({"encoding": "utf-16"}, "encoding"),
+        ({"excludes": ("a/b",)}, "exclude"),
+        ({"source": parse_source("smb://a@old/x")}, "permissions"),
+        ({"source": parse_source("/media/usb")}, "node"),
+        ({}, "ssh_key"),
+    ],
+)
+def test_invalid_setting_is_named(changes: dict[str, object], field: str) -> None:
+    with pytest.raises(InvalidInput) as refusal:
+        plans.plan_create_import(OFFICE, NO_IMPORT, replace(SPEC, **changes), {}, "lab")
+    assert refusal.value.field == field
+
+
+def test_share_has_one_import_at_a_time_and_its_key_is_never_shown() -> None:
+    with pytest.raises(NameTaken):
+        plans.plan_create_import(OFFICE, facts_after(), SPEC, ssh_credentials(), "lab")
+    plan = plans.plan_create_import(OFFICE, facts_after(finished_at=1.0), SPEC, ssh_credentials(), "lab")
+    assert not any("of the example" in step.command_text for step in plan.steps)
+
+
+def test_folders_are_fixed_after_the_first_pass_but_the_host_is_not() -> None:
+    facts = facts_after(CHECKED, COPIED)
+    assert plans.plan_edit_import(
+        OFFICE, facts, replace(SPEC, source=parse_source("root@b:/srv/sales")), {}, "lab"
+    ).steps
+    with pytest.raises(InvalidInput, match="After the first pass"):
+        plans.plan_edit_import(OFFICE, facts, replace(SPEC, source=parse_source("root@b:/srv")), {}, "lab")
+    moved = facts_after(CHECKED, COPIED, settings=replace(SPEC, destination=replace(SPEC.destination, directory="x")))
+    with pytest.raises(InvalidInput, match="After the first pass"):
+        plans.plan_run_import(OFFICE, moved, "sales", ImportRunKind.COPY, "lab")
+
+
+@pytest.mark.parametrize("runs", [(), (replace(CHECKED, state=ImportRunState.FAILED),), (CHECKED, COPYING)])
+def test_pass_needs_a_check_and_an_idle_import(runs: tuple[ImportRun, ...]) -> None:
+    with pytest.raises(InvalidInput):
+        plans.plan_run_import(OFFICE, facts_after(*runs), "sales", ImportRunKind.COPY, "lab")
+
+
+@pytest.mark.parametrize(
+    "runs",
+    [
+        (VERIFIED, COPIED),
+        (COPIED, replace(VERIFIED, state=ImportRunState.INTERRUPTED)),
+        (COPIED, replace(VERIFIED, findings={"conflict": 1})),
+        (COPIED, replace(VERIFIED, findings={"of-a-later-release": 1})),
+    ],
+)
+def test_finishing_without_proof_is_destructive(runs: tuple[ImportRun, ...]) -> None:
+    assert plans.plan_finish_import(facts_after(*runs), "sales", "lab").risk is Risk.DESTRUCTIVE
+
+
+def test_unreachable_node_is_not_taken_for_no_import() -> None:
+    with pytest.raises(ServiceDown, match="node1"):
+        ImportFacts({}, errors={"node1": "down"}).require("sales")
+
+
+def test_check_names_what_does_not_fit_or_is_lost() -> None:
+    survey = replace(SURVEY, free_bytes=1, with_windows_acls=1, with_streams=1, with_other_acls=1)
+    titles = " ".join(note.title for note in survey_notes(SPEC, survey))
+    assert all(words in titles for words in ("not fit", "streams", "@staff", "Windows ACLs", "NFS 4"))
+
+
+def test_every_code_of_the_node_has_its_own_text() -> None:
+    assert all(finding_label(finding.value) != finding.value for finding in NODE_MODEL["Finding"])
+    failures = [replace(COPIED, state=ImportRunState.FAILED, cause=cause.value) for cause in NODE_MODEL["Cause"]]
+    assert len({str(failure_error(run)) for run in failures}) == len(failures)
+
+
+_PIECES = st.sampled_from([b"a", b"A", b":", b"_", b".", b" ", b" (2)", b"\xe9", "É".encode(), b"\xe9" * 126])
+
+
+@given(st.sets(st.lists(_PIECES, min_size=1, max_size=3).map(b"".join), max_size=12))
+def test_new_names_are_usable_distinct_and_stable(names: set[bytes]) -> None:
+    assigned = NODE_NAMES["assign_names"](names, {}, "cp1252")
+    assert len({name.upper() for name in assigned.values()}) == len(names)
+    assert all(len(name.encode()) <= 255 and ":" not in name and name[-1] not in ". " for name in assigned.values())
+    newcomers = {name.encode() for name in assigned.values()}
+    assert assigned.items() <= NODE_NAMES["assign_names"](names | newcomers, assigned, "cp1252").items()
