@@ -76,6 +76,7 @@ class ChannelCommand:
         self._channel = channel
         self._prompts = [] if prompt is None else prompt.with_following()  # Those that are still expected.
         self._password_prompt = b""  # Set once a password has been sent.
+        self._prompt_ending = b""
         self._input_after_prompts = stdin
         self._stdin = memoryview(b"" if self._prompts else stdin)
         self._out = bytearray()
@@ -97,6 +98,7 @@ class ChannelCommand:
         except (Cancelled, DeadlineExceeded):
             self._wait_for_pid(deadline.wakeup)
             raise
+        self._err = self._err.removeprefix(self._prompt_ending)
         return Result(self._exit_status(), as_text(self._login_filter.preamble + self._out), as_text(self._err))
 
     def _wait_for_pid(self, wakeup: WakeupEvent) -> None:
@@ -138,9 +140,11 @@ class ChannelCommand:
             return
         del self._err[: self._err.index(prompt.prompt_text) + len(prompt.prompt_text)]
         self._prompts = prompt.with_following()[1:]
+        # sudo-rs continues with "] Password: ", and ends that line once it has the answer.
+        self._prompt_ending = b"\n" if prompt.is_for_password and self._err.startswith(b"]") else b""
         if prompt.is_for_password:
             self._password_prompt = prompt.prompt_text
-            self._err.clear()  # sudo-rs continues with "] Password: ". The command has not started yet.
+            self._err.clear()  # The command has not started yet.
         following_input = b"" if self._prompts else self._input_after_prompts
         self._stdin = memoryview(bytes(self._stdin) + prompt.get_answer() + following_input)
         self._answer_prompt()

@@ -258,11 +258,11 @@ class TestSudo:
         channel.recv_ready.return_value = False
         channel.send_ready.return_value = False
         channel.recv_stderr_ready.side_effect = [True, False, True, False]
-        channel.recv_stderr.side_effect = [b"[sudo: mark] Passwort: ", b"warning"]
+        channel.recv_stderr.side_effect = [b"[sudo: mark] Passwort: ", b"\nwarning"]
         conversation = ChannelCommand(channel, prompt=StderrPrompt(b"mark", lambda: b"geheim\n"))
+        channel.configure_mock(exit_signal="", exit_status=0)
         conversation._pump()
-        conversation._pump()
-        assert conversation._err == b"warning"
+        assert conversation.run("true", Mock(wait_until=lambda pump: pump())).stderr == "warning"
 
     def test_no_password_given(self, connect: Callable[..., SshNodes]) -> None:
         sshd = FakeSshd(sudo_password="geheim")
