@@ -1,0 +1,27 @@
+"""What the daily renewal asks Samba to register, with stand-ins for the programs that it calls."""
+
+import subprocess
+
+import pytest
+
+from nasclustergui.core.resources import resource_text
+from tests.support.platforms import needs_linux
+
+STAND_INS = r"""addresses=$1
+testparm() { case $2 in *security) echo ADS ;; *realm) echo AD.EXAMPLE.ORG ;; *) echo NAS ;; esac; }
+ctdb() { printf '|Public IP|Node|\n|192.0.2.10|0|\n|192.0.2.11|1|\n'; }
+getent() { for address in $addresses; do printf '%s   STREAM nas\n%s   DGRAM\n' "$address" "$address"; done; }
+net() { echo "$@"; }
+"""
+
+
+@needs_linux("the tools of a node")
+@pytest.mark.parametrize(
+    ("addresses", "is_renewed"),
+    [("192.0.2.10 192.0.2.11", True), ("192.0.2.11", True), ("192.0.2.10 192.0.2.110", False), ("", False)],
+)
+def test_only_existing_records_of_the_floating_addresses_are_renewed(addresses, is_renewed):
+    script = STAND_INS + resource_text("share", "domain", "renew_dns.sh")
+    result = subprocess.run(["sh", "-c", script, "sh", addresses], capture_output=True, text=True, check=False)
+    expected = f"ads dns register nas.ad.example.org {addresses} --machine-pass --force\n"
+    assert result.stdout == (expected if is_renewed else "")
