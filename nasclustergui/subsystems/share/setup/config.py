@@ -37,6 +37,8 @@ StartLimitIntervalSec=0
 [Service]
 # On the node's own disk, the cluster lock would exclude nobody.
 ExecStartPre=/bin/mountpoint -q {mount_point}
+# For its socket. The unit of Debian's CTDB 4.25 does not create it.
+RuntimeDirectory=ctdb
 Restart=on-failure
 RestartSec=3
 """
