@@ -164,7 +164,8 @@ def _relative_cgroups(process: _Process, init: _Process) -> list[str]:
 
 def _systemd_unit(process: _Process) -> str:
     """Return the systemd service in the process's control group, or "" if it is only a login session or cron."""
-    path = process.cgroups.get("name=systemd") or process.cgroups.get("", "")
+    # A systemd that uses only cgroup v2 leaves all processes at the root of the v1 hierarchy, if that exists.
+    path = process.cgroups.get("name=systemd", "").rstrip("/") or process.cgroups.get("", "")
     units = [part for part in path.split("/") if part.endswith(".service")]
     if not units or any(_SESSION_UNITS.fullmatch(unit) for unit in units):
         return ""

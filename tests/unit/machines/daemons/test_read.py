@@ -137,3 +137,15 @@ def test_script_finds_real_process_and_port(tmp_path: Path) -> None:
         found = parse_scan("here", Result(done.returncode, done.stdout), services)
         assert [daemon.pid for daemon in found.daemons] == [child.pid]
         assert server.getsockname()[1] in found.listening_ports
+
+
+def test_unit_is_found_beside_an_unused_v1_hierarchy() -> None:
+    lines = (
+        "/proc/1/status:Name: systemd",
+        "/proc/7/status:Name: etcd",
+        "/proc/7/status:PPid: 1",
+        "/proc/7/cgroup:9:name=systemd:/",
+        "/proc/7/cgroup:0::/system.slice/etcd.service",
+        "@end",
+    )
+    assert [daemon.unit for daemon in parse_scan("node1", Result(0, "\n".join(lines))).daemons] == ["etcd.service"]
