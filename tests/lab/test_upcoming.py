@@ -83,7 +83,8 @@ def test_backup_passes_its_drill(cluster: Lab, run: CommandLine) -> None:
     run(f"backup create usb --volume={VOLUME} {target} --drill-percent=50 --schedule=off --drill-schedule=off --yes")
     run("backup run usb --yes")
     run("backup drill usb --yes")
-    assert [each["outcome"] for each in run.data("backup show usb")["runs"]] == ["succeeded", "succeeded"]
+    runs = run.data("backup show usb")["runs"]
+    assert [(each["outcome"], each["warnings"]) for each in runs] == 2 * [("succeeded", [])]
 
 
 def test_upgrade_excludes_the_services_from_needrestart(cluster: Lab, run: CommandLine) -> None:

@@ -56,7 +56,8 @@ def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list
     DIRECTORY.mkdir(mode=0o700, parents=True)
     (DIRECTORY / "files").mkdir()
     shutil.copy(job.directory / "job.json", DIRECTORY)
-    paths = sorted(filter(os.path.exists, {*_PATHS, *job.configuration_paths}))
+    # Relative to /, where it runs. The cp of uutils would try to copy an absolute path onto itself.
+    paths = sorted(os.path.relpath(path, "/") for path in {*_PATHS, *job.configuration_paths} if os.path.exists(path))
     with _optional_part("cp", warn):
         system.run_program(
             "cp", "--archive", "--parents", f"--target-directory={DIRECTORY}/files", "--", *paths, timeout=60

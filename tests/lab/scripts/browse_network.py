@@ -40,8 +40,16 @@ def mdns(service):
     return multicast("224.0.0.251", 5353, struct.pack(">6H", 1, 0, 1, 0, 0, 0) + name + struct.pack(">HH", 12, 1))
 
 
+def discover(action, body):
+    message = envelope("urn:schemas-xmlsoap-org:ws:2005:04:discovery", f"2005/04/discovery/{action}", body)
+    return multicast("239.255.255.250", 3702, message)
+
+
 def computer(probe_match):
     identity = re.search("<wsa:Address>(urn:uuid:.*?)<", probe_match)[1]
+    if "XAddrs>" not in probe_match:  # wsdd gives its address only on request.
+        reference = f"<wsa:EndpointReference><wsa:Address>{identity}</wsa:Address></wsa:EndpointReference>"
+        probe_match = "".join(discover("Resolve", f"<wsd:Resolve>{reference}</wsd:Resolve>").values())
     url = re.search(r"XAddrs>(http://10\.77\.0\..*?)<", probe_match)[1]
     request = urllib.request.Request(
         url, envelope(identity, "2004/09/transfer/Get"), {"Content-Type": "application/soap+xml"}
@@ -51,8 +59,6 @@ def computer(probe_match):
 
 
 PROBE = "<wsd:Probe><wsd:Types>wsdp:Device</wsd:Types></wsd:Probe>"
-matches = multicast(
-    "239.255.255.250", 3702, envelope("urn:schemas-xmlsoap-org:ws:2005:04:discovery", "2005/04/discovery/Probe", PROBE)
-)
+matches = discover("Probe", PROBE)
 computers = {sender: computer(match) for sender, match in matches.items()}
 print(json.dumps({"wsd": computers, "smb": mdns("_smb"), "adisk": mdns("_adisk")}))
