@@ -31,15 +31,15 @@ TIMEOUT = 300
 REALM_OPTIONS = ("--rgw-realm=company", "--rgw-zonegroup=europe", "--rgw-zone=basement")
 _START_GATEWAY = """
 set -e
-directory=/var/lib/ceph/radosgw/ceph-rgw.node2
+directory=/var/lib/ceph/radosgw/ceph-rgw.node{n}
 mkdir -p $directory
-ceph auth get-or-create client.rgw.node2 mon 'allow rw' osd 'allow rwx' mgr 'allow r' -o $directory/keyring
+ceph auth get-or-create client.rgw.node{n} mon 'allow rw' osd 'allow rwx' mgr 'allow r' -o $directory/keyring
 chown -R ceph:ceph $directory
-systemctl enable --now ceph-radosgw@rgw.node2
+systemctl enable --now ceph-radosgw@rgw.node{n}
 """
 
 
-def start_gateway(lab: Lab, *, in_realm: bool = False) -> None:
+def start_gateway(lab: Lab, n: int = GATEWAY_NODE, *, in_realm: bool = False) -> None:
     """Start a gateway by hand, with the defaults or in a realm, zonegroup and zone of which none is the default."""
     if in_realm:
         for arguments in (
@@ -50,8 +50,8 @@ def start_gateway(lab: Lab, *, in_realm: bool = False) -> None:
         ):
             lab.exec(1, "radosgw-admin", *arguments.split(), *REALM_OPTIONS, timeout=TIMEOUT)
         settings = (option.removeprefix("--").replace("-", "_").replace("=", " ") for option in REALM_OPTIONS)
-        ceph.run_commands(lab.spec, *(f"config set client.rgw.node2 {setting}" for setting in settings))
-    lab.sh(GATEWAY_NODE, _START_GATEWAY, timeout=TIMEOUT)
+        ceph.run_commands(lab.spec, *(f"config set client.rgw.node{n} {setting}" for setting in settings))
+    lab.sh(n, _START_GATEWAY.format(n=n), timeout=TIMEOUT)
     assert wait_until(lambda: "rgw" in ceph.query(lab.spec, "status")["servicemap"]["services"], TIMEOUT, pause=2)
 
 

@@ -6,6 +6,7 @@ import shlex
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import closing
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -22,7 +23,9 @@ from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.lab.docker_cli import CommandLine
 from tests.lab.logins import cli
 from tests.lab.new_cluster import Workstation
+from tests.lab.paths import node_address
 from tests.lab.procs import wait_until
+from tests.lab.s3_admin import start_gateway
 from tests.lab.services.shares import VOLUME
 from tests.unit.recording.test_secrets import all_contents, encodings
 
@@ -33,8 +36,7 @@ LAB = dict(
     called="vault",
     shares=True,
     balancers=2,
-    docker=1,
-    swarm=True,
+    docker=2,
     k3s=1,
     consul=1,
     consul_servers=1,
@@ -52,7 +54,15 @@ KEEPALIVED_CONF = """vrrp_instance web {
     }
 }
 """
-TYPED = {name: f"{name}-Zq7vXk29" for name in ("smb", "repository", "webhook")}
+TYPED = {name: f"{name}-Zq7vXk29" for name in ("smb", "repository", "webhook", "secret", "environment")}
+WORKLOADS = f"""set -e
+docker swarm init --advertise-addr {node_address(1)}
+printf %s {TYPED["secret"]} | docker secret create database -
+docker service create -d --name swarm-shop --replicas 0 --secret database -e DB_PASSWORD={TYPED["environment"]} web:1
+k3s kubectl create secret generic database --from-literal=login={TYPED["secret"]} --save-config
+k3s kubectl create deployment k3s-shop --replicas 0 --image web:1
+k3s kubectl set env deployment/k3s-shop DB_PASSWORD={TYPED["environment"]}
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -64,15 +74,15 @@ def workstation(_own_home: None, cluster: Lab, monkeypatch: pytest.MonkeyPatch) 
     return shared
 
 
+@cache
 def node_secrets(lab: Lab) -> dict[str, set[str]]:
+    """Collect them once, after the first test has created the last ones."""
     script = (Path(__file__).parent / "scripts" / "list_secrets.py").read_text()
     secrets = defaultdict(set, typed=set(TYPED.values()))
     for n in lab.spec.numbers:
         for kind, values in json.loads(lab.exec(n, "python3", "-", text=script, timeout=300).stdout).items():
             secrets[kind].update(values)
-    spec = lab.spec
-    optional = {"Ceph": spec.ceph, "Swarm": spec.swarm, "K3s": spec.k3s, "kubeconfig": spec.k3s}
-    assert [kind for kind, values in secrets.items() if not values and optional.get(kind, True)] == []
+    assert [kind for kind, values in secrets.items() if not values] == []
     return secrets
 
 
@@ -87,6 +97,9 @@ def leaks(lab: Lab, content: bytes) -> Iterator[tuple[str, bytes]]:
 def test_plans_scripts_and_audit_log(cluster: Lab, workstation: Workstation) -> None:
     run = CommandLine(cluster)
     cluster.exec(1, "tee", "/etc/keepalived/keepalived.conf", text=KEEPALIVED_CONF)
+    cluster.exec(1, "sh", text=WORKLOADS, timeout=300)
+    start_gateway(cluster, 1)
+    run("ceph s3 user create office --yes")  # It prints the new key on purpose.
     passwords = {name: f"--password-file={private_file(cluster, name, value)}" for name, value in TYPED.items()}
     target = f"{sftp_options(cluster, 2, '/srv/backup')} {passwords['repository']}"
     changes = (
@@ -94,6 +107,8 @@ def test_plans_scripts_and_audit_log(cluster: Lab, workstation: Workstation) -> 
         "certificates issue-node node1 root /etc/ssl/glusterfs.ca /etc/ssl/glusterfs.pem /etc/ssl/glusterfs.key",
         f"share user create carol {passwords['smb']}",
         f"backup create daily --volume {VOLUME} --node node1 {target} {distant_schedules()}",
+        "ceph s3 bucket create documents --owner office",
+        "docker swarm join node2",
         "monitoring setup node1",
         f"monitoring receiver set --hook http://{cluster.address(2)}:9/hook/{TYPED['webhook']}",
     )
@@ -115,7 +130,9 @@ def test_recording(cluster: Lab, session: Session, tmp_path: Path) -> None:
         session.start_recording(recorder)
         assert wait_until(lambda: not session.read_all_with_details(Job("read")).read_errors, 180)
         recorder.flush()
-    assert list(leaks(cluster, b"".join(all_contents(path)))) == []
+    contents = b"".join(all_contents(path))
+    assert [name for name in (b"swarm-shop", b"k3s-shop", b"documents") if name not in contents] == []
+    assert list(leaks(cluster, contents)) == []
 
 
 def bundle_contents(lab: Lab, path: Path, options: str = "") -> bytes:

@@ -109,7 +109,7 @@ def test_deleted_user_leaves_nothing_to_a_namesake(cluster: Lab, run: CommandLin
 
 def test_id_of_a_deleted_group_is_not_given_out_again(cluster: Lab, run: CommandLine) -> None:
     run("share group create board --id 3000 --yes")
-    run("share group delete board --yes")
+    run("share group delete board --yes --confirm board")
     run("share group create interns --yes")
     assert cluster.exec(2, "getent", "group", "interns").stdout == "interns:x:3001:\n"
     assert "former ID 3000" in run("share group create board --id 3000 --yes")

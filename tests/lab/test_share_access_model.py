@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from random import Random
+from subprocess import PIPE, Popen
 from typing import NamedTuple
 
 import pytest
@@ -38,6 +39,7 @@ from nasclustergui.subsystems.share.users import plans as accounts
 from nasclustergui.subsystems.share.users.model import AccountState, smb_groups, smb_users
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
+from tests.lab.inside import hub_command
 from tests.lab.netns import on_hub
 from tests.lab.nfs_client import NfsClient
 from tests.lab.paths import HUB_ADDRESS
@@ -76,10 +78,19 @@ def predicted(lab: Lab, state: ShareState) -> set[Ability]:
     return abilities
 
 
-def try_smb(lab: Lab, places: str) -> Iterator[Ability]:
+@pytest.fixture
+def smb_client(cluster: Lab) -> Iterator[Popen[str]]:
+    """One process serves all changes, since Samba's bindings are slow to load."""
     script = str(Path(__file__).parent / "scripts" / "smb_rights.py")
-    arguments = (lab.address(1), SMB_PASSWORD, ",".join((*USERS, ANYONE)), places)
-    for line in lab.hub("/usr/bin/python3", "-I", script, *arguments, timeout=600).stdout.splitlines():
+    argv = ["/usr/bin/python3", "-I", script, cluster.address(1), SMB_PASSWORD, ",".join((*USERS, ANYONE))]
+    with Popen(hub_command(cluster.paths, argv), stdin=PIPE, stdout=PIPE, text=True) as client:
+        yield client
+
+
+def try_smb(client: Popen[str], places: str) -> Iterator[Ability]:
+    print(places, file=client.stdin, flush=True)
+    for line in iter(client.stdout.readline, "end\n"):
+        assert line, "The SMB client has ended."
         yield Ability(*line.split())
 
 
@@ -181,12 +192,12 @@ def unnamed_gains(before: set[Ability], after: set[Ability], text: str) -> Itera
             yield gain
 
 
-def assert_clients_agree(lab: Lab, state: ShareState, native: set[Ability]) -> set[Ability]:
+def assert_clients_agree(lab: Lab, smb_client: Popen[str], state: ShareState, native: set[Ability]) -> set[Ability]:
     places = f"{WATCHED}:,whole:{WATCHED}" if state.find_share("whole") else f"{WATCHED}:"
 
     def observe() -> set[Ability]:
         with on_hub(lab.name):
-            return {*try_smb(lab, places), *try_nfs(lab, WATCHED), *native}
+            return {*try_smb(smb_client, places), *try_nfs(lab, WATCHED), *native}
 
     expected = predicted(lab, state)
     if not wait_until(lambda: observe() == expected, 70, pause=2):  # Ganesha caches attributes for a minute.
@@ -201,16 +212,16 @@ def restore_from_snapshot(random: Random, lab: Lab) -> tuple[str, str]:
     return line, CommandLine(lab)(line)
 
 
-def assert_copies_are_no_more_open(lab: Lab, original: set[Ability]) -> None:
+def assert_copies_are_no_more_open(lab: Lab, smb_client: Popen[str], original: set[Ability]) -> None:
     script = f"cd {MOUNT_POINT} && find . -maxdepth 1 -name '{WATCHED} (*' -printf '%P\\n'"
     for name in lab.sh(1, script).stdout.splitlines():
         with on_hub(lab.name):
-            assert {*try_smb(lab, f"whole:{name}"), *try_nfs(lab, name)} <= original
+            assert {*try_smb(smb_client, f"whole:{name}"), *try_nfs(lab, name)} <= original
         lab.exec(1, "rm", "-r", f"{MOUNT_POINT}/{name}")
 
 
 def test_clients_agree_with_the_model_and_gain_only_what_plans_name(
-    cluster: Lab, session: Session, monkeypatch: pytest.MonkeyPatch
+    cluster: Lab, session: Session, smb_client: Popen[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv(OUTAGE_CHECK_VARIABLE, "off")
     run = CommandLine(cluster)
@@ -224,7 +235,7 @@ def test_clients_agree_with_the_model_and_gain_only_what_plans_name(
     read_state = partial(session.require_manager(SHARE).read_once, Job("read"))
     state = read_state()
     native = try_native_mount(cluster)
-    before = assert_clients_agree(cluster, state, native)
+    before = assert_clients_agree(cluster, smb_client, state, native)
     for number in range(1, CHANGES + 1):
         if number % 20 == 10:
             title, announced = restore_from_snapshot(random, cluster)
@@ -235,9 +246,9 @@ def test_clients_agree_with_the_model_and_gain_only_what_plans_name(
             native = try_native_mount(cluster)
         print(number, title, flush=True)
         state = read_state()
-        after = assert_clients_agree(cluster, state, native)
+        after = assert_clients_agree(cluster, smb_client, state, native)
         print("  gained:", *map(" ".join, sorted(after - before)), sep=" | ", flush=True)
         assert not list(unnamed_gains(before, after, announced)), announced
         if title.startswith("restore"):
-            assert_copies_are_no_more_open(cluster, after)
+            assert_copies_are_no_more_open(cluster, smb_client, after)
         before = after

@@ -8,6 +8,7 @@ import subprocess
 SOURCES = {
     "GlusterFS": ("cat /var/lib/glusterd/vols/*/info", r"^(?:username|password)=(.+)"),
     "Ceph": ("cat /etc/ceph/*keyring /var/lib/ceph/*/*/keyring; timeout 60 ceph auth export", r"key = (\S+)"),
+    "S3": ("timeout 120 radosgw-admin user info --uid office", r'"secret_key": "(.+)"'),
     "Swarm": ("docker swarm join-token -q worker; docker swarm join-token -q manager", r"^SWMTKN-.*-(\w+)"),
     "Consul": ("cat /etc/consul.d/*", r'"?(?:encrypt|master|agent|default)"? ?[:=] ?"([^"]{20,})"'),
     "K3s": ("cat /var/lib/rancher/k3s/server/token", r"([^:\s]{8,})$"),

@@ -1,6 +1,7 @@
 """Print "USER SHARE read|write" for what each user can do. The user "Anyone" is a guest.
 
-Usage: smb_rights.py ADDRESS PASSWORD USER,... SHARE:FOLDER,... It needs the system's Python.
+Usage: smb_rights.py ADDRESS PASSWORD USER,... It needs the system's Python.
+Each input line "SHARE:FOLDER,..." is tried with new connections, and the answer ends with the line "end".
 """
 
 import os
@@ -11,10 +12,12 @@ from samba import NTSTATUSError
 from samba.credentials import Credentials
 from samba.samba3 import libsmb_samba_internal, param
 
-address, password, users, places = sys.argv[1:]
+address, password, users = sys.argv[1:]
 settings = param.get_context()
 settings.load("/dev/null")
-for user in users.split(","):
+
+
+def print_rights(user: str, places: str) -> None:
     credentials = Credentials()
     credentials.guess(settings)
     if user == "Anyone":
@@ -36,3 +39,9 @@ for user in users.split(","):
             connection.savefile(name, b"")
             print(user, share, "write")
             connection.unlink(name)
+
+
+for line in sys.stdin:
+    for user_name in users.split(","):
+        print_rights(user_name, line.strip())
+    print("end", flush=True)
