@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from nasclustergui.cluster.access.ports import Encryption, ListeningPort
 from nasclustergui.core.access.model import Grant, PrincipalKind, Resource
-from nasclustergui.core.access.texts import details_text, principal_text, resource_text, rights_text, route_text
+from nasclustergui.core.access.texts import (
+    details_text,
+    principal_text,
+    resource_text,
+    rights_text,
+    route_text,
+    top_folder_text,
+)
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
@@ -25,9 +32,7 @@ def grant_columns(*, by_person: bool) -> list[Column[Grant]]:
         *((who, what) if by_person else (what, who)),
         Column(_("Reached through"), _route_text, width=190),
         Column(_("At most"), lambda grant: rights_text(grant.rights), width=140),
-        Column(
-            _("In the top folder"), lambda grant: grant.folder_rights and rights_text(grant.folder_rights), width=140
-        ),
+        Column(_("In the top folder"), lambda grant: top_folder_text(grant) or None, width=140),
         Column(_("Details"), lambda grant: details_text(grant) or None, width=STRETCH),
     ]
 

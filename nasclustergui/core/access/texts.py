@@ -23,6 +23,13 @@ def rights_text(rights: Rights) -> str:
     }[rights]
 
 
+def top_folder_text(grant: Grant) -> str:
+    """An SMB user may get less than the share allows, as with Windows ACLs, so say if that is unknown."""
+    if grant.folder_rights is None:
+        return rights_text(Rights.NOT_CHECKED) if grant.route is Route.SMB else ""
+    return rights_text(grant.folder_rights)
+
+
 def resource_text(resource: Resource) -> str:
     text = {
         Route.SMB: _("SMB share {name}"),
@@ -75,8 +82,8 @@ def grant_lines(grants: Iterable[Grant]) -> Iterator[str]:
     names: dict[str, list[str]] = {}
     for grant in grants:
         parts = [rights_text(grant.rights)]
-        if grant.top_rights is not grant.rights:
-            parts.append(_("top folder: {rights}").format(rights=rights_text(grant.top_rights)))
+        if (top_rights := top_folder_text(grant)) and top_rights not in parts:
+            parts.append(_("top folder: {rights}").format(rights=top_rights))
         if grant.resource != Resource(grant.route, grant.through):
             parts.append(_("route: {route}").format(route=route_text(grant)))
         description = "; ".join(filter(None, (*parts, details_text(grant))))
