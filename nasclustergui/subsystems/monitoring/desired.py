@@ -29,7 +29,8 @@ def read_node_needs(state: MonitoringState, _manager: object, cluster: Cluster, 
     yield from _read_receiver_needs(state, cluster, job)
     endpoints = cluster.known_endpoints()
     if endpoints is None:
-        raise NasError(_("The probes cannot be derived while a node or a service is unavailable."))
+        text = _("The probes cannot be derived while a node or a service is unavailable.")
+        raise NasError(text, hint=_("The Overview and “nasclustergui status” show which one."))
     probes = monitored_probes(endpoints, [node_state.node for node_state in state.nodes])
     for node_state in state.nodes:
         if node_state.component(NODE_EXPORTER).is_managed_by_app and not node_state.unreachable:

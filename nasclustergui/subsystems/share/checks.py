@@ -16,7 +16,7 @@ from nasclustergui.core.probes import Probe, ProbeOutcome, ProbeSite
 from nasclustergui.remote.node import Nodes
 from nasclustergui.remote.probes import probe_from_node
 from nasclustergui.subsystems.share.model import RESUME_COMMANDS, ShareState
-from nasclustergui.subsystems.share.parse.status import parse_status
+from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, query_node, read_config, read_sessions
 from nasclustergui.subsystems.share.sessions.model import file_handles
 from nasclustergui.subsystems.share.users.model import AccountState
@@ -43,6 +43,32 @@ class CtdbNodeEnabled(Check[Nodes], postcondition="ctdb-node-enabled"):
         member = status.ctdb.member(status.private_address) if status.ctdb else None
         is_enabled = member is not None and RESUME_COMMANDS.keys().isdisjoint(member.flags)
         return "" if is_enabled else status.ctdb_error or _("CTDB does not report this change.")
+
+
+@dataclass(frozen=True)
+class CtdbHasStarted(Check[Nodes], postcondition="ctdb-started"):
+    """If CTDB runs on the node and is to serve clients, it is healthy.
+
+    Samba responds earlier. Once healthy, the node takes over floating addresses, which disconnects their clients.
+    """
+
+    node: str
+
+    def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
+        if pending := self.pending_text(query_node(nodes[self.node], "status", parse_status, job)):
+            job.report_progress(pending)
+        return pending
+
+    def pending_text(self, status: NodeStatus) -> str:
+        if status.ctdb is None:
+            return status.ctdb_error
+        member = status.ctdb.member(status.private_address)
+        if member and not RESUME_COMMANDS.keys().isdisjoint(member.flags):
+            return ""
+        if member and member.is_ok and not status.ctdb.in_recovery:
+            return ""
+        reasons = (f"{check.script}: {check.output}" for check in status.failed_checks)
+        return join_sentences(_("CTDB is not healthy yet on {node}.").format(node=self.node), *reasons)
 
 
 @dataclass(frozen=True)

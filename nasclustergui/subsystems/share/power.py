@@ -1,4 +1,4 @@
-"""How SMB and NFS stop when a node or the whole cluster is shut down."""
+"""How SMB and NFS stop when a node or the whole cluster is shut down, and when they count as started."""
 
 from __future__ import annotations
 
@@ -7,12 +7,14 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence
+from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.shutdown_hooks import shutdown_hook_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.power import PowerStage, PowerTask
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.checks import CtdbHasStarted
+from nasclustergui.subsystems.share.model import DRIVER, ShareState
 from nasclustergui.subsystems.share.nfs.config import GRACE_SECONDS
 
 _UNITS = tuple(f"{name}.service" for name in ("ctdb", "nfs-ganesha", "nfs-server", "smbd", "smb"))
@@ -56,3 +58,10 @@ def power_tasks(profile: Profile) -> Iterator[PowerTask]:
         units=_UNITS,
         processes=("ctdbd", "ganesha.nfsd"),
     )
+
+
+def start_postconditions(profile: Profile, without: tuple[str, ...]) -> Iterator[Postcondition]:
+    for node in profile.share.nodes:
+        if node not in without:
+            description = _("CTDB is healthy on {node}, if it is in use").format(node=node)
+            yield CtdbHasStarted(node).as_postcondition(description, driver=DRIVER)

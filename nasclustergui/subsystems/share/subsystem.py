@@ -18,6 +18,7 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     id = "share"
     name = "SMB/NFS"
     power_tasks = lazy_hook("power")
+    start_postconditions = lazy_hook("power")
     node_shutdown_steps = lazy_hook("power")
     backup_services = lazy_hook("backup")
     backup_items = lazy_hook("backup")

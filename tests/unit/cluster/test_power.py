@@ -21,6 +21,9 @@ from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.secret import Secret
 from nasclustergui.machines.daemons.model import Daemon
 from nasclustergui.machines.ups import NutState, UpsReading, parse_nut
+from nasclustergui.subsystems.share.checks import CtdbHasStarted
+from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember
+from nasclustergui.subsystems.share.parse.status import NodeStatus
 from tests.recorded.discovery_problems import running
 from tests.recorded.power_states import (
     NAMES,
@@ -32,7 +35,7 @@ from tests.recorded.power_states import (
     ups_facts,
     with_ups,
 )
-from tests.support import cluster_scenes
+from tests.support import cluster_scenes, shares
 
 
 def stages(plan: Plan) -> list[str]:
@@ -74,6 +77,28 @@ def test_the_start_leaves_nothing_out_silently():
         plan_cluster_start(power_facts(NodePower(records=frozenset({"ceph-flags"}))))
     unreadable = replace(cluster_scenes.healthy(), read_errors={"etcd": NasError("No leader.")})
     assert ClientsAreServed().pending_text(unreadable) == "No leader."
+
+
+@pytest.mark.parametrize(
+    ("flags", "in_recovery", "waits"),
+    [
+        ((), False, False),
+        ((), True, True),
+        ((CtdbFlag.UNHEALTHY,), False, True),
+        ((CtdbFlag.BANNED,), False, True),
+        ((CtdbFlag.UNHEALTHY, CtdbFlag.DISABLED), False, False),
+    ],
+)
+def test_the_start_waits_for_a_ctdb_node_that_will_take_over_addresses(flags, in_recovery, waits):
+    ctdb = Ctdb((CtdbMember(0, "10.0.0.1", "10.0.0.1", flags),), in_recovery=in_recovery)
+    assert bool(CtdbHasStarted("node1").pending_text(NodeStatus(ctdb=ctdb, private_address="10.0.0.1"))) == waits
+
+
+def test_the_start_does_not_wait_for_ctdb_where_it_is_absent():
+    assert CtdbHasStarted("node1").pending_text(NodeStatus(daemons=("smbd",))) == ""
+    plan = plan_cluster_start(replace(power_facts(STOPPED, "node2"), profile=shares.PROFILE), without=("node2",))
+    conditions = (each for step in plan.steps for each in step.postconditions if "CTDB" in each.description)
+    assert [each.args["node"] for each in conditions] == ["node1", "node3"]
 
 
 def test_all_nodes_share_one_timetable():
