@@ -14,6 +14,8 @@ from tests.lab.paths import node_address, node_name
 HEALTHY = "Healthy"
 GO = "go"
 MIN_NAMED_RATE = 0.9
+# Options whose purpose is to refuse clients, and the note that the status must then have.
+DELIBERATE_RESTRICTIONS = {"features.worm": "is write-once"}
 
 
 class Mode(StrEnum):
@@ -69,14 +71,20 @@ class Result:
     def has_fault(self) -> bool:
         return self.draw.split(":")[1] != Kind.NONE
 
+    def has_unexplained_failure(self, mode: str) -> bool:
+        """Return whether a client fails, unless that is the purpose of the drawn option and the status says so."""
+        notes = (note for option, note in DELIBERATE_RESTRICTIONS.items() if option in self.draw.split(":"))
+        is_explained = any(note in problem for note in notes for problem in self.answers[mode].problems)
+        return bool(self.client_failures) and not is_explained
+
     def needs_naming(self, mode: str) -> bool:
         """Return whether there is anything to explain. A fault that neither side notices is harmless."""
-        return self.has_fault and (bool(self.client_failures) or self.answers[mode].verdict != HEALTHY)
+        return self.has_fault and (self.has_unexplained_failure(mode) or self.answers[mode].verdict != HEALTHY)
 
     def misses(self, mode: str) -> list[Miss]:
         answer = self.answers[mode]
         conditions = {
-            Miss.FALSE_HEALTHY: answer.verdict == HEALTHY and self.client_failures,
+            Miss.FALSE_HEALTHY: answer.verdict == HEALTHY and self.has_unexplained_failure(mode),
             Miss.FALSE_GO: answer.may_reboot == GO and self.reboot_failures,
             Miss.FALSE_ALARM: answer.verdict != HEALTHY and not self.has_fault and not self.client_failures,
             Miss.NOT_NAMED: self.needs_naming(mode) and not answer.names_fault,

@@ -74,3 +74,14 @@ def test_runs_are_summed_up_with_the_commands_that_repeat_their_misses(tmp_path:
     assert "| shares | 2 | 1 | 0 | 1 of 1 | 0 of 0 | 1 of 1 | 5 |" in text
     assert "`./run faults --only shares:hang:node2:smbd:node1 --reboot-rate 1`" in text
     assert "Without round trips" not in text
+
+
+def test_a_write_once_volume_may_be_healthy_only_with_its_note():
+    def misses(option: str, problem: str) -> list[Miss]:
+        answers = {Mode.ROUND_TRIPS: Answer("Healthy", [problem])}
+        record = Result(f"gluster:option:cluster:{option}:node1", 1, answers, {"mount": "Read-only file system"})
+        return record.misses(Mode.ROUND_TRIPS)
+
+    note = "info: Volume files is write-once: files cannot be changed or deleted"
+    assert misses("features.worm", note) == []
+    assert misses("features.worm", "") == misses("features.read-only", note) == [Miss.FALSE_HEALTHY, Miss.NOT_NAMED]
