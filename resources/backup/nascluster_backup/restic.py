@@ -91,6 +91,7 @@ class Restic:
         self._ssh_command = target.ssh_command
         self._disk = target.mount_point
         self.local_repository = Path(target.repository) if target.mount_point else None
+        self.password_file = job.directory / "password"
         self._progress: list[object] = []
         self._watchdogs: set[Watchdog] = set()
         self._argv = [program, "--cache-dir", str(self.cache / "restic"), *target.options]
@@ -100,7 +101,7 @@ class Restic:
             **system.ENVIRONMENT,
             **target.environment,
             "RESTIC_REPOSITORY": target.repository,
-            "RESTIC_PASSWORD_FILE": str(job.directory / "password"),
+            "RESTIC_PASSWORD_FILE": str(self.password_file),
         }
 
     def replace_process(self, *arguments: str) -> NoReturn:

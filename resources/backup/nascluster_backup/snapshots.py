@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
 from nascluster_backup.job import Job, Source
+from nascluster_backup.listing import read_listing
 from nascluster_backup.restic import Restic
 from nascluster_backup.restic_syntax import parse_time
 from nascluster_backup.system import SOURCE_ROOT, is_future
@@ -79,7 +79,7 @@ def parse_snapshot(data: dict[str, Any]) -> Snapshot:
 
 def list_snapshots(restic: Restic) -> list[Snapshot]:
     """Return all snapshots, oldest first."""
-    listed = json.loads(restic.query("snapshots", "--json")) or []
+    listed = read_listing(restic)
     # Tagging writes a new version of a snapshot, and an append-only server keeps the earlier ones.
     latest = {snapshot.original: snapshot for snapshot in sorted(map(parse_snapshot, listed), key=_version_order)}
     return sorted(latest.values(), key=lambda snapshot: snapshot.time)
