@@ -21,7 +21,6 @@ from nasclustergui.cluster.discovery.findings import (
 )
 from nasclustergui.cluster.lost_drains import lost_drain_problems
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
-from nasclustergui.cluster.nodes.machine.health import machine_problems
 from nasclustergui.cluster.object_status import derive_object_statuses
 from nasclustergui.cluster.power.health import power_problems
 from nasclustergui.cluster.probes.health import probe_problems, with_outage_urgency
@@ -86,7 +85,10 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     for subsystem, subsystem_state in state.subsystem_states:
         problems.extend(_mark_stale(subsystem.problems(subsystem_state, state.offline_nodes), subsystem.id, state))
     problems = nodes_health.without_covered_disks(problems, state.nodes)
-    problems.extend(machine_problems(state))
+    if state.machine_details:
+        from nasclustergui.cluster.nodes.machine.health import machine_problems
+
+        problems.extend(machine_problems(state))
     problems.extend(discovery_problems(state))
     problems.extend(power_problems(state))
     problems.extend(credential_problems(state))

@@ -19,8 +19,6 @@ from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.threads import Deadline, DeadlineExceeded
-from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.machines.disks import DiskReader
 from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.machines.package_errors import package_error
@@ -31,18 +29,32 @@ from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 
+if TYPE_CHECKING:
+    from nasclustergui.machines.block_devices.model import DiskSurvey
+    from nasclustergui.machines.details.read import MachineInspector
+
 
 class NodesManager:
-    """Access to the nodes of one cluster. Thread-safe. `inspector` reads hardware, SMART, update and clock data."""
+    """Access to the nodes of one cluster. Thread-safe."""
 
     def __init__(self, nodes: SshNodes, sampler: Sampler | None = None) -> None:
         """Create the manager. `sampler` replaces the default source of metrics."""
         self._nodes = nodes
-        self.inspector = MachineInspector(nodes)
+        self._inspector: MachineInspector | None = None
         self.disk_reader = DiskReader()
         self._sampler = sampler or Sampler(nodes)
         self._lock = threading.Lock()
         self._disks: dict[str, tuple[Disk, ...]] = {}
+
+    @property
+    def inspector(self) -> MachineInspector:
+        """The reader of hardware, SMART, update and clock data, which most commands do not need."""
+        from nasclustergui.machines.details.read import MachineInspector
+
+        with self._lock:
+            if self._inspector is None:
+                self._inspector = MachineInspector(self._nodes)
+            return self._inspector
 
     def start(self, on_sample: OnSample) -> None:
         """Connect and start sampling. `on_sample(node, sample)` is called from the sampler's thread."""

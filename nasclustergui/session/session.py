@@ -33,7 +33,6 @@ from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import audit_file
 from nasclustergui.local.profile_edit import edit_profile_file
 from nasclustergui.local.reached_services import ReachedServices
-from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.manager import NodesManager
 from nasclustergui.machines.model import NodesState
 from nasclustergui.recording.states import StateRecorder
@@ -109,11 +108,11 @@ class Session:
         self.nodes_manager = NodesManager(self.nodes, sampler)
         self.playback: Playback | None = None
         self.recorder: Recorder | None = None
-        self.discovery_reader = DiscoveryReader(self)
         self.reached = ReachedServices(profile.name)
-        self.prober = Prober(self)
         self.file: Path | None = None
         self.is_polling = False
+        self.discovery_reader = DiscoveryReader(self)
+        self.prober = Prober(self)
         self._closed = False
         self.on_change: Callable[[str], None] = lambda _subsystem: None
         self._managers: dict[str, Manager[Any]] = {}
@@ -121,9 +120,7 @@ class Session:
         self.audit = AuditLog(audit_file())
         self.cluster_lock = cluster_lock or self._create_guard()
         self.drivers = SessionDrivers(self)
-        self.plan_input_readers: dict[type, PlanInputReader] = {
-            DiskSurvey: lambda old, replanner: self.nodes_manager.survey_disks(old.node, replanner.job)
-        }
+        self.plan_input_readers: dict[type, PlanInputReader] = {}
         self.executor = Executor(
             drivers=self.drivers,
             audit=self.audit,
@@ -263,7 +260,12 @@ class Session:
 
         Raises InvalidInput if the plan is no longer possible, NasError if the cluster cannot be read, or Cancelled.
         """
-        readers = dict(self.plan_input_readers)
+        from nasclustergui.machines.block_devices.model import DiskSurvey
+
+        readers: dict[type, PlanInputReader] = {
+            DiskSurvey: lambda old, replanner: self.nodes_manager.survey_disks(old.node, replanner.job)
+        }
+        readers |= self.plan_input_readers
         for manager in self.managers().values():
             readers |= manager.plan_input_readers()
         return Replanner(readers, job).replan(plan)

@@ -17,13 +17,15 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.probes import PROBES_UNAVAILABLE, ProbesState
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.daemons.coverage import CoverageGap
-from nasclustergui.machines.details.model import MachineDetails
 from nasclustergui.machines.model import NodesState, NodeState
 from nasclustergui.registry import configured_subsystems, subsystems
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.discovery import DISCOVERY_UNAVAILABLE, DiscoveryState
 from nasclustergui.session.gaps import find_coverage_gaps
 from nasclustergui.subsystem import NodeComponent, Role, Subsystem
+
+if TYPE_CHECKING:
+    from nasclustergui.machines.details.model import MachineDetails
 
 S = TypeVar("S")
 # A reading shows that an unreachable node still responds only if it ended this many seconds after the node's last

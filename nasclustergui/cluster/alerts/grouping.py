@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from nasclustergui.cluster.nodes.machine.health import components_on_disk
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import ngettext, summarize_names
@@ -177,6 +176,8 @@ class _CauseFinder:
         }
         if reading is None or not failed:
             return None
+        from nasclustergui.cluster.nodes.machine.health import components_on_disk
+
         for smart in reading.smart or ():
             disk_problem = self._by_key.get(f"nodes/{node}/smart/{smart.device}")
             on_disk = components_on_disk(self._state, node, reading.facts, smart.device)

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
-from nasclustergui.cluster.nodes.machine.status_text import health_label
 from nasclustergui.core.disks import find_mount_point
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import ClusterObject, node_path, open_row_action_id
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.machines.details.model import BlockDevice, MachineFacts
-from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+
+if TYPE_CHECKING:
+    from nasclustergui.machines.details.model import BlockDevice, MachineFacts
+    from nasclustergui.machines.details.smart import SmartData
 
 
 def disk_row_key(device: str) -> str:
@@ -49,6 +51,8 @@ def disk_status(
     state: ClusterState, node: str, device: BlockDevice, facts: MachineFacts | None, smart: SmartData | None
 ) -> tuple[str, ...]:
     """Return the display state and its label, or () if nothing is known."""
+    from nasclustergui.cluster.nodes.machine.status_text import health_label
+
     if facts is not None and has_io_errors(device, facts):
         return "critical", _("I/O errors")
     if has_failed_self_test(state, node, device):

@@ -21,7 +21,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.health import SHOW_JOB_ACTION
 from nasclustergui.subsystems.backup.objects import job_path
-from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
+from nasclustergui.subsystems.ceph.cephfs.model import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.drbd.objects import drbd_resource_path
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

@@ -6,8 +6,13 @@ from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.objects import node_paths
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_decimal
-from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
-from nasclustergui.subsystems.ceph.cephfs.model import CephFsDirectory, CephFsKey, CephFsSession, DirectorySnapshot
+from nasclustergui.subsystems.ceph.cephfs.model import (
+    FILE_SYSTEMS_TAB,
+    CephFsDirectory,
+    CephFsKey,
+    CephFsSession,
+    DirectorySnapshot,
+)
 from nasclustergui.subsystems.ceph.check_texts import check_advice
 from nasclustergui.subsystems.ceph.columns import DaemonEntry
 from nasclustergui.subsystems.ceph.gateways.model import Gateway

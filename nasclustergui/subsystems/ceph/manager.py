@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import ServiceDown
@@ -22,7 +22,6 @@ from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.ceph import hosts
-from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost, read_metadata_host
 from nasclustergui.subsystems.ceph.cephfs.prober import FILE_SYSTEM_PROBE, FileSystemProber
 from nasclustergui.subsystems.ceph.client import CephClient, CephTimeout
 from nasclustergui.subsystems.ceph.features import feature_functions, feature_modules
@@ -33,6 +32,9 @@ from nasclustergui.subsystems.ceph.model import DRIVER, CephHost, CephState
 from nasclustergui.subsystems.ceph.pool_prober import PoolProber
 from nasclustergui.subsystems.ceph.read import ClusterReader
 from nasclustergui.subsystems.ceph.s3.prober import S3_ROUND_TRIP, run_round_trip
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
 
 
 class CephManager(Manager[CephState]):
@@ -114,6 +116,8 @@ class CephManager(Manager[CephState]):
         return hosts.read_host(self.nodes[node], self._fsid, job)
 
     def read_metadata_host(self, node: str, job: Job) -> MetadataHost:
+        from nasclustergui.subsystems.ceph.cephfs.hosts import read_metadata_host
+
         return read_metadata_host(self.nodes[node], self.nodes[self._client.node], job)
 
     def _check_same_cluster(self, state: CephState) -> None:
@@ -159,6 +163,8 @@ class CephManager(Manager[CephState]):
         self.check_precondition(replace(step, precondition=step.background_task), job)
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
+        from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
+
         return {
             CephState: lambda _old, replanner: replanner.read_cached(CephState, self.read_once),
             MetadataHost: lambda old, replanner: self.read_metadata_host(old.node, replanner.job),

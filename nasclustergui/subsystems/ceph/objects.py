@@ -16,15 +16,15 @@ from nasclustergui.core.objects import (
 from nasclustergui.core.probes import Endpoint
 from nasclustergui.subsystems.ceph import badges, columns
 from nasclustergui.subsystems.ceph.availability import is_blocked
-from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.cephfs.columns import file_system_badge
+from nasclustergui.subsystems.ceph.cephfs.model import FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.gateways.columns import gateway_badge, gateway_key
 from nasclustergui.subsystems.ceph.gateways.daemons import all_gateways
 from nasclustergui.subsystems.ceph.model import CephState, Pool
 from nasclustergui.subsystems.ceph.object_paths import ceph_path
 from nasclustergui.subsystems.ceph.pools.groups import OBJECT_STORE_KEY, PoolGroup, grouped_pools, pool_status_path
-from nasclustergui.subsystems.ceph.s3.actions import BUCKETS_TAB, USERS_TAB
 from nasclustergui.subsystems.ceph.s3.columns import access_badge, user_badge
+from nasclustergui.subsystems.ceph.s3.model import BUCKETS_TAB, USERS_TAB
 
 _GATEWAYS_TAB = "gateways"
 OBJECT_STORE_PATH = ceph_path("pools", OBJECT_STORE_KEY)

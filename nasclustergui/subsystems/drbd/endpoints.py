@@ -20,7 +20,6 @@ from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import DrbdState, Mount, Resource, Volume
 from nasclustergui.subsystems.drbd.status import ResourceStatus
-from nasclustergui.subsystems.drbd.steps import ReplicaSteps
 
 RESERVED_DIRECTORY = ".nascluster-probe"
 _NODE_CAUSES = (
@@ -155,6 +154,8 @@ def _has_directory(manager: DrbdManager, place: MountedVolume, job: Job) -> bool
 
 
 def _creation_step(place: MountedVolume) -> Step:
+    from nasclustergui.subsystems.drbd.steps import ReplicaSteps
+
     path = place.reserved_directory
     return ReplicaSteps(place.resource, place.node).build_step(
         _("Create {path}").format(path=path),
@@ -164,6 +165,8 @@ def _creation_step(place: MountedVolume) -> Step:
 
 
 def _removal_step(place: MountedVolume) -> Step:
+    from nasclustergui.subsystems.drbd.steps import ReplicaSteps
+
     path = place.reserved_directory
     return ReplicaSteps(place.resource, place.node).build_step(
         _("Remove {path}").format(path=path),

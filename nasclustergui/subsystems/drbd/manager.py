@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Mapping
 from functools import partial
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.errors import NasError
@@ -15,13 +16,14 @@ from nasclustergui.core.recipe import PlanInputReader
 from nasclustergui.execution.checks import CheckTable
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystems.drbd.disks.model import InspectedResource
-from nasclustergui.subsystems.drbd.disks.read import inspect_resource
 from nasclustergui.subsystems.drbd.driver import RESYNC_TASK, wait_for_resync
 from nasclustergui.subsystems.drbd.merge import build_state
 from nasclustergui.subsystems.drbd.model import DrbdState
 from nasclustergui.subsystems.drbd.parse import NodeSnapshot
 from nasclustergui.subsystems.drbd.read import NodeWatcher
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.drbd.disks.model import InspectedResource
 
 
 class DrbdManager(Manager[DrbdState]):
@@ -52,6 +54,8 @@ class DrbdManager(Manager[DrbdState]):
 
     def inspect(self, name: str, job: Job) -> InspectedResource:
         """Read the state and the backing disks of one resource. Raises NasError."""
+        from nasclustergui.subsystems.drbd.disks.read import inspect_resource
+
         return inspect_resource(self.nodes, self.read_fresh(job), name, job)
 
     def _read_nodes(self, read_node: Callable[[NodeWatcher, Job], NodeSnapshot], job: Job) -> DrbdState:
@@ -100,6 +104,8 @@ class DrbdManager(Manager[DrbdState]):
             wait_for_resync(self.nodes[step.node], step, job)
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
+        from nasclustergui.subsystems.drbd.disks.model import InspectedResource
+
         return {
             DrbdState: lambda _old, replanner: replanner.read_cached(DrbdState, self.read_fresh),
             InspectedResource: lambda old, replanner: self.inspect(old.name, replanner.job),

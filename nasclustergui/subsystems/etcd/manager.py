@@ -26,7 +26,6 @@ from nasclustergui.remote.etcd.watch import KeyWatch
 from nasclustergui.remote.keyvalue.errors import translate_ambiguous_errors
 from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.etcd.access.model import AccessState
 from nasclustergui.subsystems.etcd.commands import lookup_by_subcommand
 from nasclustergui.subsystems.etcd.drivers import CHECKS, DRIVERS
 from nasclustergui.subsystems.etcd.members import read as member_queries
@@ -258,6 +257,7 @@ def plan_input_readers(store: Callable[[], EtcdHandle]) -> Mapping[type, PlanInp
     They run in worker threads, and `store` may raise StoreError. Plans on keys need no reader: their transactions
     compare the keys' revisions.
     """
+    from nasclustergui.subsystems.etcd.access.model import AccessState
 
     def state(_old: EtcdState, replanner: Replanner) -> EtcdState:
         return replanner.read_cached(EtcdState, lambda job: store().read_state(job))

@@ -11,6 +11,10 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 from nasclustergui.keyvalue.nodes.model import DrainMarker, NodeRecords, Registration
 
+# A smaller gain does not justify blocking a member for defragmentation.
+MIN_RECLAIM_BYTES = 1 << 20
+MIN_RECLAIM_FRACTION = 0.1
+
 
 @stored_as(
     db_size_in_use="db_in_use",
@@ -230,3 +234,16 @@ def unknown_leader_reason(state: EtcdState) -> str:
 def partial_leases_text() -> str:
     """Return the note for a lease list that was derived from the readable keys."""
     return _("Only leases with keys that this user may read are shown; root sees all.")
+
+
+def reclaimable_bytes(member: Member) -> int | None:
+    """Return the bytes that defragmentation would free, or None if unknown."""
+    if member.db_size is None or member.db_size_in_use is None:
+        return None
+    return max(0, member.db_size - member.db_size_in_use)
+
+
+def is_worth_defragmenting(member: Member) -> bool:
+    """Return whether defragmentation would free enough space to justify blocking the member."""
+    free = reclaimable_bytes(member)
+    return free is not None and free >= max(MIN_RECLAIM_BYTES, MIN_RECLAIM_FRACTION * (member.db_size or 0))

@@ -37,7 +37,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.etcd.users import SecondaryLogin
-    from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, ExpiryTimes
+    from nasclustergui.subsystems.etcd.certificates.expiry import CertificateExpiryCache, ExpiryTimes
     from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeases
     from nasclustergui.subsystems.etcd.manager import EtcdManager
     from nasclustergui.subsystems.etcd.peer_links import MemberPairs, PeerLinkCheck
@@ -110,7 +110,7 @@ class EtcdService(Manager[EtcdState]):
         return replace(state, certificate_expiries=expiry_times) if isinstance(expiry_times, tuple) else state
 
     def _read_expiry_times(self, job: Job) -> ExpiryTimes:
-        from nasclustergui.subsystems.etcd.access.read import read_expiry_times
+        from nasclustergui.subsystems.etcd.certificates.expiry import read_expiry_times
 
         return read_expiry_times(self.etcd_client(), self._cluster.nodes, job, probe_all=self._cluster.is_polling)
 
@@ -236,7 +236,7 @@ class EtcdService(Manager[EtcdState]):
         """
         if not self._cluster.is_polling:
             return lambda: ()
-        from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache
+        from nasclustergui.subsystems.etcd.certificates.expiry import CertificateExpiryCache
 
         self._expiry_cache = CertificateExpiryCache(
             lambda: self._read_expiry_times(Job("certificates", unlisted=True, is_poll=True))

@@ -27,8 +27,8 @@ from nasclustergui.subsystems.gluster.daemon_health import (
     peer_connection_problems,
 )
 from nasclustergui.subsystems.gluster.guard.health import guard_problems, suspicion_problem
-from nasclustergui.subsystems.gluster.layout import MAX_DATA_BRICKS
 from nasclustergui.subsystems.gluster.model import (
+    MAX_DATA_BRICKS,
     GlusterState,
     Peer,
     PeerState,

@@ -11,8 +11,16 @@ from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.brick_badge import suspicion_badge
 from nasclustergui.subsystems.gluster.brick_health import online_and_total_replicas
 from nasclustergui.subsystems.gluster.full_bricks import full_bricks, sets_without_space
-from nasclustergui.subsystems.gluster.heal.model import has_redundancy
-from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import (
+    Brick,
+    Peer,
+    TaskKind,
+    TaskState,
+    Volume,
+    VolumeStatus,
+    VolumeType,
+    has_redundancy,
+)
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, volume_access
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
 from nasclustergui.subsystems.gluster.space import fullest_set_usage

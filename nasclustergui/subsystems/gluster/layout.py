@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.gluster.model import (
+    MAX_DATA_BRICKS,
     REPLICATED_TYPES,
     Brick,
     GlusterState,
@@ -26,7 +27,6 @@ from nasclustergui.subsystems.gluster.names import (
     check_volume_name,
 )
 
-MAX_DATA_BRICKS = 16  # per disperse set (EC_MAX_FRAGMENTS of the disperse translator)
 MAX_FREE_SPACE_RATIO = 1.10  # report a set if the free space of its bricks differs by more than this ratio
 
 

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import cache, partial
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
@@ -34,19 +34,20 @@ from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, 
 from nasclustergui.subsystems.gluster.commands.volumes import parse_volumes, parse_volumes_plain
 from nasclustergui.subsystems.gluster.drivers import CHECK_TABLE, task_waiters_by_name
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter
-from nasclustergui.subsystems.gluster.follow import TaskProgressWaiter
 from nasclustergui.subsystems.gluster.inspection.watch import BrickInspectionWatch
 from nasclustergui.subsystems.gluster.liveness.watch import LivenessWatch
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 from nasclustergui.subsystems.gluster.peer_resolver import IDENTIFY_INTERVAL, PeerResolver
-from nasclustergui.subsystems.gluster.performance.read import read_profile_counters
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.split_brain.watch import SplitBrainWatch
 from nasclustergui.subsystems.gluster.status_cache import OVERDUE_AFTER_SECONDS, StatusCache
 from nasclustergui.subsystems.gluster.status_reader import StatusReader
 from nasclustergui.subsystems.gluster.thin_arbiter import ThinArbiterCache
 from nasclustergui.subsystems.gluster.traffic import TrafficMonitor
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.gluster.performance.model import BrickProfile
 
 T = TypeVar("T")
 
@@ -115,7 +116,7 @@ class GlusterManager(Manager[GlusterState]):
             read_full_state=partial(self._read_with_liveness, status_timeout=STATUS_TIMEOUT),
             gluster_version_of=self._version,
         )
-        self._traffic = TrafficMonitor(partial(read_profile_counters, self.pool))
+        self._traffic = TrafficMonitor(self._read_profile_counters)
         self._liveness = LivenessWatch(self.pool)
         self._inspections = BrickInspectionWatch(self.pool)
 
@@ -307,6 +308,8 @@ class GlusterManager(Manager[GlusterState]):
 
     def wait_for_task(self, step: Step, job: Job) -> None:
         """Wait for the work named in `step.background_task` to end. Raises NasError if it failed."""
+        from nasclustergui.subsystems.gluster.follow import TaskProgressWaiter
+
         follower = TaskProgressWaiter(self._client, partial(self.read, status_timeout=STATUS_TIMEOUT))
         volume = step.driver_args.get("volume", "")
         try:
@@ -432,6 +435,11 @@ class GlusterManager(Manager[GlusterState]):
             return replace(volume, peak_heal_backlog=peak, heal_seconds_left=seconds_left)
 
         return tuple(with_progress(volume) if volume.uuid in progress else volume for volume in volumes)
+
+    def _read_profile_counters(self, volume: str, job: Job) -> tuple[BrickProfile, ...]:
+        from nasclustergui.subsystems.gluster.performance.read import read_profile_counters
+
+        return read_profile_counters(self.pool, volume, job)
 
     def _version(self, node: str, job: Job) -> str:
         if node not in self._versions:

@@ -23,6 +23,10 @@ from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinStorage
 from nasclustergui.subsystems.gluster.tls.model import NodeTls
 
+MAX_DATA_BRICKS = 16  # per disperse set (EC_MAX_FRAGMENTS of the disperse translator)
+LATENCY_OPTION = "diagnostics.latency-measurement"
+HITS_OPTION = "diagnostics.count-fop-hits"
+
 
 class VolumeType(StrEnum):
     """The type of a volume's sets. A volume with more than one set is also distributed."""
@@ -655,3 +659,22 @@ class GlusterState:
     def disconnected_uuids(self) -> frozenset[str]:
         """The UUIDs of the disconnected peers."""
         return frozenset(peer.uuid for peer in self.peers if peer.state is PeerState.DISCONNECTED)
+
+
+def has_redundancy(volume: Volume) -> bool:
+    """Return whether the volume has redundancy, without which there is nothing to heal from."""
+    return volume.type in (VolumeType.REPLICATE, VolumeType.ARBITER, VolumeType.DISPERSE)
+
+
+def is_quota_enabled(options: Mapping[str, str]) -> bool:
+    return options.get("features.quota", "off") == "on"
+
+
+def is_bitrot_enabled(volume: Volume) -> bool:
+    """Return whether bitrot detection is enabled. Uses `volume info`, which needs no lock."""
+    return volume.options.get("features.bitrot") == "on"
+
+
+def is_profiled(volume: Volume) -> bool:
+    """Return whether profiling is enabled on the volume."""
+    return volume.options.get(LATENCY_OPTION) == "on" and volume.options.get(HITS_OPTION) == "on"

@@ -5,11 +5,14 @@ from __future__ import annotations
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeTraffic
-from nasclustergui.subsystems.gluster.performance.model import BrickProfile, is_profiled, profile_delta
+from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeTraffic, is_profiled
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.gluster.performance.model import BrickProfile
 
 SAMPLE_INTERVAL = 30.0  # seconds; each sample takes the volume lock
 
@@ -74,6 +77,8 @@ def traffic_between(
     volume: Volume, before: Mapping[str, BrickProfile], after: Mapping[str, BrickProfile], seconds: float
 ) -> VolumeTraffic | None:
     """Return the traffic as clients see it: a write reaches every replica, while a read comes from only one."""
+    from nasclustergui.subsystems.gluster.performance.model import profile_delta
+
     if before.keys() != after.keys() or not after:
         return None
     deltas = {name: profile_delta(before[name], brick) for name, brick in after.items()}

@@ -24,12 +24,10 @@ from nasclustergui.remote.kubernetes.watch import CollectionWatch
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.k3s.controllers import read_expired_leases, stalled_controllers
-from nasclustergui.subsystems.k3s.drivers import DRIVER_TABLES, plan_input_readers
 from nasclustergui.subsystems.k3s.hosts.expiry_cache import ExpiryCache
 from nasclustergui.subsystems.k3s.model import ApiServer, K3sState, Kind
 from nasclustergui.subsystems.k3s.node_matching import NodeMatcher
 from nasclustergui.subsystems.k3s.read import API_COLLECTIONS, ObjectsByKind, build_state
-from nasclustergui.subsystems.k3s.replacements import ReplacementCheck, check_replacements
 
 READY_TIMEOUT = 8.0  # Without a quorum, requests hang instead of failing.
 _FAILED_CHECK = re.compile(r"\[-\](\S+)")
@@ -156,6 +154,9 @@ class K3sManager(Manager[K3sState]):
     # ---- Plan steps
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
+        from nasclustergui.subsystems.k3s.drivers import plan_input_readers
+        from nasclustergui.subsystems.k3s.replacements import ReplacementCheck, check_replacements
+
         return {
             K3sState: lambda _old, replanner: replanner.read_cached(K3sState, self.read_once),
             ReplacementCheck: lambda old, replanner: check_replacements(
@@ -166,11 +167,15 @@ class K3sManager(Manager[K3sState]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run the command with the driver for its first arguments, or else over SSH."""
+        from nasclustergui.subsystems.k3s.drivers import DRIVER_TABLES
+
         if (run := DRIVER_TABLES.runner_for(command.argv)) is None:
             return run_checked(self.cluster.nodes[node], command, job)
         return run(self, node, command, job)
 
     def wait_for_task(self, step: Step, job: Job) -> None:
+        from nasclustergui.subsystems.k3s.drivers import DRIVER_TABLES
+
         if step.background_task:
             DRIVER_TABLES.task_waiters[step.background_task](self, step, job)
 

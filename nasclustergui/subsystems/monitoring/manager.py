@@ -33,7 +33,7 @@ from nasclustergui.remote.node import run_query
 from nasclustergui.session import shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.monitoring import parse as api
-from nasclustergui.subsystems.monitoring.alerts import secret_files, webhooks
+from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_digests_in_file
 from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
 from nasclustergui.subsystems.monitoring.alerts.notifications import DeliveryTracker
@@ -45,7 +45,6 @@ from nasclustergui.subsystems.monitoring.alerts.rules import (
     preview_on_history,
     prometheus_only_rules,
 )
-from nasclustergui.subsystems.monitoring.checks import has_connected_peer, read_receivers_revision
 from nasclustergui.subsystems.monitoring.external import ExternalPrometheus, ExternalSnapshot
 from nasclustergui.subsystems.monitoring.labels import SeriesIdentity, identify_series
 from nasclustergui.subsystems.monitoring.model import (
@@ -358,6 +357,8 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def _with_receiver_status(self, node_state: MonitoringNode, job: Job) -> MonitoringNode:
         """Add which receivers the node's Alertmanager has loaded, and whether it is connected to its peer."""
+        from nasclustergui.subsystems.monitoring.checks import has_connected_peer, read_receivers_revision
+
         if node_state.component(ALERTMANAGER).is_managed_by_app:
             is_foreign = self._get(node_state.node, "/api/v2/receivers", job, _lacks_default_receiver, ALERTMANAGER)
             node_state = replace(node_state, has_foreign_receivers=is_foreign)
@@ -419,6 +420,8 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a step that copies the receivers' secrets (see `copy_secrets_step`), or a Grafana step."""
+        from nasclustergui.subsystems.monitoring.alerts import secret_files
+
         if command.argv[: len(secret_files.COPY_COMMAND)] != secret_files.COPY_COMMAND:
             from nasclustergui.subsystems.monitoring.grafana.driver import GrafanaDriver
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.codec import from_json_data
@@ -26,7 +26,6 @@ from nasclustergui.session.shared_settings import read as read_shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.scaling.commands import parse_engine_status, shipped_version, status_command
 from nasclustergui.subsystems.scaling.health import ClusterLoadTracker, decision_event
-from nasclustergui.subsystems.scaling.history import PolicyPreview, load_metric_history
 from nasclustergui.subsystems.scaling.model import (
     KEY_PREFIX,
     PeakUsage,
@@ -38,8 +37,16 @@ from nasclustergui.subsystems.scaling.model import (
     ScalingState,
     ServiceUsage,
 )
-from nasclustergui.subsystems.scaling.plans import validate_policy
-from nasclustergui.subsystems.scaling.rules import error_text, parse_decision, reason_text, simulate_policy
+from nasclustergui.subsystems.scaling.rules import (
+    error_text,
+    parse_decision,
+    reason_text,
+    simulate_policy,
+    validate_policy,
+)
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.scaling.history import PolicyPreview
 
 ENGINE_POLL_INTERVAL = 30.0  # Seconds. Each reading costs a node 0.1 s of CPU, and the store has the data that matters
 IDLE_POLL_INTERVAL = 600.0  # For clusters that have never used scaling
@@ -112,6 +119,8 @@ class ScalingManager(Manager[ScalingState]):
 
     def preview_policy(self, policy: ScalingPolicy, days: float, job: Job) -> PolicyPreview:
         """Return what the policy would have done during the last `days`. Raises NasError if there is no data."""
+        from nasclustergui.subsystems.scaling.history import PolicyPreview, load_metric_history
+
         validate_policy(policy)
         now = wall_time()
         history, tasks = load_metric_history(self._cluster, policy, since=now - days * 86400, until=now, job=job)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound, raise_first_invalid
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
@@ -24,7 +24,7 @@ from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.scaling import commands
 from nasclustergui.subsystems.scaling.checks import EngineKeyAccess
 from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngineStatus, ScalingPolicy, ScalingState
-from nasclustergui.subsystems.scaling.rules import METRIC_NAMES, clamp_to_limits
+from nasclustergui.subsystems.scaling.rules import clamp_to_limits, validate_policy
 
 ICON = "trending-up"
 LOCKED_RESOURCES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
@@ -132,25 +132,6 @@ def plan_resume_scaling(state: ScalingState, cluster: str) -> Plan:
         put_setting(title, f"{KEY_PREFIX}stopped", value=None, before=before, store=state.store),
         consequence,
     )
-
-
-def validate_policy(policy: ScalingPolicy) -> None:
-    """Raise InvalidInput for the first invalid field of the policy."""
-    checks = {
-        "service": (not policy.service, _("Specify a service.")),
-        "metric": (policy.metric not in METRIC_NAMES, _("There is no such metric.")),
-        "query": (policy.metric == "query" and not policy.query.strip(), _("Enter a PromQL query.")),
-        "low": (not policy.low < policy.high, _("The scale-down threshold must be below the scale-up threshold.")),
-        "minimum": (policy.minimum < 1, _("The minimum must be at least one replica.")),
-        "maximum": (policy.maximum < policy.minimum, _("The maximum number of replicas cannot be below the minimum.")),
-        "step": (policy.step < 1, _("The step must be at least one replica.")),
-        "seconds": (min(policy.seconds, policy.cooldown) < 0, _("The duration cannot be negative.")),
-        "hours": (
-            any(not 1 <= limits.minimum <= limits.maximum for limits in policy.hours),
-            _("Each schedule needs a minimum of at least 1 and a maximum that is not below it."),
-        ),
-    }
-    raise_first_invalid(checks)
 
 
 def _policy_key(service: str) -> str:

@@ -7,10 +7,10 @@ from functools import cache
 from itertools import pairwise
 from math import isfinite
 from runpy import run_path
-from statistics import median
 from typing import Any
 
 from nasclustergui.core.codec import to_json_data
+from nasclustergui.core.errors import raise_first_invalid
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.core.units import format_count, format_decimal, format_duration, format_percent
@@ -96,6 +96,8 @@ def simulate_policy(
     """
     decide = _engine_rules()["decide"]
     change_type = _engine_rules()["Change"]
+    from statistics import median
+
     policy_data = to_json_data(policy)
     points = [(at, value) for at, value in measurements if isfinite(value)]
     max_gap = 3 * median([later - earlier for earlier, later in pairwise(at for at, _value in points)] or [10.0])
@@ -116,3 +118,22 @@ def simulate_policy(
             changes.append(change_type(at, current_tasks, evaluation.after))
             current_tasks = evaluation.after
     return tuple(decisions)
+
+
+def validate_policy(policy: ScalingPolicy) -> None:
+    """Raise InvalidInput for the first invalid field of the policy."""
+    checks = {
+        "service": (not policy.service, _("Specify a service.")),
+        "metric": (policy.metric not in METRIC_NAMES, _("There is no such metric.")),
+        "query": (policy.metric == "query" and not policy.query.strip(), _("Enter a PromQL query.")),
+        "low": (not policy.low < policy.high, _("The scale-down threshold must be below the scale-up threshold.")),
+        "minimum": (policy.minimum < 1, _("The minimum must be at least one replica.")),
+        "maximum": (policy.maximum < policy.minimum, _("The maximum number of replicas cannot be below the minimum.")),
+        "step": (policy.step < 1, _("The step must be at least one replica.")),
+        "seconds": (min(policy.seconds, policy.cooldown) < 0, _("The duration cannot be negative.")),
+        "hours": (
+            any(not 1 <= limits.minimum <= limits.maximum for limits in policy.hours),
+            _("Each schedule needs a minimum of at least 1 and a maximum that is not below it."),
+        ),
+    }
+    raise_first_invalid(checks)

@@ -20,12 +20,6 @@ from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
 from nasclustergui.subsystems.share.benchmark.commands import measured_phase
 from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
-from nasclustergui.subsystems.share.domain.errors import domain_error
-from nasclustergui.subsystems.share.domain.model import DomainFacts
-from nasclustergui.subsystems.share.domain.read import read_domain_facts
-from nasclustergui.subsystems.share.file_import.driver import wait_for_import
-from nasclustergui.subsystems.share.file_import.model import ImportFacts
-from nasclustergui.subsystems.share.file_import.read import read_import_facts
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
@@ -90,6 +84,8 @@ class ShareManager(Manager[ShareState]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a command on the node. Raises CommandFailed or a NodeError."""
+        from nasclustergui.subsystems.share.domain.errors import domain_error
+
         if is_propagation(command):
             return run_propagation(self.nodes[node], command, job)
         if phase := measured_phase(command):
@@ -100,12 +96,19 @@ class ShareManager(Manager[ShareState]):
         return check_result(node, command, result)
 
     def wait_for_task(self, step: Step, job: Job) -> None:
+        from nasclustergui.subsystems.share.file_import.driver import wait_for_import
+
         wait_for_import(self.nodes[step.node], step, job)
 
     def check_source(self) -> Nodes:
         return self.nodes
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
+        from nasclustergui.subsystems.share.domain.model import DomainFacts
+        from nasclustergui.subsystems.share.domain.read import read_domain_facts
+        from nasclustergui.subsystems.share.file_import.model import ImportFacts
+        from nasclustergui.subsystems.share.file_import.read import read_import_facts
+
         return {
             DomainFacts: lambda old, replanner: read_domain_facts(
                 self.nodes, replanner.read_cached(ShareState, self.read_fresh), old.realm, replanner.job

@@ -11,7 +11,7 @@ from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, SavedLim
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
+from nasclustergui.subsystems.gluster.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.quota.plans import plan_enable, plan_limit
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
 from nasclustergui.subsystems.share.recovery import accounts, shares

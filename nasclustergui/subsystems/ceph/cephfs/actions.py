@@ -10,6 +10,9 @@ from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.ceph.cephfs import client_plans, directory_plans
 from nasclustergui.subsystems.ceph.cephfs.model import (
+    CLIENTS_TAB,
+    DIRECTORIES_TAB,
+    FILE_SYSTEMS_TAB,
     BlocklistEntry,
     CephFsDirectory,
     CephFsKey,
@@ -20,10 +23,6 @@ from nasclustergui.subsystems.ceph.cephfs.plans import plan_delete_file_system
 from nasclustergui.subsystems.ceph.cephfs.server_plans import unmanaged_reason
 from nasclustergui.subsystems.ceph.features import FeatureTab
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
-
-FILE_SYSTEMS_TAB = "cephfs"
-DIRECTORIES_TAB = "cephfs-directories"
-CLIENTS_TAB = "cephfs-clients"
 
 _dialog = dialogs_in("nasclustergui.subsystems.ceph.cephfs")
 _table_action = partial(RowAction, needs_no_selection=True)

@@ -16,6 +16,9 @@ FULL_FRACTION = 0.99
 NEARLY_FULL_FRACTION = 0.9
 _LISTED_LEVELS = 2  # As in cephfs_client.py
 _SUBVOLUME_LEVELS = 4
+FILE_SYSTEMS_TAB = "cephfs"
+DIRECTORIES_TAB = "cephfs-directories"
+CLIENTS_TAB = "cephfs-clients"
 
 
 def probe_entity(file_system: str) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.search import SearchItem
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.ceph.cephfs.actions import CLIENTS_TAB, DIRECTORIES_TAB, FILE_SYSTEMS_TAB
+from nasclustergui.subsystems.ceph.cephfs.model import CLIENTS_TAB, DIRECTORIES_TAB, FILE_SYSTEMS_TAB
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.objects import open_action_id
 

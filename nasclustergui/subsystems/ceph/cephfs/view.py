@@ -12,8 +12,15 @@ from nasclustergui.core.text import printable
 from nasclustergui.core.unchanged import LastResultCache
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.ceph.cephfs import columns
-from nasclustergui.subsystems.ceph.cephfs.actions import CLIENTS_TAB, DIRECTORIES_TAB, FILE_SYSTEMS_TAB
-from nasclustergui.subsystems.ceph.cephfs.model import ROOT, CephFsDirectory, CephFsKey, FileSystemContents
+from nasclustergui.subsystems.ceph.cephfs.model import (
+    CLIENTS_TAB,
+    DIRECTORIES_TAB,
+    FILE_SYSTEMS_TAB,
+    ROOT,
+    CephFsDirectory,
+    CephFsKey,
+    FileSystemContents,
+)
 from nasclustergui.subsystems.ceph.cephfs.mount_dialog import MountDialog
 from nasclustergui.subsystems.ceph.cephfs.mounting import mount_instructions
 from nasclustergui.subsystems.ceph.manager import CephManager

@@ -11,12 +11,10 @@ from nasclustergui.subsystems.ceph.features import FeatureTab
 from nasclustergui.subsystems.ceph.gateways.actions import setup_action
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import user_plans
-from nasclustergui.subsystems.ceph.s3.model import AccessKey, Bucket, ExpiryRule, S3User
+from nasclustergui.subsystems.ceph.s3.model import BUCKETS_TAB, USERS_TAB, AccessKey, Bucket, ExpiryRule, S3User
 from nasclustergui.subsystems.ceph.s3.rule_plans import plan_delete_rule
 from nasclustergui.subsystems.ceph.s3.validation import require_zone
 
-BUCKETS_TAB = "buckets"
-USERS_TAB = "s3-users"
 _dialog = dialogs_in("nasclustergui.subsystems.ceph.s3.dialogs")
 
 

@@ -12,6 +12,8 @@ ROOT_POOL = ".rgw.root"
 DEFAULT_PLACEMENT = "default-placement"
 PROBE_NAME = "nascluster-probe"  # Of the user and the bucket that round trips use
 _ALLOCATION_UNIT = 4096  # A quota counts each object in multiples of this.
+BUCKETS_TAB = "buckets"
+USERS_TAB = "s3-users"
 
 
 @dataclass(frozen=True)

@@ -16,10 +16,9 @@ from nasclustergui.subsystems.ceph.gateways.actions import setup_action
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import columns, user_plans
-from nasclustergui.subsystems.ceph.s3.actions import BUCKETS_TAB
 from nasclustergui.subsystems.ceph.s3.client_settings import client_access
 from nasclustergui.subsystems.ceph.s3.dialogs.connection import ConnectionDialog
-from nasclustergui.subsystems.ceph.s3.model import AccessKey, Bucket, ExpiryRule, ObjectStore, S3User
+from nasclustergui.subsystems.ceph.s3.model import BUCKETS_TAB, AccessKey, Bucket, ExpiryRule, ObjectStore, S3User
 from nasclustergui.subsystems.ceph.s3.texts import rule_text
 from nasclustergui.subsystems.ceph.table import CephTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader

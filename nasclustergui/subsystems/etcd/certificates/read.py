@@ -15,7 +15,6 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.resources import load_script
-from nasclustergui.local.authority import StoredAuthority
 from nasclustergui.local.certificates import Certificate, covers_host, is_signed_by, parse_certificate
 from nasclustergui.local.files import read_file
 from nasclustergui.machines.certificates import PRINT_CERTIFICATES_SCRIPT
@@ -55,6 +54,8 @@ _ADVERTISED_URLS = {
 
 def read_inventory(nodes: Nodes, profile: Profile, job: Job) -> CertificateInventory:
     """Read the files of all nodes and of this workstation, and the stored CA. Raises InvalidInput for a recording."""
+    from nasclustergui.local.authority import StoredAuthority
+
     if profile.is_recording:
         raise InvalidInput(_("The nodes' certificate files can only be listed on a live cluster."))
     inventory = read_node_files(nodes, job)

@@ -14,7 +14,6 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.remote.keyvalue.store import retry_if_outcome_unknown
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Get, KeyValue, Put, to_bytes
-from nasclustergui.subsystems.etcd.coordination.model import lock_or_election_name
 
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
@@ -165,6 +164,8 @@ def _wait_until_first(client: EtcdClient, held_lease: HeldLease, job: Job) -> No
 
 def contenders_ahead(client: EtcdClient, held_lease: HeldLease, job: Job | None = None) -> tuple[KeyValue, ...]:
     """Return the contenders ahead of this one, the holder first. Raises StoreError if its own key has vanished."""
+    from nasclustergui.subsystems.etcd.coordination.model import lock_or_election_name
+
     name = to_bytes(held_lease.name)
     items = client.get_prefix(name + b"/", job=job).items
     entries = sorted(

@@ -31,8 +31,12 @@ from nasclustergui.subsystems.etcd.members.quorum import (
     initial_cluster,
 )
 from nasclustergui.subsystems.etcd.model import (
+    MIN_RECLAIM_BYTES,
+    MIN_RECLAIM_FRACTION,
     EtcdState,
     Member,
+    is_worth_defragmenting,
+    reclaimable_bytes,
     require_visible_alarms,
     root_only_info_text,
     root_required_error,
@@ -264,27 +268,11 @@ def fault_tolerance_text(state: EtcdState) -> str:
 
 
 DEFAULT_KEPT_REVISIONS = 1000  # revisions that a compaction keeps by default
-# a smaller gain does not justify blocking a member
-MIN_RECLAIM_BYTES = 1 << 20
-MIN_RECLAIM_FRACTION = 0.1
 
 
 def latest_revision(state: EtcdState) -> int | None:
     """Return the highest revision that a member reports, or None."""
     return max((member.revision for member in state.members if member.revision is not None), default=None)
-
-
-def reclaimable_bytes(member: Member) -> int | None:
-    """Return the bytes that defragmentation would free, or None if unknown."""
-    if member.db_size is None or member.db_size_in_use is None:
-        return None
-    return max(0, member.db_size - member.db_size_in_use)
-
-
-def is_worth_defragmenting(member: Member) -> bool:
-    """Return whether defragmentation would free enough space to justify blocking the member."""
-    free = reclaimable_bytes(member)
-    return free is not None and free >= max(MIN_RECLAIM_BYTES, MIN_RECLAIM_FRACTION * (member.db_size or 0))
 
 
 def plan_compact(state: EtcdState, cluster: str, keep: int = DEFAULT_KEPT_REVISIONS) -> Plan:

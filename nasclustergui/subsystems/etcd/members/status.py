@@ -7,8 +7,7 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
-from nasclustergui.subsystems.etcd.members.plans import is_worth_defragmenting, reclaimable_bytes
-from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, is_worth_defragmenting, reclaimable_bytes
 from nasclustergui.ui.theme.states import DisplayState
 
 MAX_NORMAL_LAG = 1000  # Raft log entries; a small lag is normal during writes

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.actions import ActionState, tab_action, wh
 from nasclustergui.subsystems.gluster.bitrot.copies import heal_blocking_reason
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, FileCopy, ScrubStatus
 from nasclustergui.subsystems.gluster.bitrot.plans import plan_disable, plan_enable, plan_scrub
-from nasclustergui.subsystems.gluster.bitrot.read import is_enabled
+from nasclustergui.subsystems.gluster.model import is_bitrot_enabled
 
 
 class BitrotReading(NamedTuple):
@@ -43,7 +43,7 @@ def bitrot_actions() -> list[RowAction]:
 
 
 def _why_not_enable(state: ActionState[BitrotReading], _item: None) -> str:
-    return _("Already enabled.") if is_enabled(state.volume) else why_stopped(state)
+    return _("Already enabled.") if is_bitrot_enabled(state.volume) else why_stopped(state)
 
 
 def _why_not_heal(state: ActionState[BitrotReading], file: CorruptedFile) -> str:
@@ -55,7 +55,7 @@ def _why_not_heal(state: ActionState[BitrotReading], file: CorruptedFile) -> str
 
 def _scrubber_blocker(action_id: str, state: ActionState[BitrotReading], _item: None) -> str:
     scrub = state.reading.scrub
-    if not is_enabled(state.volume):
+    if not is_bitrot_enabled(state.volume):
         return _("Bitrot detection is disabled.")
     if scrub is None:
         return why_stopped(state) or _("The scrub status is currently unavailable.")

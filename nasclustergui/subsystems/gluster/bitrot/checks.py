@@ -8,10 +8,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.bitrot.copies import heal_blocking_reason, read_copies
-from nasclustergui.subsystems.gluster.bitrot.read import is_enabled
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.commands import volume_status
 from nasclustergui.subsystems.gluster.commands.status import parse_status
+from nasclustergui.subsystems.gluster.model import is_bitrot_enabled
 from nasclustergui.subsystems.gluster.pool import Pool
 
 SCRUBBER = "Scrubber Daemon"
@@ -20,13 +20,13 @@ SCRUBBER = "Scrubber Daemon"
 class BitrotEnabled(VolumeCheck, precondition="bitrot_on"):
     def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
         text = _("Bitrot detection on {volume} has been disabled in the meantime.").format(volume=self.volume)
-        return "" if is_enabled(pool.read_volume(self.volume, job)) else text
+        return "" if is_bitrot_enabled(pool.read_volume(self.volume, job)) else text
 
 
 class BitrotDisabled(VolumeCheck, precondition="bitrot_off"):
     def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
         text = _("Bitrot detection on {volume} has been enabled in the meantime.").format(volume=self.volume)
-        return text if is_enabled(pool.read_volume(self.volume, job)) else ""
+        return text if is_bitrot_enabled(pool.read_volume(self.volume, job)) else ""
 
 
 class ScrubbersRunning(VolumeCheck, precondition="bitrot_scrubbers_run"):

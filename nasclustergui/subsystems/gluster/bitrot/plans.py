@@ -22,9 +22,8 @@ from nasclustergui.subsystems.gluster.bitrot.model import (
     OPTION_AND_DEFAULT_BY_SETTING,
     THROTTLES,
 )
-from nasclustergui.subsystems.gluster.bitrot.read import is_enabled
 from nasclustergui.subsystems.gluster.checks import Preconditions, VolumeCheck, same_started_volume
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, is_bitrot_enabled
 from nasclustergui.subsystems.gluster.plans.steps import (
     gluster_step,
     pick_command_node,
@@ -40,7 +39,7 @@ MAX_SIGNING_SECONDS = 86_400
 @rebuildable_from_fresh_state
 def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling bitrot detection: files are signed and later checked against their signatures."""
-    if is_enabled(volume):
+    if is_bitrot_enabled(volume):
         raise AlreadyInEffect(_("Bitrot detection is already enabled on {volume}.").format(volume=volume.name))
     require_started(volume)
     step = _bitrot_step(
@@ -176,7 +175,7 @@ def _check_settings(desired: dict[str, str]) -> None:
 
 
 def require_enabled(volume: Volume, error_type: type[InvalidInput] = InvalidInput) -> None:
-    if not is_enabled(volume):
+    if not is_bitrot_enabled(volume):
         raise error_type(
             _("Bitrot detection is disabled on {volume}.").format(volume=volume.name),
             hint=_("Enable bitrot detection first."),

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
     plain_text_or_raise,
     unexpected_output_error,
 )
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, is_bitrot_enabled
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel
 from nasclustergui.subsystems.gluster.split_brain.gfid_paths import resolve_gfids
@@ -103,11 +103,6 @@ def _parse_duration(text: str) -> float:
     return ((days * 24.0 + hours) * 60 + minutes) * 60 + seconds
 
 
-def is_enabled(volume: Volume) -> bool:
-    """Return whether bitrot detection is enabled. Uses `volume info`, which needs no lock."""
-    return volume.options.get("features.bitrot") == "on"
-
-
 def is_paused(volume: Volume) -> bool:
     """Return whether the scrubber is paused."""
     return volume.options.get("features.scrub") == "pause"
@@ -128,7 +123,7 @@ def read_scrub_status(
     Takes the volume lock. `known_paths` holds paths resolved earlier, by `CorruptedFile.key`. Raises the same errors as
     `Pool.query`.
     """
-    if not is_enabled(volume):
+    if not is_bitrot_enabled(volume):
         return None
     words = ("volume", "bitrot", volume.name, "scrub", "status")
     command = gluster(*words, timeout=STATUS_TIMEOUT, locks_glusterd=True, xml=False)

@@ -15,7 +15,6 @@ from dataclasses import dataclass
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, ServiceDown, UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.gluster.commands import refusals
 from nasclustergui.subsystems.gluster.commands.document import Element, MalformedDocument, parse_document
 
 MAX_DETAILS_LENGTH = 4000  # characters of output kept in an error's details
@@ -142,6 +141,8 @@ def rejection_error(response: GlusterResponse, reason: str = "", errno: int = 0,
 
     `reason` is GlusterFS's message and defaults to its first output line.
     """
+    from nasclustergui.subsystems.gluster.commands import refusals
+
     reason = reason or _first_line(response)
     refusal = refusals.explain(reason, errno, command=str(response.command))
     error_class = refusal.error_class

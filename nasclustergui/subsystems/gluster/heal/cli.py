@@ -22,17 +22,11 @@ from nasclustergui.subsystems.gluster.commands.heal import BrickHealInfo, parse_
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal, is_converging
 from nasclustergui.subsystems.gluster.heal.findings import HealCause, HealFinding
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
-from nasclustergui.subsystems.gluster.heal.model import (
-    EntryState,
-    HealEntryList,
-    HealProbeResult,
-    has_redundancy,
-    heal_roles,
-)
+from nasclustergui.subsystems.gluster.heal.model import EntryState, HealEntryList, HealProbeResult, heal_roles
 from nasclustergui.subsystems.gluster.heal.plans import require_redundancy
 from nasclustergui.subsystems.gluster.heal.read import read_entries, read_probe
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, has_redundancy
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.volumes.plans import plan_heal
 

@@ -11,14 +11,8 @@ from nasclustergui.core.units import estimate_text, format_count, format_duratio
 from nasclustergui.subsystems.gluster.heal import rules
 from nasclustergui.subsystems.gluster.heal.findings import HealAction, HealCause, HealContext, HealFinding, HealRule
 from nasclustergui.subsystems.gluster.heal.history import VolumeHealHistory
-from nasclustergui.subsystems.gluster.heal.model import (
-    EntryState,
-    HealEntryList,
-    HealProbeResult,
-    crawl_interval,
-    has_redundancy,
-)
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.heal.model import EntryState, HealEntryList, HealProbeResult, crawl_interval
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, has_redundancy
 from nasclustergui.subsystems.gluster.quota.blocked_heals import (
     blocked_heals_advice,
     blocked_heals_text,

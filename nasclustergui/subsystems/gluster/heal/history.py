@@ -9,8 +9,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.series import Series
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter, ProgressEstimate
-from nasclustergui.subsystems.gluster.heal.model import has_redundancy
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, has_redundancy
 
 CAPACITY = 2400  # readings per brick: over an hour at one every two seconds
 MAX_BACKLOG_POINTS = 300  # readings of the total backlog that are kept for the diagnosis

@@ -10,7 +10,6 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
 from nasclustergui.subsystems.gluster.self_heal import OFF_VALUES
 
-HEALABLE_TYPES = frozenset({VolumeType.REPLICATE, VolumeType.ARBITER, VolumeType.DISPERSE})
 DEFAULT_CRAWL_INTERVAL = 600.0  # default of cluster.heal-timeout: seconds between two crawls of a self-heal daemon
 
 
@@ -156,11 +155,6 @@ class HealProbeResult:
     facts_by_brick: Mapping[str, BrickHealFacts] = field(default_factory=dict)
     daemon_facts_by_node: Mapping[str, HealDaemonFacts] = field(default_factory=dict)
     node_errors: Mapping[str, str] = field(default_factory=dict)
-
-
-def has_redundancy(volume: Volume) -> bool:
-    """Return whether the volume has redundancy, without which there is nothing to heal from."""
-    return volume.type in HEALABLE_TYPES
 
 
 def crawl_interval(volume: Volume) -> float:

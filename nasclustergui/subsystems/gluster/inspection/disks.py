@@ -12,7 +12,6 @@ from nasclustergui.subsystems.gluster.disk_replacement.model import (
     BrickStorageState,
     DirectoryState,
 )
-from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_brick
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_paths
 from nasclustergui.subsystems.gluster.model import Brick, DiskFault, GlusterState, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
@@ -44,6 +43,8 @@ def read_disk_faults(pool: Pool, volumes: Sequence[Volume], bricks: Sequence[Bri
 
 def disk_faults(volume: Volume, storages: Mapping[tuple[str, str], BrickStorageState]) -> DiskFaults:
     """Return the faults of the volume's bricks, given the state of some of their (node, path)."""
+    from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_brick
+
     diagnoses = {
         brick: diagnose_brick(GlusterState(), volume, brick, storages[brick.node, brick.path])
         for brick in volume.bricks

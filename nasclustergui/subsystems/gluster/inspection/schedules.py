@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.model import FailedSchedule, StoppedSchedule, Volume
 from nasclustergui.subsystems.gluster.pool import Pool
-from nasclustergui.subsystems.gluster.snapshots.schedule import RunOutcome, ScheduleStatus, read_schedules_and_errors
 from nasclustergui.subsystems.gluster.thin_pools.read import possibly_thin_bricks
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.gluster.snapshots.schedule import ScheduleStatus
 
 
 class ScheduleFindings(NamedTuple):
@@ -24,6 +26,8 @@ def possibly_scheduled_volumes(volumes: Sequence[Volume]) -> set[str]:
 
 def read_schedule_findings(pool: Pool, volumes: Collection[str], job: Job) -> dict[str, ScheduleFindings]:
     """Return the findings for these volumes and for all that have a schedule, by name. Raises Cancelled."""
+    from nasclustergui.subsystems.gluster.snapshots.schedule import read_schedules_and_errors
+
     statuses, errors = read_schedules_and_errors(pool, pool.nodes.online_names(), job)
     findings = {}
     for volume in {*volumes, *(status.volume for status in statuses)}:
@@ -33,6 +37,8 @@ def read_schedule_findings(pool: Pool, volumes: Collection[str], job: Job) -> di
 
 
 def _failed(statuses: Sequence[ScheduleStatus]) -> Iterator[FailedSchedule]:
+    from nasclustergui.subsystems.gluster.snapshots.schedule import RunOutcome
+
     for status in statuses:
         if (run := status.last_run) and run.outcome is RunOutcome.FAILED:
             yield FailedSchedule(period=run.period.value, node=run.node, message=run.outcome_message)

@@ -12,7 +12,6 @@ from typing import Generic, TypeVar
 from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.gluster.bitrot.read import is_enabled as is_bitrot_enabled
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
 from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
 from nasclustergui.subsystems.gluster.guard.model import NodeGuard
@@ -33,9 +32,10 @@ from nasclustergui.subsystems.gluster.model import (
     ScrubFindings,
     Volume,
     VolumeStatus,
+    is_bitrot_enabled,
+    is_quota_enabled,
 )
 from nasclustergui.subsystems.gluster.pool import Pool
-from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.replicas.read import read_verifications
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinStorage

@@ -7,8 +7,7 @@ from collections.abc import Sequence
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import estimate_text, format_count, format_percent, format_size
 from nasclustergui.subsystems.gluster import labels
-from nasclustergui.subsystems.gluster.heal.model import has_redundancy
-from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, Volume, VolumeStatus, has_redundancy
 from nasclustergui.subsystems.gluster.mounting.model import build_client_mount
 from nasclustergui.subsystems.gluster.self_heal import is_heal_daemon_disabled
 from nasclustergui.subsystems.gluster.space import fullest_set_usage

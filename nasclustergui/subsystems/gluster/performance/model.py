@@ -6,11 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-
-LATENCY_OPTION = "diagnostics.latency-measurement"
-HITS_OPTION = "diagnostics.count-fop-hits"
 
 
 class TopMetric(StrEnum):
@@ -91,11 +87,6 @@ class TopBrick:
     open_most_at: str = ""
     throughput: float | None = None
     seconds: float | None = None
-
-
-def is_profiled(volume: Volume) -> bool:
-    """Return whether profiling is enabled on the volume."""
-    return volume.options.get(LATENCY_OPTION) == "on" and volume.options.get(HITS_OPTION) == "on"
 
 
 def sum_profiles(bricks: Iterable[BrickProfile], name: str) -> BrickProfile:

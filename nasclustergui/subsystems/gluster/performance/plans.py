@@ -8,8 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster.checks import same_started_volume, same_volume
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.performance.model import HITS_OPTION, LATENCY_OPTION, is_profiled
+from nasclustergui.subsystems.gluster.model import HITS_OPTION, LATENCY_OPTION, GlusterState, Volume, is_profiled
 from nasclustergui.subsystems.gluster.plans.change import plan_change
 from nasclustergui.subsystems.gluster.plans.steps import require_started
 from nasclustergui.subsystems.gluster.pool import gluster_change_command

@@ -7,7 +7,8 @@ from functools import partial
 from nasclustergui.core.actions import RowAction
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.actions import ActionState, tab_action, why_stopped
-from nasclustergui.subsystems.gluster.quota.model import VolumeQuota, is_quota_enabled
+from nasclustergui.subsystems.gluster.model import is_quota_enabled
+from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
 from nasclustergui.subsystems.gluster.quota.plans import plan_disable, plan_enable, plan_remove
 
 

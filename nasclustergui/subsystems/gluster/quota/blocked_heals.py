@@ -7,8 +7,7 @@ from __future__ import annotations
 
 from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, is_quota_enabled
 from nasclustergui.subsystems.gluster.versions import major_versions
 
 ANONYMOUS_INODE = "cluster.use-anonymous-inode"

@@ -12,8 +12,9 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
+from nasclustergui.subsystems.gluster.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.pool import Pool
-from nasclustergui.subsystems.gluster.quota.model import QuotaLimit, is_quota_enabled
+from nasclustergui.subsystems.gluster.quota.model import QuotaLimit
 from nasclustergui.subsystems.gluster.quota.read import NoSuchDirectory, read_daemons, read_limits
 
 _UNKNOWN_LIMIT = "?"

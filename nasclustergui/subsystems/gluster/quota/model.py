@@ -116,7 +116,3 @@ QUOTA_SETTINGS: Mapping[str, tuple[str, str]] = {
     "hard-timeout": ("features.hard-timeout", "5"),
     "alert-time": ("features.alert-time", "86400"),
 }
-
-
-def is_quota_enabled(options: Mapping[str, str]) -> bool:
-    return options.get("features.quota", "off") == "on"

@@ -18,20 +18,14 @@ from nasclustergui.core.sharding import sharded_quota_text, sharded_quota_title
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, parse_size
 from nasclustergui.subsystems.gluster.checks import Preconditions, VolumeStarted, same_volume
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.options.checks import OptionUnchanged
 from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.change import plan_change
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is, option_is_off
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDisabled, QuotaEnabled, QuotaLimitIs, same_limit
-from nasclustergui.subsystems.gluster.quota.model import (
-    QUOTA_SETTINGS,
-    UNCOUNTED_LIMIT,
-    QuotaLimit,
-    VolumeQuota,
-    is_quota_enabled,
-)
+from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, UNCOUNTED_LIMIT, QuotaLimit, VolumeQuota
 from nasclustergui.subsystems.gluster.quota.read import omits_shards
 from nasclustergui.subsystems.gluster.quota.safeguards import (
     unblock_heals_steps,

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
     xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import required_integer, required_text
-from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
 from nasclustergui.subsystems.gluster.quota.model import (
     QUOTA_SETTINGS,
@@ -35,7 +35,6 @@ from nasclustergui.subsystems.gluster.quota.model import (
     QuotaDaemons,
     QuotaLimit,
     VolumeQuota,
-    is_quota_enabled,
 )
 
 NO_QUOTA_CONFIGURED = re.compile(r"No (inode )?quota configured on volume")

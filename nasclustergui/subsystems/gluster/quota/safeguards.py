@@ -11,13 +11,12 @@ from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.checks import VolumeExists, VolumeStarted
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node, volume_resources
 from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDaemonsRun
-from nasclustergui.subsystems.gluster.quota.model import is_quota_enabled
 
 _DAEMON_START_TIMEOUT = 45.0  # seconds
 

@@ -8,7 +8,7 @@ from functools import partial
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
@@ -16,7 +16,7 @@ from nasclustergui.subsystems.gluster.quota import plans
 from nasclustergui.subsystems.gluster.quota import text as quota_text
 from nasclustergui.subsystems.gluster.quota.actions import quota_actions
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaLimitDialog, QuotaSettingDialog
-from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, VolumeQuota, is_quota_enabled
+from nasclustergui.subsystems.gluster.quota.model import QUOTA_SETTINGS, DirectoryQuota, VolumeQuota
 from nasclustergui.subsystems.gluster.quota.read import read_directories, read_quota
 from nasclustergui.subsystems.gluster.volumes.plans import plan_start
 from nasclustergui.ui.pages.action_bar import ActionBar

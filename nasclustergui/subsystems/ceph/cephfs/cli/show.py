@@ -20,8 +20,7 @@ from nasclustergui.core.text import printable
 from nasclustergui.core.units import short_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.cephfs import columns
-from nasclustergui.subsystems.ceph.cephfs.actions import FILE_SYSTEMS_TAB
-from nasclustergui.subsystems.ceph.cephfs.model import CephFsDirectory, FileSystemContents
+from nasclustergui.subsystems.ceph.cephfs.model import FILE_SYSTEMS_TAB, CephFsDirectory, FileSystemContents
 from nasclustergui.subsystems.ceph.cephfs.mounting import client_requirements, keyring_text, mount_instructions
 from nasclustergui.subsystems.ceph.cephfs.read import read_secret
 from nasclustergui.subsystems.ceph.cephfs.validation import require_file_system, require_key

@@ -8,9 +8,14 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, NBSP, format_count, format_size
 from nasclustergui.subsystems.etcd.members.actions import MemberRow
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
-from nasclustergui.subsystems.etcd.members.plans import reclaimable_bytes
 from nasclustergui.subsystems.etcd.members.status import member_status
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, root_login_hint, root_only_info_text
+from nasclustergui.subsystems.etcd.model import (
+    EtcdState,
+    Member,
+    reclaimable_bytes,
+    root_login_hint,
+    root_only_info_text,
+)
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState

@@ -15,9 +15,9 @@ from nasclustergui.subsystems.gluster.bitrot.copies import heal_blocking_reason,
 from nasclustergui.subsystems.gluster.bitrot.dialogs import BitrotSettingsDialog, frequency_labels, throttle_labels
 from nasclustergui.subsystems.gluster.bitrot.heal import plan_heal_corrupted
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, FileCopy, ScrubStatus
-from nasclustergui.subsystems.gluster.bitrot.read import current_settings, is_enabled, read_scrub_status
+from nasclustergui.subsystems.gluster.bitrot.read import current_settings, read_scrub_status
 from nasclustergui.subsystems.gluster.bitrot.view.rows import bitrot_columns, bitrot_rows, scrub_badge
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, is_bitrot_enabled
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.page.selection_card import SelectionCard
@@ -81,7 +81,7 @@ class BitrotSection(GlusterSection):
         before = self.volume
         super().set_section_data(view)
         current = self.volume
-        if before is None or current is None or is_enabled(before) != is_enabled(current):
+        if before is None or current is None or is_bitrot_enabled(before) != is_bitrot_enabled(current):
             self.reading.refresh()
         self._show()
 
@@ -136,10 +136,10 @@ class BitrotSection(GlusterSection):
             self._show_rows()
             return
         started = volume.status is VolumeStatus.STARTED
-        if not (started and is_enabled(volume)):
+        if not (started and is_bitrot_enabled(volume)):
             self.tree.update_rows([])
             self.card.hide()
-        if not is_enabled(volume):
+        if not is_bitrot_enabled(volume):
             text = _(
                 "Disabled, so silent data corruption on a disk goes unnoticed. "
                 "When enabled, every file is signed, and a scrubber regularly checks the files against their "

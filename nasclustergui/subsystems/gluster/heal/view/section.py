@@ -11,11 +11,11 @@ from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.heal.actions import heal_actions, repeated_volume_actions
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal
 from nasclustergui.subsystems.gluster.heal.findings import HealAction
-from nasclustergui.subsystems.gluster.heal.model import HealProbeResult, has_redundancy
+from nasclustergui.subsystems.gluster.heal.model import HealProbeResult
 from nasclustergui.subsystems.gluster.heal.read import read_probe
 from nasclustergui.subsystems.gluster.heal.view.summary import BacklogChart, HealSummaryBar
 from nasclustergui.subsystems.gluster.heal.view.tables import brick_columns, brick_rows, crawls_view, entries_view
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType, has_redundancy
 from nasclustergui.subsystems.gluster.objects import brick_object_path
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData

@@ -9,8 +9,8 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, estimate_text, format_count, format_duration, short_time
 from nasclustergui.subsystems.gluster.heal.history import VolumeHealHistory
-from nasclustergui.subsystems.gluster.heal.model import crawl_interval, has_redundancy, uses_granular_heal
-from nasclustergui.subsystems.gluster.model import Brick, Volume
+from nasclustergui.subsystems.gluster.heal.model import crawl_interval, uses_granular_heal
+from nasclustergui.subsystems.gluster.model import Brick, Volume, has_redundancy
 from nasclustergui.ui.charts.axis import COUNT_QUANTITY
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart

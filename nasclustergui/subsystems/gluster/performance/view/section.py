@@ -8,11 +8,11 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, is_profiled
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.performance.actions import performance_actions
-from nasclustergui.subsystems.gluster.performance.model import BrickProfile, is_profiled
+from nasclustergui.subsystems.gluster.performance.model import BrickProfile
 from nasclustergui.subsystems.gluster.performance.read import read_profile_counters, read_top
 from nasclustergui.subsystems.gluster.performance.view.panels import ProfilePanel, TopPanel
 from nasclustergui.subsystems.gluster.pool import Pool

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.etcd.access.model import (
     permission_text,
 )
 from nasclustergui.subsystems.etcd.access.plans import AuthPasswords, plan_disable_auth, plan_enable_auth
-from nasclustergui.subsystems.etcd.access.read import EXPIRY_CHECK_INTERVAL, CertificateExpiryCache
+from nasclustergui.subsystems.etcd.certificates.expiry import EXPIRY_CHECK_INTERVAL, CertificateExpiryCache
 from nasclustergui.subsystems.etcd.health import SECONDS_PER_DAY, problems
 from nasclustergui.subsystems.etcd.model import EtcdState
 

@@ -19,7 +19,6 @@ from nasclustergui.subsystems.etcd.members.checks import NoOtherAlarm, OtherMemb
 from nasclustergui.subsystems.etcd.members.driver import verify_alarm_cleared
 from nasclustergui.subsystems.etcd.members.plans import (
     find_member,
-    is_worth_defragmenting,
     plan_add_member,
     plan_compact,
     plan_defragment,
@@ -34,7 +33,7 @@ from nasclustergui.subsystems.etcd.members.recovery import (
     plan_free_space,
     plan_recover_member,
 )
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm, is_worth_defragmenting
 from nasclustergui.subsystems.etcd.node_roles.settings import DEFAULT_QUOTA_BYTES, backend_quota_bytes
 from nasclustergui.subsystems.etcd.store import EtcdHandle
 

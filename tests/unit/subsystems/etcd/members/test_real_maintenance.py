@@ -20,15 +20,9 @@ from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.snapshot import verify_snapshot, write_snapshot
 from nasclustergui.subsystems.etcd.commands import on_node
 from nasclustergui.subsystems.etcd.manager import EtcdManager
-from nasclustergui.subsystems.etcd.members.plans import (
-    is_worth_defragmenting,
-    plan_compact,
-    plan_defragment,
-    plan_disarm_alarms,
-    plan_snapshot,
-)
+from nasclustergui.subsystems.etcd.members.plans import plan_compact, plan_defragment, plan_disarm_alarms, plan_snapshot
 from nasclustergui.subsystems.etcd.members.recovery import plan_free_space
-from nasclustergui.subsystems.etcd.model import EtcdState
+from nasclustergui.subsystems.etcd.model import EtcdState, is_worth_defragmenting
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, require_etcd, wait_for
 from tests.support.platforms import needs_linux
 

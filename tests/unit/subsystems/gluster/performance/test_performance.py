@@ -10,12 +10,11 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, UnexpectedOut
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.gluster.commands.changes import require_change_succeeded
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
-from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType, is_profiled
 from nasclustergui.subsystems.gluster.performance.model import (
     BrickProfile,
     FopStats,
     TopMetric,
-    is_profiled,
     profile_delta,
     sum_profiles,
 )
