@@ -7,6 +7,7 @@ processes touch one.
 """
 
 import calendar
+import fcntl
 import glob
 import json
 import os
@@ -24,6 +25,7 @@ DIRECTORY_TIMEOUT = 5
 WSDD_START_SECONDS = 15
 LISTENERS = "ss -Hltn sport = :445"
 GLUSTERD = "/var/lib/glusterd"
+IMPORTS = "/var/lib/nascluster-import"
 os.environ["PATH"] += ":/usr/sbin:/usr/local/samba/bin:/usr/local/samba/sbin"
 os.environ["LC_ALL"] = "C.UTF-8"
 
@@ -316,12 +318,45 @@ def own_announcers():
     return [unit for unit in units if f"{unit}.service" in listing["stdout"].split()]
 
 
+def read_json(path):
+    try:
+        return json.loads("".join(read_lines(path)))
+    except ValueError:
+        return {}
+
+
+def import_runs(directory):
+    """Return an import's last run of each kind, oldest first. A run locks the directory while it lives."""
+    fd = os.open(directory, os.O_DIRECTORY)
+    try:
+        fcntl.flock(fd, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        is_idle = True
+    except BlockingIOError:
+        is_idle = False
+    records = (read_json(f"{directory}/{kind}.json") for kind in ("check", "copy", "verify"))
+    runs = sorted(filter(None, records), key=lambda record: record["number"])
+    os.close(fd)
+    for record in runs if is_idle else runs[:-1]:
+        if record["state"] == "running":
+            record["cause"] = "interrupted"
+    return runs
+
+
+def failed_imports():
+    """Yield the unfinished imports whose last pass or verification has failed, without starting their program."""
+    for directory in map(os.path.dirname, sorted(glob.glob(f"{IMPORTS}/*/credentials"))):
+        runs = [record for record in import_runs(directory) if record["kind"] != "check"]
+        if runs and runs[-1].get("cause") not in (None, "cancelled"):
+            yield {"share": read_json(f"{directory}/settings.json").get("share", ""), "cause": runs[-1]["cause"]}
+
+
 def config():
     os.environ["TZ"] = "UTC"  # For the dates of pdbedit
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
     logins = (line for line in read_lines("/etc/passwd") if line and not line.endswith(("/nologin", "/false")))
     data["users_with_shell"] = [line.partition(":")[0] for line in logins]
     data["versioned_volumes"] = volumes_with_previous_versions()
+    data["failed_imports"] = list(failed_imports())
     data["name_services"] = [
         line for line in read_lines("/etc/nsswitch.conf") if line.startswith(("passwd:", "group:"))
     ]

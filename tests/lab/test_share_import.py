@@ -10,7 +10,7 @@ import pytest
 from nasclustergui.console.exit_codes import Exit
 from tests.lab import share_permissions
 from tests.lab.cluster import Lab
-from tests.lab.docker_cli import CommandLine
+from tests.lab.docker_cli import CommandLine, problem_titles
 from tests.lab.procs import wait_until
 from tests.lab.services.shares import MOUNT_POINT, VOLUME, wait_for_ctdb
 from tests.lab.standalone_nas import COPY_PROGRAMS, RENAMED, StandaloneNas, running_nas
@@ -135,14 +135,35 @@ def test_pass_completes_after_each_failure(cluster: Lab, run: CommandLine, old: 
 
     start_and_wait_for_data()
     run("share import cancel team --yes")
+    assert last_run(run, "team")["cause"] == "cancelled"
     start_and_wait_for_data()
     cluster.poweroff(NODE)
     cluster.poweron(NODE)
     wait_for_ctdb(cluster.spec)
     assert last_run(run, "team")["state"] == "interrupted"
+    assert "The import into team failed" in problem_titles(cluster)
     assert "large" not in old.smbclient(f"//{cluster.address(1)}/team", "ls")
 
     run("share import set team --bwlimit 0 --yes")
     run("share import copy team --yes")
     old.smbclient(f"//{cluster.address(1)}/team", "get large ../received")
     old.run("cmp", "../media/large", "../received")
+
+
+def test_source_volume_that_hides_files_deletes_nothing(cluster: Lab, run: CommandLine) -> None:
+    cluster.sh(
+        NODE,
+        """set -e
+        gluster --mode=script volume create former node1:/bricks/d1/former node2:/bricks/d1/former
+        gluster volume start former
+        mkdir -p /mnt/former
+        mount -t glusterfs localhost:/former /mnt/former
+        for number in $(seq 20); do echo $number >/mnt/former/$number; done""",
+        timeout=300,
+    )
+    share_permissions.add_share(cluster, "moved", "")
+    run(f"share import create moved /mnt/former --node node{NODE} --yes")
+    run("share import copy moved --yes")
+    cluster.sh(2, "kill -9 $(cat /run/gluster/vols/former/*.pid)")
+    assert "hides files" in run("share import copy moved --delete --yes --confirm moved", Exit.FAILED)
+    assert len(cluster.exec(1, "ls", f"{MOUNT_POINT}/moved").stdout.split()) == 20

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import subprocess
 from collections.abc import Iterator
 
 import pytest
 
+from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.file_import.model import ImportPermissions
 from nasclustergui.subsystems.share.file_import.validation import parse_source
 from tests.lab.import_program import STATE, ImportProgram
@@ -41,6 +44,20 @@ def program(old: Nas, new: Nas) -> ImportProgram:
     for nas in (old, new):
         nas.sh("cd /srv/data; rm -rf office .nascluster-*; mkdir office")
     return ImportProgram(old, new)
+
+
+def around_fetch(*, before: str = "", after: str = "") -> str:
+    """Return code that makes the program run these shell commands around each transfer."""
+    return f"""
+from nascluster_import.sources import RsyncSource, SmbSource
+for source in (RsyncSource, SmbSource):
+    def fetch(*arguments, original=source.fetch):
+        os.system({before!r})
+        errors = original(*arguments)
+        os.system({after!r})
+        return errors
+    source.fetch = fetch
+"""
 
 
 def test_clients_see_the_same_files_and_have_the_same_rights(old: Nas, new: Nas, program: ImportProgram) -> None:
@@ -97,10 +114,7 @@ def test_file_that_is_saved_during_its_transfer_or_open_is_kept(old: Nas, new: N
     old.sh("echo 1 | tee saved 'held open'")
     program.run("copy")
     old.sh("echo 2 | tee saved 'held open' late")
-    save_meanwhile = (
-        "from nascluster_import.sources import RsyncSource as source; fetch = source.fetch\n"
-        "source.fetch = lambda *a: (fetch(*a), os.system('echo user | tee saved late'))[0]"
-    )
+    save_meanwhile = around_fetch(after="echo user | tee saved late")
     argv = new.command("smbclient", f"//{new.address}/office", f"--user=alice%{SMB_PASSWORD}")
     with subprocess.Popen(argv, stdin=subprocess.PIPE, bufsize=0) as client:
         client.stdin.write(b'open "held open"\n')
@@ -108,6 +122,32 @@ def test_file_that_is_saved_during_its_transfer_or_open_is_kept(old: Nas, new: N
         findings = program.findings("copy", before=save_meanwhile)
     assert findings == {"saved": "conflict", "late": "conflict", "held open": "in-use"}
     assert new.sh("cat saved late held*").split() == ["user", "user", "1"]
+
+
+@pytest.mark.parametrize("address", ["root@{host}:/srv/data/office", "smb://alice@{host}/office", "{folder}"])
+def test_file_that_the_source_changes_during_its_transfer_waits(
+    old: Nas, new: Nas, program: ImportProgram, address: str
+) -> None:
+    old.sh("echo 1 | tee database removed quiet")
+    source = parse_source(address.format(host=old.address, folder=old.files))
+    program.configure(source=source, permissions=ImportPermissions.SHARE)
+    change = around_fetch(after=f"cd {old.files}; echo 2 >database; rm removed")
+    assert program.findings("copy", before=change) == {"database": "outdated", "removed": "outdated"}
+    assert os.listdir(new.files) == ["quiet"]
+    assert program.findings("copy") == program.findings("verify") == {}
+
+
+def test_source_folder_that_becomes_a_link_is_not_followed(old: Nas, new: Nas, program: ImportProgram) -> None:
+    old.sh("mkdir moved; echo 1 >moved/file")
+    move = around_fetch(before=f"cd {old.files}; mv moved ..; ln -s ../moved moved")
+    assert list(program.findings("copy", before=move)) == ["moved/file"]
+    assert not new.sh("find -type f")
+
+
+def test_file_of_an_earlier_copy_is_reported(old: Nas, new: Nas, program: ImportProgram) -> None:
+    old.sh(f"echo 1 >file; chown bob file; cp -a file {new.files}")
+    assert program.findings("copy")["file"] == program.findings("verify")["file"] == "existing-file"
+    assert program.status().is_verified
 
 
 def test_renames_new_types_and_hard_links_are_followed(old: Nas, new: Nas, program: ImportProgram) -> None:
@@ -154,6 +194,17 @@ def test_private_files_stay_out_of_an_existing_open_folder(old: Nas, new: Nas, p
     assert program.run("copy").files == 2
 
 
+def test_private_files_stay_out_of_a_folder_that_cannot_be_closed(old: Nas, new: Nas, program: ImportProgram) -> None:
+    old.sh("mkdir -p HR/2027; touch HR/menu")
+    program.run("copy")
+    new.sh("setfattr -n user.label -v red HR")
+    old.sh("chmod 700 HR; touch HR/pay HR/2027/pay")
+    assert program.findings("copy")["HR"] == "more-open-folder"
+    assert not new.sh("find -name pay")
+    new.sh("chmod 700 HR")
+    assert program.findings("copy") == program.findings("verify") == {}
+
+
 def test_no_link_leads_a_write_out_of_the_share(old: Nas, new: Nas, program: ImportProgram) -> None:
     old.sh("mkdir swapped replaced; echo 1 | tee swapped/a swapped/b file")
     program.run("copy")
@@ -168,7 +219,7 @@ def test_no_link_leads_a_write_out_of_the_share(old: Nas, new: Nas, program: Imp
     assert new.sh(listing) == before
 
 
-@pytest.mark.parametrize(("call", "condition"), [("mkdir", "a[0] == 'd'"), ("fchown", "True"), ("rename", "True")])
+@pytest.mark.parametrize(("call", "condition"), [("mkdir", "a[0] == 'd'"), ("chown", "True"), ("rename", "True")])
 def test_next_pass_completes_after_a_crash(
     old: Nas, new: Nas, program: ImportProgram, call: str, condition: str
 ) -> None:
@@ -227,6 +278,32 @@ def test_smb_source_gets_the_permissions_of_the_share(old: Nas, new: Nas, progra
         assert program.run("copy", "--delete").cause == "source-unreachable"
     new.sh(f"echo wrong >{STATE}/credentials/password")
     assert program.run("check").cause == "source-denied"
+
+
+def test_failure_is_published_until_the_next_pass_or_the_end(old: Nas, new: Nas, program: ImportProgram) -> None:
+    def published_causes() -> list[str]:
+        reading = json.loads(new.run("python3", "-ISc", resource_text("share", "snapshot.py"), "config", "60"))
+        causes = [item["cause"] for item in reading["failed_imports"]]
+        metrics = new.sh("cat /var/lib/prometheus/node-exporter/*.prom || true")
+        assert re.findall(r'share="office",cause="(.*)"', metrics) == causes
+        return causes
+
+    program.run("copy")
+    old.sh("touch file; chown bob file")
+    assert program.run("check").is_complete
+    assert published_causes() == ["source-empty"]
+    program.run("copy", before=EXIT_AFTER.format("chown", "True"))
+    assert published_causes() == ["interrupted"]
+    program.call("mark-cancelled")
+    assert published_causes() == []
+    assert program.run("copy").is_complete
+    assert published_causes() == []
+    with old.unplugged():
+        program.run("verify")
+    program.call("mark-cancelled")
+    assert published_causes() == ["source-unreachable"]
+    program.call("finish")
+    assert published_causes() == []
 
 
 def test_failures_have_their_causes_and_finishing_deletes_the_keys(old: Nas, new: Nas, program: ImportProgram) -> None:

@@ -386,6 +386,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "disk-fills",
         "disk-self-test",
         "etcd-no-quorum",
+        "import-failed",
         "probe-failed",
         "probes-unknown",
         "replicas-differ",

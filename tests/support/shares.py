@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.model import (
     CtdbFlag,
     CtdbMember,
     FailedCheck,
+    FailedImport,
     LocalGroup,
     LocalUser,
     MountOrigin,
@@ -263,6 +264,7 @@ TROUBLES = {
     "Emptying the recycle bins failed on node2": with_nodes(
         OFFICE, "node2", recycle_cleaner=RecycleCleaner(error="Read-only file system")
     ),
+    "The import into team failed": with_nodes(OFFICE, "node2", failed_imports=(FailedImport("team", "share-full"),)),
     "The timer that empties recycle bins is off": with_nodes(
         OFFICE, "node2", recycle_cleaner=RecycleCleaner(is_off=True)
     ),

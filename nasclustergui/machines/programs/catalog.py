@@ -196,7 +196,7 @@ NFS_EVENTS = NodeProgram(
 FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
-    version=1,
+    version=2,
     files=lambda: {
         **_copies(f"{_IMPORT}/nascluster_backup", "backup/nascluster_backup", *_VOLUME_MOUNT_MODULES),
         **_copies(_IMPORT, "share/permissions", "accounts.py"),

@@ -52,6 +52,7 @@ _BUILTIN_CONDITIONS = {
     "etcd-no-quorum": N_("etcd without a leader for {time}"),
     "virtual-ip-down": N_("Virtual IP on no node for {time}"),
     "snapshot-failed": N_("Snapshot schedule failed for {time}"),
+    "import-failed": N_("Import failed for {time}"),
     "backup-failed": N_("Backup or drill failed for {time}"),
     "backup-overdue": N_("Backup or drill overdue for {time}"),
     "backup-missing": N_("Last backup missing for {time}"),

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.share.announcements.health import announcement_pro
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.domain.health import membership_problems, name_service_problems
+from nasclustergui.subsystems.share.file_import.health import import_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.size_limits.health import size_limit_problems
@@ -34,6 +35,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *prerequisite_problems(state, state.shares),
         *size_limit_problems(state),
         *announcement_problems(state),
+        *import_problems(state),
         *nfs_problems(state),
         *account_problems(state),
         *access_problems(state),

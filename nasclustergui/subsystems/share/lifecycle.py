@@ -12,8 +12,8 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
-from nasclustergui.subsystems.share.file_import.plans import leave_blockers
-from nasclustergui.subsystems.share.file_import.read import read_import_facts
+from nasclustergui.subsystem.lifecycle import concatenate_steps
+from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
@@ -34,8 +34,10 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
     if event is LifecycleEvent.LEAVE:
         facts = read_smb_facts(cluster, job)
         part = with_nfs_removal(leave_steps(facts, node), facts.share_state, node)
-        imports = read_import_facts(cluster.nodes, job, {node}.intersection(cluster.nodes))
-        return part._replace(blockers=part.blockers + leave_blockers(imports))
+        if node not in cluster.nodes:
+            return part
+        imports = read_import_leave_steps(cluster.nodes[node], job, has_responded=node in facts.nodes)
+        return concatenate_steps([part, imports])
     return LifecycleSteps()
 
 

@@ -81,6 +81,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         recycle_cleaner=config.recycle_cleaner,
         announcer_fault=config.announcer_fault,
         own_announcers=config.own_announcers,
+        failed_imports=config.failed_imports,
         journal_filter=config.journal_filter,
         lacks_domain_name_service=config.lacks_domain_name_service,
     )

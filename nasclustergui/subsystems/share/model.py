@@ -71,6 +71,14 @@ class RecycleCleaner:
 
 
 @dataclass(frozen=True)
+class FailedImport:
+    """An unfinished import whose last pass or verification has failed, with the import program's code for why."""
+
+    share: str
+    cause: str
+
+
+@dataclass(frozen=True)
 class RejectedSetting:
     """Why Samba cannot load its configuration. `file` is "" if the line was not found."""
 
@@ -311,6 +319,7 @@ class ShareNode:
     journal_filter: str = ""
     lacks_domain_name_service: bool = False
     long_mount_caches: Mapping[str, str] = field(default_factory=dict)
+    failed_imports: tuple[FailedImport, ...] = ()
 
     @property
     def refuses_logins(self) -> bool:

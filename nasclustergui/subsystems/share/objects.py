@@ -108,7 +108,7 @@ def problem_objects(state: ShareState, problem: Problem) -> Iterator[str]:
             for node in (node for node in state.nodes if node.name == name):
                 served = (share for share in state.shares if name in share.nodes)
                 yield from (smb_share_path(share.name) for share in served if share_failure_reason(node, share))
-        case ["smb", name, *_] if name == problem.subject:
+        case ["smb" | "import", name, *_] if name == problem.subject:
             yield smb_share_path(name)
         case ["volumes", _, "no-snapshots" | "versions", *_]:  # The current files are not affected.
             yield SAMBA_PATH

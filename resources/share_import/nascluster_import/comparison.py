@@ -92,4 +92,6 @@ def _judge(run: Run, entry: Entry, info: os.stat_result, *, is_equal: bool) -> N
             run.index.store(record._replace(version=""))
             raise Skipped(Finding.DIFFERENT)
     if entry.kind != FOLDER:
+        if record is None:
+            run.index.add_finding(entry.path, Finding.EXISTING_FILE)
         run.progress.add(files=1, bytes=entry.used)

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import errno
 import os
-from collections.abc import Iterator
 from functools import partial
 
 from nascluster_import.changes import Changes
 from nascluster_import.destination import Folder, open_below
 from nascluster_import.folders import folder_identity
 from nascluster_import.index import IS_FOLDER, Index
-from nascluster_import.model import FOLDER, Finding, Record, Skipped
+from nascluster_import.model import FOLDER, Finding, Record, Skipped, path_and_parents
 from nascluster_import.run import Run
 
 _UNLISTED = "imported LEFT JOIN listed USING (path, kind) WHERE listed.path IS NULL"
@@ -25,12 +24,12 @@ def handle_deleted(run: Run, *, delete: bool) -> None:
     has_lost_most = unlisted > index.measure(f"NOT {IS_FOLDER}")[0]
     for path, kind in index.stream(f"SELECT path, kind FROM {_UNLISTED} ORDER BY path DESC"):
         record = index.record(path, kind)
-        if record is None or any(_is_left_out(index, above) for above in _path_and_parents(path)):
+        if record is None or any(_is_left_out(index, above) for above in path_and_parents(path)):
             continue
         with run.reporting(path):
             if not exists(run, record.target):
                 index.forget(path, kind)
-            elif has_lost_most or any(_looks_unmounted(index, above, path) for above in _path_and_parents(path)):
+            elif has_lost_most or any(_looks_unmounted(index, above, path) for above in path_and_parents(path)):
                 raise Skipped(Finding.DELETION_WITHHELD)
             elif not delete:
                 raise Skipped(Finding.DELETED_AT_SOURCE)
@@ -48,13 +47,6 @@ def exists(run: Run, target: str) -> bool:
         pass
     run.destination.require_complete()
     return False
-
-
-def _path_and_parents(path: bytes) -> Iterator[bytes]:
-    yield path
-    while path:
-        path = os.path.dirname(path)
-        yield path
 
 
 def _is_left_out(index: Index, path: bytes) -> bool:

@@ -6,7 +6,7 @@ import json
 import os
 import shutil
 import stat
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
 from itertools import groupby
@@ -21,6 +21,7 @@ from nascluster_import.model import (
     SYMLINK,
     Cause,
     Entry,
+    FileState,
     Finding,
     Record,
     RunFailed,
@@ -78,8 +79,10 @@ class _Batch:
         self._directory = directory
         self._changes = Changes(run)
         self._wanted: list[Entry] = []
+        self._received: dict[bytes, os.stat_result] = {}
         self._linked: list[Record] = []
         self._fetch_errors = ""
+        self._states_after_fetch: dict[bytes, FileState] = {}
         self._inherited: dict[bytes, Permissions] = {}
 
     def copy(self, entries: list[Entry], limit_kib: int) -> None:
@@ -90,28 +93,32 @@ class _Batch:
             return
         self._fetch(limit_kib)
         run.destination.require_complete()
-        run.index.mark_parents_changed(*(entry.path for entry in self._wanted))
-        with opened(self._directory, os.O_DIRECTORY) as top:
-            for path, group in groupby(self._wanted, lambda entry: os.path.dirname(entry.path)):
-                siblings = list(group)
-                with run.reporting(*(entry.path for entry in siblings)):
-                    try:
-                        with open_below(top, os.fsdecode(path)) as staged:
-                            run.visit(siblings, partial(self._place, staged))
-                    except Skipped:
-                        raise self._not_received(path) from None
+        self._visit_staged(self._wanted, self._accept)
+        run.index.mark_parents_changed(*self._received)
+        self._announce()
+        self._visit_staged([entry for entry in self._wanted if entry.path in self._received], self._place)
         shutil.rmtree(self._directory)  # This changes the change time of a file that still has a hard link there.
         self._changes.announce(*self._linked)
         self._changes.settle()
+
+    def _visit_staged(self, entries: list[Entry], action: Callable[[int, list[Entry]], None]) -> None:
+        """Call `action` with each folder below the batch's directory, and with its entries."""
+        with opened(self._directory, os.O_DIRECTORY) as top:
+            for path, group in groupby(entries, lambda entry: os.path.dirname(entry.path)):
+                siblings = list(group)
+                with self._run.reporting(*(entry.path for entry in siblings)):
+                    try:
+                        with open_below(top, os.fsdecode(path)) as staged:
+                            action(staged, siblings)
+                    except Skipped:
+                        raise self._not_received(path) from None
 
     def _examine(self, parent: Folder, name: str, entry: Entry) -> None:
         require_accepted_parent(self._run, entry)
         record = self._run.index.record(entry.path, entry.kind)
         if record is None:
             if self._taken.includes(parent, entry.target):
-                if not _looks_equal(parent, name, entry):
-                    raise Skipped(Finding.CONFLICT)
-                return
+                raise Skipped(Finding.EXISTING_FILE if _looks_equal(parent, name, entry) else Finding.CONFLICT)
         elif info := parent.look_up(name):
             if record.version == entry.version and entry.kind == FILE:
                 self._update_permissions(parent, name, entry, record)
@@ -152,6 +159,7 @@ class _Batch:
         with run.destination.reserve(size):
             self._fetch_errors = run.source.fetch(self._wanted, self._directory, limit_kib)
         run.progress.growing_files.discard(first_file)
+        self._states_after_fetch = run.source.file_states([entry.path for entry in self._wanted])
 
     def _not_received(self, path: bytes) -> Skipped:
         lines = self._fetch_errors.splitlines()
@@ -166,32 +174,53 @@ class _Batch:
             return False
         if entry.kind == SYMLINK:
             return os.readlink(os.fsencode(name), dir_fd=staged) == entry.link
+        if self._states_after_fetch.get(entry.path) != FileState(entry.size, entry.mtime):
+            return False  # It was written to meanwhile, so the copy may mix two versions.
         if entry.mtime // NANOSECONDS not in _STORABLE_SECONDS:
             return info.st_size == entry.size and not self._fetch_errors
         return has_size_and_time(info, entry)
 
-    def _place(self, staged: int, parent: Folder, name: str, entry: Entry) -> None:
-        staged_name = os.fsdecode(os.path.basename(entry.path))
-        try:
-            info = os.lstat(staged_name, dir_fd=staged)
-        except FileNotFoundError:
-            raise self._not_received(entry.path) from None
-        if not self._is_complete(staged, staged_name, info, entry):
-            raise self._not_received(entry.path)
-        permissions, rights = self._permissions(parent, entry)
+    def _accept(self, staged: int, entries: list[Entry]) -> None:
+        names = set(os.listdir(staged))  # This also caches the files' attributes, with few requests.
+        for entry in entries:
+            with self._run.reporting(entry.path):
+                name = _staged_name(entry)
+                info = os.lstat(name, dir_fd=staged) if name in names else None
+                if info is None or not self._is_complete(staged, name, info, entry):
+                    raise self._not_received(entry.path)
+                self._received[entry.path] = info
+
+    def _announce(self) -> None:
+        records = []
+        for entry in self._wanted:
+            if info := self._received.get(entry.path):
+                _permissions, rights = self._run.index.translated_permissions(entry)
+                record = Record(entry.path, entry.kind, entry.target, entry.version, rights, file_identity(info))
+                if entry.link:  # After an interruption, all names of the file must be copied again together.
+                    self._linked.append(record)
+                    record = record._replace(version="")
+                records.append(record)
+        self._changes.announce(*records)
+        self._run.index.sync()  # A file whose record is lost would count as a user's.
+
+    def _place(self, staged: int, entries: list[Entry]) -> None:
+        self._run.visit(entries, partial(self._place_file, staged))
+
+    def _place_file(self, staged: int, parent: Folder, name: str, entry: Entry) -> None:
+        staged_name = _staged_name(entry)
+        permissions, _rights = self._permissions(parent, entry)
         if entry.kind == SYMLINK:
             os.chown(staged_name, permissions.uid, permissions.gid, dir_fd=staged, follow_symlinks=False)
         else:
-            with opened(staged_name, READ_FLAGS, staged) as fd:
-                write_permissions(fd, permissions, json.loads(entry.attributes), is_new=True)
-        record = Record(entry.path, entry.kind, entry.target, entry.version, rights, file_identity(info))
-        if entry.link:  # After an interruption, all names of the file must be copied again together.
-            self._linked.append(record)
-            record = record._replace(version="")
-        self._changes.announce(record)
+            path = f"/proc/self/fd/{staged}/{staged_name}"
+            write_permissions(path, permissions, json.loads(entry.attributes), is_new=True)
         self._changes.claim(parent, name, self._run.index.record(entry.path, entry.kind))
         os.rename(staged_name, name, src_dir_fd=staged, dst_dir_fd=parent.private)
         self._run.progress.add(files=1, bytes=entry.used)
+
+
+def _staged_name(entry: Entry) -> str:
+    return os.fsdecode(os.path.basename(entry.path))
 
 
 def _looks_equal(parent: Folder, name: str, entry: Entry) -> bool:

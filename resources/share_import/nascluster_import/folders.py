@@ -11,7 +11,7 @@ from functools import partial
 from nascluster_import.changes import TakenNames
 from nascluster_import.destination import Folder, is_private_to_root, open_below
 from nascluster_import.index import IS_FOLDER, IS_PENDING
-from nascluster_import.model import FOLDER, Cause, Entry, Finding, Record, RunFailed, Skipped, digest
+from nascluster_import.model import FOLDER, Cause, Entry, Finding, Record, RunFailed, Skipped, digest, path_and_parents
 from nascluster_import.permissions import (
     Permissions,
     inherit_permissions,
@@ -91,12 +91,21 @@ def check_top_folder(run: Run) -> None:
 
 
 def require_accepted_parent(run: Run, entry: Entry) -> None:
-    """Raise Skipped unless its folder protects it. Many private files are themselves readable by everybody."""
+    """Raise Skipped unless its folders protect it. Many private files are themselves readable by everybody."""
+    if not (entry.path and run.settings.maps_permissions):
+        return
     parent = os.path.dirname(entry.path)
-    if entry.path and run.settings.maps_permissions and not run.index.record(parent, FOLDER):
-        query = "SELECT 1 FROM findings WHERE path = ? AND kind = ?"
-        if not run.index.execute(query, parent, Finding.EXISTING_FOLDER.value):
-            raise Skipped(Finding.NO_FOLDER)
+    is_known = run.index.record(parent, FOLDER) or run.index.has_finding(Finding.EXISTING_FOLDER, parent)
+    if not is_known or run.index.has_finding(Finding.MORE_OPEN_FOLDER, *path_and_parents(parent)):
+        raise Skipped(Finding.NO_FOLDER)
+
+
+def _require_permissions(fd: int, wanted: Permissions | None) -> None:
+    """Raise Skipped unless a folder that has been changed on both sides has the same permissions on both."""
+    existing = read_permissions(fd)
+    if existing != wanted:
+        is_safe = wanted is None or protects_as_well(existing, wanted)
+        raise Skipped(Finding.CONFLICT if is_safe else Finding.MORE_OPEN_FOLDER)
 
 
 def _update_folder(run: Run, taken: TakenNames, parent: Folder, name: str, entry: Entry) -> None:
@@ -119,8 +128,8 @@ def _update_folder(run: Run, taken: TakenNames, parent: Folder, name: str, entry
             _require_unused(run, fd, entry, permissions)
         elif not folder_identity(fd).startswith(record.identity):
             if record.rights != rights:
-                raise Skipped(Finding.CONFLICT)
-            run.index.store(record._replace(version=entry.version))
+                _require_permissions(fd, permissions)
+            run.index.store(record._replace(version=entry.version, rights=rights))
             return
         # Until the second record, any permissions count as the import's own.
         begun = Record(entry.path, FOLDER, entry.target, version="", rights="", identity=f"{os.fstat(fd).st_ino}:")

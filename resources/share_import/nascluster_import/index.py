@@ -94,6 +94,14 @@ class Index:
     def add_finding(self, path: bytes, finding: Finding, detail: str = "") -> None:
         self.execute("INSERT OR REPLACE INTO findings VALUES (?, ?, ?)", path, finding.value, os.fsencode(detail))
 
+    def has_finding(self, finding: Finding, *paths: bytes) -> bool:
+        query = f"SELECT 1 FROM findings WHERE kind = ? AND path IN ({', '.join('?' * len(paths))})"
+        return bool(self.execute(query, finding.value, *paths))
+
+    def sync(self) -> None:
+        """Make what has been stored survive a power cut."""
+        self.execute("PRAGMA main.wal_checkpoint")
+
     def fact(self, name: str, default: Any = None) -> Any:
         rows = self.execute("SELECT value FROM facts WHERE name = ?", name)
         return json.loads(rows[0][0]) if rows else default

@@ -15,7 +15,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from nascluster_import.progress import Progress, write_json_lines
+from nascluster_import.metrics import RunDeadline
+from nascluster_import.progress import Progress
+from nascluster_import.state_files import write_json_lines
 
 STATE = Path("/var/lib/nascluster-import")
 RUN_KINDS = ("check", "copy", "verify")
@@ -24,7 +26,7 @@ _LOCK_ATTEMPTS = 20  # `status` holds the lock for a moment.
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="nascluster-import")
-    parser.add_argument("action", choices=("status", "prepare", *RUN_KINDS, "report", "finish"))
+    parser.add_argument("action", choices=("status", "prepare", *RUN_KINDS, "mark-cancelled", "report", "finish"))
     parser.add_argument("id", nargs="?", default="")
     parser.add_argument("--delete", action="store_true", help="copy: delete what the source no longer has")
     parser.add_argument("--of", choices=RUN_KINDS, default="verify", help="report: the run")
@@ -37,6 +39,8 @@ def main() -> int:
         parser.error("the ID of an import is required")
     elif options.action == "prepare":
         _prepare(directory)
+    elif options.action == "mark-cancelled":
+        _mark_cancelled(directory)
     elif options.action == "report":
         _print_report(directory / f"{options.of}-report.jsonl", options.limit)
     elif options.action == "finish":
@@ -109,12 +113,24 @@ def _run(directory: Path, kind: str, *, delete: bool) -> None:
     if (directory / "finished.json").exists():
         sys.exit("The import is finished.")
     number = max((run["number"] for run in _read_runs(directory)), default=0) + 1
-    progress = Progress(directory / f"{kind}.json", kind, number)
+    deadline = None if kind == "check" else RunDeadline(directory)
+    progress = Progress(directory / f"{kind}.json", kind, number, deadline)
     (directory / f"{kind}-report.jsonl").write_bytes(b"")
     if address := os.environ.pop("NOTIFY_SOCKET", ""):  # From now on, `status` shows this run.
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
             systemd.sendto(b"READY=1", "\0" + address[1:] if address.startswith("@") else address)
     execute(directory, kind, progress, delete=delete)
+
+
+def _mark_cancelled(directory: Path) -> None:
+    """Record that the last run was stopped on purpose, unless it had ended by then."""
+    _lock_until_exit(directory)
+    run = _read_runs(directory)[-1]
+    if run["state"] == "running":
+        run.update(state="interrupted", cause="cancelled", seconds_left=None)
+        write_json_lines(directory / f"{run['kind']}.json", [run])
+        if run["kind"] != "check":
+            RunDeadline(directory).remove()
 
 
 def _print_report(file: Path, limit: int) -> None:
@@ -134,6 +150,7 @@ def _finish(directory: Path) -> None:
     _lock_until_exit(directory)
     with suppress(FileNotFoundError):
         shutil.rmtree(directory / "credentials")
+    RunDeadline(directory).remove()
     for file in directory.glob("index.sqlite*"):
         file.unlink()
     write_json_lines(directory / "finished.json", [time.time()])

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
+from collections.abc import Iterator
 from enum import Enum
 from typing import Any, NamedTuple
 
@@ -11,6 +13,7 @@ FILE = "file"
 FOLDER = "folder"
 SYMLINK = "symlink"
 NANOSECONDS = 10**9
+_MAX_TIME = 2**63 - 1
 
 
 class Cause(Enum):
@@ -22,6 +25,7 @@ class Cause(Enum):
     SOURCE_LACKS_PROGRAM = "source-lacks-program"
     SOURCE_EMPTY = "source-empty"
     SOURCE_UNMOUNTED = "source-unmounted"
+    SOURCE_INCOMPLETE = "source-incomplete"
     SOURCE_OVERLAPS = "source-overlaps"
     UNKNOWN_ACCOUNT = "unknown-account"
     SHARE_UNAVAILABLE = "share-unavailable"
@@ -38,6 +42,7 @@ class Finding(Enum):
     SPECIAL_FILE = "special-file"
     OUTSIDE_LINK = "outside-link"
     EXISTING_FOLDER = "existing-folder"
+    EXISTING_FILE = "existing-file"
     MORE_OPEN_FOLDER = "more-open-folder"
     DELETED = "deleted"
     DELETED_AT_SOURCE = "deleted-at-source"
@@ -112,6 +117,11 @@ class Entry(NamedTuple):
     is_mount: bool
 
 
+class FileState(NamedTuple):
+    size: int
+    mtime: int
+
+
 class Record(NamedTuple):
     """What the import has put into the destination.
 
@@ -131,5 +141,17 @@ class Record(NamedTuple):
     is_mount: bool = False
 
 
+def storable_time(nanoseconds: int) -> int:
+    """Return the nearest time that SQLite can hold."""
+    return max(-_MAX_TIME, min(nanoseconds, _MAX_TIME))
+
+
 def digest(*values: object) -> str:
     return hashlib.sha256(json.dumps(values, sort_keys=True).encode()).hexdigest()[:24]
+
+
+def path_and_parents(path: bytes) -> Iterator[bytes]:
+    yield path
+    while path:
+        path = os.path.dirname(path)
+        yield path

@@ -93,30 +93,35 @@ def protects_as_well(existing: Permissions, wanted: Permissions) -> bool:
     return not existing.mode & 0o77 & ~(wanted.mode if has_same_entries else 0)
 
 
-def write_permissions(fd: int, permissions: Permissions, attributes: Mapping[str, str], *, is_new: bool) -> None:
-    """Set the permissions and the other `attributes`. Unless the file `is_new`, it may have ACLs to remove."""
-    info = os.fstat(fd)
+def write_permissions(
+    file: int | str, permissions: Permissions, attributes: Mapping[str, str], *, is_new: bool
+) -> None:
+    """Set the permissions and the other `attributes`. Unless the file `is_new`, it may have ACLs to remove.
+
+    `file` may be a path only where no user can replace it with a symbolic link.
+    """
+    info = os.stat(file)
     # The Windows ACL comes first, since it may deny what the others allow.
     acls = {WINDOWS_ACL: permissions.windows, DEFAULT_ACL: permissions.default, ACCESS_ACL: permissions.access}
     if (info.st_uid, info.st_gid) != (permissions.uid, permissions.gid):
-        os.fchown(fd, permissions.uid, permissions.gid)
+        os.chown(file, permissions.uid, permissions.gid)
     for name, value in attributes.items():
-        _write_attribute(fd, name, value)
-    present = () if is_new else os.listxattr(fd)
+        _write_attribute(file, name, value)
+    present = () if is_new else os.listxattr(file)
     for name, value in acls.items():
         if value:
-            _write_attribute(fd, name, value)
+            _write_attribute(file, name, value)
         elif name in present:
-            os.removexattr(fd, name)
+            os.removexattr(file, name)
     # No file becomes setuid, and GlusterFS marks its own files with the other two bits.
     mode = permissions.mode if stat.S_ISDIR(info.st_mode) else permissions.mode & 0o777
     if permissions.access or present or mode != stat.S_IMODE(info.st_mode):
-        os.fchmod(fd, mode)
+        os.chmod(file, mode)
 
 
-def _write_attribute(fd: int, name: str, value: str) -> None:
+def _write_attribute(file: int | str, name: str, value: str) -> None:
     try:
-        os.setxattr(fd, name, bytes.fromhex(value))
+        os.setxattr(file, name, bytes.fromhex(value))
     except OSError as error:
         if error.errno in (errno.ENOSPC, errno.E2BIG, errno.ERANGE):  # Too large for the bricks' file system
             raise Skipped(Finding.FAILED, f"{name}: {error.strerror}") from error

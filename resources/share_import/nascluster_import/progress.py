@@ -2,40 +2,33 @@
 
 from __future__ import annotations
 
-import json
 import os
 import threading
 import time
-from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
+
+from nascluster_import.metrics import RunDeadline
+from nascluster_import.state_files import write_json_lines
 
 _SAVE_SECONDS = 2.0
 _ESTIMATE_AFTER_SECONDS = 10.0
 _BYTES_PER_ENTRY = 256 * 1024  # Creating a file takes about as long as writing this much.
 
 
-def write_json_lines(path: Path, items: Iterable[object]) -> None:
-    new_file = path.with_suffix(".new")
-    with new_file.open("w") as file:
-        file.writelines(json.dumps(item) + "\n" for item in items)
-        file.flush()
-        os.fsync(file.fileno())
-    new_file.replace(path)
-
-
 class Progress:
     """`growing_files` are the paths of large files that are being received."""
 
-    def __init__(self, file: Path, kind: str, number: int) -> None:
+    def __init__(self, file: Path, kind: str, number: int, deadline: RunDeadline | None) -> None:
         self.growing_files: set[str] = set()
         self._file = file
+        self._deadline = deadline
         self._lock = threading.Lock()
         self._record: dict[str, Any] = {"kind": kind, "number": number, "state": "running", "started_at": time.time()}
         self._record.update(files=0, bytes=0)
         self.begin_phase("listing")
-        write_json_lines(file, [self._record])
+        self._save(self._record)
         self._has_ended = threading.Event()
         self._saver = threading.Thread(target=self._keep_saving, daemon=True)
         self._saver.start()
@@ -53,7 +46,18 @@ class Progress:
     def end(self, **result: object) -> None:
         self._has_ended.set()
         self._saver.join()
-        write_json_lines(self._file, [{**self._record, "ended_at": time.time(), **result}])
+        self._save({**self._record, "ended_at": time.time(), **result})
+
+    def _save(self, record: dict[str, Any]) -> None:
+        write_json_lines(self._file, [record])
+        if self._deadline is None:
+            return
+        if record["state"] == "running":
+            self._deadline.postpone()
+        elif record["state"] == "failed":
+            self._deadline.expire(record["cause"])
+        else:
+            self._deadline.remove()
 
     def _keep_saving(self) -> None:
         while not self._has_ended.wait(_SAVE_SECONDS):
@@ -70,4 +74,4 @@ class Progress:
                 if elapsed > _ESTIMATE_AFTER_SECONDS:
                     record["seconds_left"] = elapsed * (total - done) / done
             with suppress(OSError):
-                write_json_lines(self._file, [record])
+                self._save(record)

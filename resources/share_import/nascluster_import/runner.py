@@ -16,9 +16,10 @@ from nascluster_import.files import copy_files
 from nascluster_import.folders import check_top_folder, create_top_folder, set_folder_times, update_folders
 from nascluster_import.index import IS_PENDING, Index
 from nascluster_import.model import Cause, Finding, RunFailed, Settings
-from nascluster_import.progress import Progress, write_json_lines
+from nascluster_import.progress import Progress
 from nascluster_import.run import Run, stopping_on_volume_errors
 from nascluster_import.sources import open_source
+from nascluster_import.state_files import write_json_lines
 from nascluster_import.survey import MIN_FREE_BYTES, Survey
 
 _BLOCKED = f"findings.kind IN ('{Finding.CONFLICT.value}', '{Finding.NO_FOLDER.value}')"

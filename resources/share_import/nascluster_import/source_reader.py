@@ -107,6 +107,17 @@ def list_checksums(paths: list[str]) -> Iterator[dict[str, Any]]:
             yield {"path": path, "checksum": checksum(path)}
 
 
+def list_states(paths: list[str]) -> Iterator[dict[str, Any]]:
+    """Leave out a file whose folder has become a symbolic link, which rsync follows."""
+    folders = set(map(os.path.dirname, paths))
+    real_folders = {folder for folder in folders if os.path.realpath(folder) == os.path.abspath(folder)}
+    for path in paths:
+        if os.path.dirname(path) in real_folders:
+            with suppress(OSError):
+                info = os.lstat(path)
+                yield {"path": path, "size": info.st_size, "mtime": info.st_mtime_ns}
+
+
 def run_net(*arguments: str) -> str:
     if not shutil.which("net"):
         return ""
@@ -151,6 +162,7 @@ def main() -> None:
     actions: dict[str, Any] = {
         "list": list_tree,
         "checksums": list_checksums,
+        "states": list_states,
         "names": list_names,
         "mount": find_mount_point,
     }

@@ -13,8 +13,10 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+from nascluster_backup.client_graph import read_graph
+
 from nascluster_import import source_reader
-from nascluster_import.model import FILE, FOLDER, NANOSECONDS, Cause, Entry, RunFailed
+from nascluster_import.model import FILE, FOLDER, NANOSECONDS, Cause, Entry, FileState, RunFailed, storable_time
 from nascluster_import.tools import ToolFailed, run_tool, tool_lines
 
 _OWN_VOLUMES = "/srv/gluster/"
@@ -28,6 +30,7 @@ _SSH_OPTIONS = (
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
 )
+_PLAIN_NAME = re.compile(r"[\w #@$~.+-]+")  # It means the same as a pattern of rclone.
 _RSYNC_SOME_FILES_FAILED = (23, 24)
 _CAUSES = {
     "Host key verification failed": Cause.SOURCE_UNTRUSTED,
@@ -67,6 +70,15 @@ class Source(ABC):
     def checksums(self, paths: list[bytes], limit_kib: int) -> dict[bytes, str]:
         """Return the SHA-256 checksums of the files that can be read."""
 
+    def file_states(self, paths: list[bytes]) -> dict[bytes, FileState]:
+        """Return the sizes and times that these files have now, if they still exist."""
+        items = self._list_files(paths)
+        return {os.fsencode(item["path"]): FileState(item["size"], storable_time(item["mtime"])) for item in items}
+
+    @abstractmethod
+    def _list_files(self, paths: list[bytes]) -> Iterator[dict[str, Any]]:
+        """Yield items like those of `source_reader.list_states`."""
+
     def _require_only_files_failed(self, error: ToolFailed) -> None:
         failure = _explain(error)
         if failure.cause is not Cause.SOURCE_UNREACHABLE:
@@ -99,7 +111,13 @@ class RsyncSource(Source):
             raise _explain(error) from error
 
     def probe(self) -> str:
-        return "".join(item["path"] for item in self._ask("mount", []))
+        mount_point = "".join(item["path"] for item in self._ask("mount", []))
+        if not self._host:
+            _require_all_files_visible(mount_point)
+        return mount_point
+
+    def _list_files(self, paths: list[bytes]) -> Iterator[dict[str, Any]]:
+        return self._ask("states", list(map(os.fsdecode, paths)))
 
     def list_tree(self, excludes: list[str]) -> Iterator[dict[str, Any]]:
         return self._ask("list", excludes)
@@ -133,6 +151,15 @@ class RsyncSource(Source):
     def checksums(self, paths: list[bytes], limit_kib: int) -> dict[bytes, str]:
         items = self._ask("checksums", list(map(os.fsdecode, paths)))
         return {os.fsencode(item["path"]): item["checksum"] for item in items}
+
+
+def _require_all_files_visible(mount_point: str) -> None:
+    """GlusterFS hides the files of a lost brick set without an error, so they would count as deleted."""
+    escaped = os.fsencode(mount_point).replace(b" ", rb"\040")
+    if b" %s fuse.glusterfs " % escaped in Path("/proc/self/mounts").read_bytes():
+        graph = read_graph(Path(mount_point))
+        if not graph.is_complete:
+            raise RunFailed(Cause.SOURCE_INCOMPLETE, ", ".join(sorted(graph.disconnected)))
 
 
 class SmbSource(Source):
@@ -171,18 +198,28 @@ class SmbSource(Source):
 
     def list_tree(self, excludes: list[str]) -> Iterator[dict[str, Any]]:
         yield {"path": "", "kind": FOLDER, "mtime": 0}
-        for item in self._list_everything():
+        for item in self._list_readable(excludes):
             *folders, name = item["path"].split("/")
             if not any(source_reader.is_excluded(folder, excludes) for folder in folders):
                 yield {"path": item["path"], "kind": "excluded"} if source_reader.is_excluded(name, excludes) else item
 
-    def _list_everything(self) -> Iterator[dict[str, Any]]:
+    def _list(self, *options: str, paths: list[bytes] | None = None) -> Iterator[dict[str, Any]]:
+        for line in self._rclone("lsjson", "--recursive", "--no-mimetype", *options, self._top, paths=paths):
+            if line.startswith(b"{"):
+                item = json.loads(line.rstrip(b",\n"))
+                details = {"kind": FOLDER} if item["IsDir"] else {"kind": FILE, "size": item["Size"]}
+                yield {"path": item["Path"], "mtime": _parse_time(item["ModTime"]), **details}
+
+    def _list_files(self, paths: list[bytes]) -> Iterator[dict[str, Any]]:
         try:
-            for line in self._rclone("lsjson", "--recursive", "--no-mimetype", self._top):
-                if line.startswith(b"{"):
-                    item = json.loads(line.rstrip(b",\n"))
-                    details = {"kind": FOLDER} if item["IsDir"] else {"kind": FILE, "size": item["Size"]}
-                    yield {"path": item["Path"], "mtime": _parse_time(item["ModTime"]), **details}
+            yield from self._list("--files-only", paths=paths)
+        except ToolFailed as error:
+            self._require_only_files_failed(error)
+
+    def _list_readable(self, excludes: list[str]) -> Iterator[dict[str, Any]]:
+        """An excluded folder must be listed for the report, but not its subfolders, which may be many snapshots."""
+        try:
+            yield from self._list(*(f"--exclude={name}/*/**" for name in excludes if _PLAIN_NAME.fullmatch(name)))
         except ToolFailed as error:
             denied = re.findall(r"ERROR : (.+): error listing: .*(permission denied)", error.errors)
             has_listed_the_rest = "Failed to lsjson" in error.errors

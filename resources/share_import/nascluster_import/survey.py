@@ -11,17 +11,16 @@ from typing import Any
 
 from nascluster_import.account_map import AccountMap, accounts_in
 from nascluster_import.index import IS_FOLDER
-from nascluster_import.model import FOLDER, SYMLINK, Cause, Entry, Finding, RunFailed, Skipped, digest
+from nascluster_import.model import FOLDER, SYMLINK, Cause, Entry, Finding, RunFailed, Skipped, digest, storable_time
 from nascluster_import.names import assign_names
 from nascluster_import.permissions import ACL_ATTRIBUTES, WINDOWS_ACL, Permissions, build_permissions
-from nascluster_import.progress import write_json_lines
 from nascluster_import.run import Run
+from nascluster_import.state_files import write_json_lines
 
 _INTERNAL_NAMES = [".snaps", ".zfs", ".glusterfs", ".trashcan", ".shard", ".ctdb", ".nascluster-*", "lost+found"]
 _LEFT_OUT = {"excluded": Finding.EXCLUDED, "special": Finding.SPECIAL_FILE}
 _INTERNAL_ATTRIBUTES = ("user.SAMBA_PAI", "user.glusterfs", "user.nascluster")  # The first holds the source's IDs.
 MIN_FREE_BYTES = 256 * 1024**2
-_MAX_TIME = 2**63 - 1
 
 
 class Survey:
@@ -114,7 +113,7 @@ class Survey:
             target="",
             size=size,
             used=item.get("used", size),
-            mtime=max(-_MAX_TIME, min(item["mtime"], _MAX_TIME)),
+            mtime=storable_time(item["mtime"]),
             version=digest(size, item["mtime"], item.get("ctime"), kept),
             link=os.fsencode(item.get("link", "")),
             attributes=json.dumps(kept),

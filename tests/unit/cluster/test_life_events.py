@@ -39,7 +39,7 @@ from nasclustergui.subsystems.monitoring.model import MonitoringNode, Receivers
 from nasclustergui.subsystems.monitoring.rebuild import rebuild_steps
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
-from nasclustergui.subsystems.share.file_import.plans import leave_blockers as import_leave_blockers
+from nasclustergui.subsystems.share.file_import.lifecycle import leave_blockers as import_leave_blockers
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans import addresses, lifecycle, power, rebuild, share_import
 from tests.recorded import ceph_states, drbd_states
@@ -65,7 +65,7 @@ SOLE_JOB = replace(backup_jobs.JOB, nodes=backup_jobs.JOB.nodes[:1])
 REFUSED_REMOVALS: dict[str, Callable[[], LifecycleSteps]] = {
     "UPS cable": lambda: ups_leave_steps({"node1": UPS_SERVER, "node2": UPS_CLIENT}, "node1"),
     "last node of a backup job": lambda: backup_leave_steps(backup_jobs.state(SOLE_JOB), "node1"),
-    "unfinished import": lambda: LifecycleSteps(blockers=import_leave_blockers(share_import.facts_after())),
+    "unfinished import": lambda: LifecycleSteps(blockers=import_leave_blockers(share_import.facts_after().imports)),
     "Ceph": lambda: CEPH.lifecycle_steps(ceph_states.healthy(), "node1", LifecycleEvent.LEAVE),
     "DRBD": lambda: DRBD.lifecycle_steps(drbd_states.with_new_volume(), "node1", LifecycleEvent.LEAVE),
 }

@@ -28,6 +28,7 @@ _SUBJECT = (
     "{{ with or $labels.brick $labels.node $labels.instance }}{{ . }}{{ with $labels.volume }} ({{ . }}){{ end }}"
     '{{ else }}{{ or $labels.volume $labels.address $labels.check $labels.backup "Cluster" }}{{ end }}'
     "{{ if and $labels.backup $labels.kind }} ({{ $labels.kind }}{{ with $labels.cause }}, {{ . }}{{ end }}){{ end }}"
+    "{{ if and $labels.share $labels.cause }} ({{ $labels.share }}, {{ $labels.cause }}){{ end }}"
 )
 _OTHER_LABELS = (
     "{{ range $name, $text := $labels }}"

@@ -9,6 +9,7 @@ A silence names problems by prefixes of their keys:
     etcd/leader                     etcd has no quorum
     balancer/address/NAME           A problem of a virtual IP
     backup/JOB/KIND                 A problem of a backup job
+    share/import/SHARE/NODE         A failed import
 """
 
 from __future__ import annotations
@@ -73,6 +74,8 @@ def alert_labels(key: str) -> dict[str, str]:
             return {"alertname": "virtual-ip-down", "vrrp_instance": "".join(name)}
         case ["backup", job, kind] if kind in _LABELS_OF_BACKUP_PROBLEM:
             return {**_LABELS_OF_BACKUP_PROBLEM[kind], "backup": job}
+        case ["share", "import", share, node]:
+            return {"alertname": "import-failed", "share": share, NODE_LABEL: node}
     return {}
 
 

@@ -89,6 +89,8 @@ _BACKUP_MISSING_QUERY = (
     f"nascluster_backup_repository_read_seconds == on (backup) group_left () {_BACKUP_READ_TIME})) "
     f'* ({_BACKUP_READ_TIME} > bool max by (backup) (nascluster_backup_success_seconds{{kind="backup"}}))'
 )
+# See resources/share_import/nascluster_import/metrics.py.
+_IMPORT_FAILED_QUERY = f"time() - max by ({NODE_LABEL}, share, cause) (nascluster_import_deadline_seconds)"
 _SMARTD_WARNING_SECONDS = 26 * 3600  # smartd repeats a warning daily; see resources/monitoring/smartd_warning.sh.
 
 
@@ -285,6 +287,13 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
             threshold=0,
             for_seconds=60,
             note=_("Unusually many files were changed or deleted. Retention is paused until you resume it."),
+        ),
+        AlertRule(
+            "import-failed",
+            query=_IMPORT_FAILED_QUERY,
+            threshold=0,
+            for_seconds=60,
+            note=_("The import's last pass or verification failed or was interrupted."),
         ),
         AlertRule(
             "disk-full",

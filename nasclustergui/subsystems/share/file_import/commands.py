@@ -10,6 +10,7 @@ from nasclustergui.machines.units import UNIT_TIMEOUT
 from nasclustergui.subsystems.share.file_import.model import ImportRunKind
 
 PROGRAM = ("/usr/bin/python3", "-ISBXutf8", FILE_IMPORT.main_file)
+STATUS_COMMAND = Command((*PROGRAM, "status"), timeout=90.0, include_in_recording=False, read_only=True)
 
 
 def import_id(share: str) -> str:

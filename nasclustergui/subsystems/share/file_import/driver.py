@@ -9,8 +9,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.waiting import wait_for
 from nasclustergui.remote.node import Node
-from nasclustergui.subsystems.share.file_import.model import ImportFacts, ImportRunKind, ImportRunState
-from nasclustergui.subsystems.share.file_import.read import read_import_node
+from nasclustergui.subsystems.share.file_import.model import ImportFacts, ImportNode, ImportRunKind, ImportRunState
+from nasclustergui.subsystems.share.file_import.read import read_imports
 from nasclustergui.subsystems.share.file_import.texts import failure_error, progress_text, run_text
 
 POLL_SECONDS = 3.0
@@ -22,7 +22,8 @@ def wait_for_import(node: Node, step: Step, job: Job) -> None:
     kind = ImportRunKind(step.driver_args["kind"])
 
     def find_pending() -> str:
-        run = ImportFacts({node.name: read_import_node(node, job)}).require(step.driver_args["share"]).run_of(kind)
+        facts = ImportFacts({node.name: ImportNode(node.name, read_imports(node, job))})
+        run = facts.require(step.driver_args["share"]).run_of(kind)
         if run is None:
             raise OutcomeUnknown(_("The run has ended without a result."))
         left = run.seconds_left

@@ -14,7 +14,16 @@ from nasclustergui.core.stored import stored_as
 DEFAULT_ENCODING = "cp1252"
 # Any other finding, also one of a later release, means that the share does not match the source.
 HARMLESS_FINDINGS = frozenset(
-    {"renamed", "excluded", "special-file", "outside-link", "existing-folder", "deleted", "deleted-at-source"}
+    {
+        "renamed",
+        "excluded",
+        "special-file",
+        "outside-link",
+        "existing-folder",
+        "existing-file",
+        "deleted",
+        "deleted-at-source",
+    }
 )
 
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, ServiceDown
-from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, verified_by_task_waiter
@@ -31,7 +31,7 @@ from nasclustergui.subsystems.share.file_import.model import (
     ImportSourceKind,
     ImportSpec,
 )
-from nasclustergui.subsystems.share.file_import.texts import survey_notes
+from nasclustergui.subsystems.share.file_import.texts import survey_notes, unfinished_text
 from nasclustergui.subsystems.share.file_import.validation import (
     find_destination,
     import_nodes,
@@ -62,7 +62,7 @@ def plan_create_import(
     share = state.require_share(spec.share)
     earlier = facts.find(share.name)
     if earlier and earlier.finished_at is None:
-        raise NameTaken(_unfinished_text(earlier) + ".", hint=_("Finish that import first."))
+        raise NameTaken(unfinished_text(earlier) + ".", hint=_("Finish that import first."))
     if not node and spec.source.kind is ImportSourceKind.PATH:
         raise InvalidInput(_("Choose the node that has this path."), field="node")
     node = node or import_nodes(state, share)[0]
@@ -157,10 +157,18 @@ def plan_cancel_import(facts: ImportFacts, share: str, cluster: str) -> Plan:
     if not item.is_running:
         raise AlreadyInEffect(_("The import is not running."))
     title = _("Cancel the running import into {name}").format(name=item.settings.share)
+    stop = unit_step(item.node, title, UnitVerb.STOP, commands.import_unit(share))
+    mark = Step(
+        title=_("Record the cancellation, so that it raises no alert"),
+        node=item.node,
+        command=commands.program_command("mark-cancelled", share),
+        driver="nodes",
+        unverified_reason=_("A run that has ended meanwhile keeps its result."),
+    )
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(unit_step(item.node, title, UnitVerb.STOP, commands.import_unit(share)),),
+        steps=(stop, *_program_steps(facts.nodes[item.node]), mark),
         undo_text=_("Start it again. What has been copied is kept."),
         locked_resources=(_resource(share, "cancel"),),
         icon="circle-stop",
@@ -199,24 +207,6 @@ def plan_finish_import(facts: ImportFacts, share: str, cluster: str) -> Plan:
     )
 
 
-def leave_blockers(facts: ImportFacts) -> tuple[Problem, ...]:
-    """A node must not leave the cluster with a source's credentials."""
-    return tuple(
-        Problem(
-            f"share/leave/import/{commands.import_id(item.settings.share)}",
-            Severity.CRITICAL,
-            _unfinished_text(item),
-            _("Finish that import first."),
-        )
-        for item in facts.imports
-        if item.finished_at is None
-    )
-
-
-def _unfinished_text(item: FileImport) -> str:
-    return _("{node} has an unfinished import into {name}").format(node=item.node, name=item.settings.share)
-
-
 def _require_idle(facts: ImportFacts, share: str) -> FileImport:
     item = facts.require(share)
     if item.finished_at is not None:
@@ -251,6 +241,10 @@ def _software_steps(node: ImportNode, spec: ImportSpec) -> Iterator[Step]:
     needed = _PACKAGES_BY_PROGRAM[spec.source.kind]
     if packages := [package for program, package in needed.items() if program in node.missing_programs]:
         yield install_step(node.name, packages)
+    yield from _program_steps(node)
+
+
+def _program_steps(node: ImportNode) -> Iterator[Step]:
     if not node.is_program_current:
         yield write_files_step(node.name, _("Install the import program"), FILE_IMPORT.files())
 

@@ -1,4 +1,4 @@
-"""Read the imports and their reports from the nodes. They are not part of the polls."""
+"""Read the imports and their reports from the nodes. The polls only look for failed runs."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.codec import from_json_data
+from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
@@ -16,7 +17,7 @@ from nasclustergui.machines.files import files_checksum
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
-from nasclustergui.subsystems.share.file_import.commands import program_command
+from nasclustergui.subsystems.share.file_import.commands import STATUS_COMMAND, program_command
 from nasclustergui.subsystems.share.file_import.model import (
     FileImport,
     ImportFacts,
@@ -41,16 +42,26 @@ def read_import_node(node: Node, job: Job) -> ImportNode:
     command = shell(load_script("share_import", "read.sh"), FILE_IMPORT.main_file, *files, timeout=90.0)
     result = node.run(replace(command, include_in_recording=False, read_only=True), job)
     tags = require_tagged_lines(node.name, result)
-    try:
-        imports = from_json_data(tuple[FileImport, ...], json.loads(tags["imports"][0]))
-    except (ValueError, LookupError, TypeError, AttributeError) as error:
-        raise unexpected_output_error(node.name, result) from error
     return ImportNode(
         name=node.name,
-        imports=tuple(replace(item, node=node.name) for item in imports),
+        imports=_parse_imports(node.name, "".join(tags.get("imports", ())), result),
         missing_programs=tuple(tags.get("missing", ())),
         is_program_current=files_checksum(files) in tags.get("checksum", ()),
     )
+
+
+def read_imports(node: Node, job: Job) -> tuple[FileImport, ...]:
+    """Read only the imports of a node that is known to have the program."""
+    result = run_checked(node, STATUS_COMMAND, job)
+    return _parse_imports(node.name, result.stdout, result)
+
+
+def _parse_imports(node: str, text: str, result: Result) -> tuple[FileImport, ...]:
+    try:
+        imports = from_json_data(tuple[FileImport, ...], json.loads(text))
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise unexpected_output_error(node, result) from error
+    return tuple(replace(item, node=node) for item in imports)
 
 
 def read_report(nodes: Nodes, item: FileImport, kind: ImportRunKind, job: Job, limit: int = 0) -> list[ImportFinding]:

@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_duration, format_size, short_time
+from nasclustergui.subsystems.share.file_import.health import explain_cause
 from nasclustergui.subsystems.share.file_import.model import (
     FileImport,
     ImportPermissions,
@@ -43,6 +44,7 @@ def finding_label(kind: str) -> str:
         "special-file": _("Special file, left out"),
         "outside-link": _("Link to the outside, left out"),
         "existing-folder": _("Existing folder keeps its permissions"),
+        "existing-file": _("Existing file keeps its permissions"),
         "more-open-folder": _("Existing folder may be more open, left out"),
         "deleted": _("Deleted"),
         "deleted-at-source": _("Deleted at the source, kept"),
@@ -66,31 +68,8 @@ def findings_text(counts: Mapping[str, int]) -> str:
 
 def failure_error(run: ImportRun) -> NasError:
     """Explain a run that was interrupted or has failed."""
-    again = _("Start it again. What has been copied is kept.")
-    if run.state is ImportRunState.INTERRUPTED:
-        return NasError(_("The run was cancelled, or its node has restarted."), hint=again)
-    edit = _("Correct the import's settings.")
-    mount = _("Nothing was deleted. Check the path, and that its disk is mounted.")
-    causes = {
-        "source-unreachable": (_("The source cannot be read."), _("Check the address and the connection.")),
-        "source-untrusted": (
-            _("The source's host key is not the one in the known_hosts file."),
-            _("Compare the key on the source itself before you replace the file."),
-        ),
-        "source-denied": (_("The source refused the login."), edit),
-        "source-lacks-program": (_("The source needs rsync and Python 3."), _("Install them, or import over SMB.")),
-        "source-empty": (_("The source has no files."), mount),
-        "source-unmounted": (_("The source is not on the same mount as before."), mount),
-        "source-overlaps": (_("The source and the destination overlap."), edit),
-        "unknown-account": (
-            _("A mapped user or group cannot be found."),
-            _("Create it or correct the mapping. Write a group as @NAME."),
-        ),
-        "share-unavailable": (_("The share's files cannot be reached."), _("Check the volume and its mount.")),
-        "share-full": (_("The share has no space left for the import."), _("Free some space, or raise its limit.")),
-        "node-full": (_("The node's system disk has no space left for the list of files."), ""),
-    }
-    text, hint = causes.get(run.cause, (_("The run has failed."), again))
+    is_interrupted = run.state is ImportRunState.INTERRUPTED and not run.cause
+    text, hint = explain_cause("interrupted" if is_interrupted else run.cause)
     evidence = printable(run.detail.partition("\n")[0].strip("@\r"))
     return NasError(text, hint=f"{hint} ({evidence})".strip() if evidence else hint, details=run.detail)
 
@@ -140,6 +119,10 @@ def status_label(item: FileImport) -> str:
         ImportRunState.FAILED: _("Failed"),
         ImportRunState.INTERRUPTED: _("Interrupted"),
     }[run.state]
+
+
+def unfinished_text(item: FileImport) -> str:
+    return _("{node} has an unfinished import into {name}").format(node=item.node, name=item.settings.share)
 
 
 def summary_rows(item: FileImport) -> Iterator[tuple[str, str]]:

@@ -11,6 +11,7 @@ from nasclustergui.core.access.native_mounts import MOUNT_ACCESS_OPTIONS
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.share.model import (
     AnnouncerFault,
+    FailedImport,
     LocalGroup,
     LocalUser,
     LoginRefusal,
@@ -107,6 +108,7 @@ class NodeConfig:
     own_announcers: tuple[str, ...] = ()
     journal_filter: str = ""
     lacks_domain_name_service: bool = False
+    failed_imports: tuple[FailedImport, ...] = ()
 
 
 def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
@@ -133,6 +135,7 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         has_directory_service=not any(name_services) or not all(only_local),
         lacks_domain_name_service=any(only_local),
         own_announcers=tuple(data.get("own_announcers", ())),
+        failed_imports=tuple(FailedImport(**item) for item in data.get("failed_imports", ())),
         journal_filter=parse_journal_filter(data.get("journal", {})),
         has_passdb_failed=False,
     )

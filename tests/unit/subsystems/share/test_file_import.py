@@ -4,15 +4,28 @@ from __future__ import annotations
 
 import runpy
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from nasclustergui.core.errors import InvalidInput, NameTaken, ServiceDown
+from nasclustergui.core.errors import (
+    CommandTimeout,
+    InvalidInput,
+    NameTaken,
+    NasError,
+    ServiceDown,
+    UnexpectedOutput,
+    Unreachable,
+)
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.resources import bundled_path
+from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels
 from nasclustergui.subsystems.share.file_import import plans
+from nasclustergui.subsystems.share.file_import.health import import_problems
+from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
 from nasclustergui.subsystems.share.file_import.model import ImportFacts, ImportRun, ImportRunKind, ImportRunState
 from nasclustergui.subsystems.share.file_import.texts import failure_error, finding_label, survey_notes
 from nasclustergui.subsystems.share.file_import.validation import parse_source, source_address
@@ -27,7 +40,7 @@ from tests.plans.share_import import (
     facts_after,
     ssh_credentials,
 )
-from tests.support.shares import OFFICE
+from tests.support.shares import OFFICE, TROUBLES
 
 NODE_NAMES = runpy.run_path(str(bundled_path("share_import", "nascluster_import", "names.py")))
 NODE_MODEL = runpy.run_path(str(bundled_path("share_import", "nascluster_import", "model.py")))
@@ -114,6 +127,27 @@ def test_finishing_without_proof_is_destructive(runs: tuple[ImportRun, ...]) -> 
 def test_unreachable_node_is_not_taken_for_no_import() -> None:
     with pytest.raises(ServiceDown, match="node1"):
         ImportFacts({}, errors={"node1": "down"}).require("sales")
+
+
+@pytest.mark.parametrize(
+    ("error", "has_responded", "may_leave"),
+    [
+        (UnexpectedOutput("Damaged."), False, False),
+        (CommandTimeout("node1", "Too slow."), False, False),
+        (Unreachable("node1"), True, False),
+        (Unreachable("node1"), False, True),
+    ],
+)
+def test_only_a_dead_node_leaves_with_unknown_imports(error: NasError, has_responded: bool, may_leave: bool) -> None:
+    part = read_import_leave_steps(Mock(run=Mock(side_effect=error)), Job("leave"), has_responded=has_responded)
+    assert bool(part.blockers) is not may_leave
+    assert any("Revoke" in note.text for note in part.consequences) is may_leave
+
+
+def test_failed_import_names_its_cause_and_is_silenced_with_its_alert() -> None:
+    (problem,) = import_problems(TROUBLES["The import into team failed"])
+    assert "no space left" in problem.text
+    assert alert_labels(problem.key) == {"alertname": "import-failed", "share": "team", "node": "node2"}
 
 
 def test_check_names_what_does_not_fit_or_is_lost() -> None:

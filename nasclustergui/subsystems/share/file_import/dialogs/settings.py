@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from PySide6.QtWidgets import QLineEdit, QSpinBox
+from PySide6.QtWidgets import QLineEdit, QSpinBox, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.secret import Secret
@@ -52,25 +52,30 @@ class ImportSettingsFields:
         for name, field in self.files.items():
             form.fields[name] = field
             form.revalidate_on_change(field.edit)
+        self.widget = self._build(form)
+        self.show_fields_of_kind(ImportSourceKind.SSH)
+
+    def _build(self, form: FormDialog) -> QWidget:
+        examples = _("For example {example}").format(example=SOURCE_FORMS)
+        source = form.add_field("source", _("Source"), self.source, examples)
+        password = form.add_field(ImportCredential.PASSWORD, _("Password for the source"), self.password)
+        folder = form.add_field("folder", _("Folder in the share"), self.folder)
+        permissions = form.add_field("permissions", _("Permissions"), self.permissions)
+        node = form.add_field("node", _("Node"), self.node)
+        limit = form.add_field("limit", _("Bandwidth limit"), self.limit)
+        encoding = form.add_field("encoding", _("Encoding of old names"), self.encoding)
+        excludes = form.add_field("exclude", _("Names to leave out, one pattern per line"), self.excludes)
         layout = col(
-            form.add_field("source", _("Source"), self.source, _("For example {example}").format(example=SOURCE_FORMS)),
+            source,
             side_by_side(*self.files.values()),
-            form.add_field(ImportCredential.PASSWORD, _("Password for the source"), self.password),
-            side_by_side(
-                form.add_field("folder", _("Folder in the share"), self.folder),
-                form.add_field("permissions", _("Permissions"), self.permissions),
-            ),
-            side_by_side(
-                form.add_field("node", _("Node"), self.node),
-                form.add_field("limit", _("Bandwidth limit"), self.limit),
-                form.add_field("encoding", _("Encoding of old names"), self.encoding),
-            ),
-            form.add_field("exclude", _("Names to leave out, one pattern per line"), self.excludes),
+            password,
+            side_by_side(folder, permissions),
+            side_by_side(node, limit, encoding),
+            excludes,
             FLEXIBLE_SPACE,
             gap=12,
         )
-        self.widget = as_widget(layout)
-        self.show_fields_of_kind(ImportSourceKind.SSH)
+        return as_widget(layout)
 
     def show_import(self, item: FileImport) -> None:
         spec = item.settings

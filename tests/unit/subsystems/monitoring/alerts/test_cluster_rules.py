@@ -25,6 +25,7 @@ LEADER = 'etcd_server_has_leader{job="services",node="a"}'
 BACKUP_FAILURE = {'nascluster_backup_failure_seconds{backup="x",kind="backup",cause="c",node="a"}': "100x30"}
 BACKUP_SUCCESS = 'nascluster_backup_success_seconds{backup="x",kind="backup",node="b"}'
 BACKUP_DEADLINE = 'nascluster_backup_deadline_seconds{backup="x",kind="backup"}'
+IMPORT_DEADLINE = 'nascluster_import_deadline_seconds{share="x",cause="interrupted",node="a"}'
 SNAPSHOT_FAILURE = {'nascluster_snapshot_run_seconds{volume="x",outcome="failed",node="a"}': "100x30"}
 SNAPSHOT_TAKEN = 'nascluster_snapshot_run_seconds{volume="x",outcome="taken",node="b"}'
 RETENTION_PAUSED = {'nascluster_backup_repository_read_seconds{backup="x",retention="paused"}': "100x30"}
@@ -81,6 +82,8 @@ def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
         pytest.param("backup-unusual", RETENTION_PAUSED | {RETENTION_ACTIVE: "200x30"}, False, id="resumed"),
         pytest.param("snapshot-failed", SNAPSHOT_FAILURE | {SNAPSHOT_TAKEN: "50x30"}, True, id="failed last"),
         pytest.param("snapshot-failed", SNAPSHOT_FAILURE | {SNAPSHOT_TAKEN: "160x30"}, False, id="taken later"),
+        pytest.param("import-failed", {IMPORT_DEADLINE: "300x30"}, True, id="the run was killed"),
+        pytest.param("import-failed", {IMPORT_DEADLINE: "300+60x30"}, False, id="the run goes on"),
         pytest.param("replicas-differ", {'nascluster_replica_differences{job="node"}': "2x30"}, True, id="differences"),
         pytest.param("thin-pool-data", {'nascluster_thin_pool_data_percent{job="node"}': "91x30"}, True, id="91 %"),
         pytest.param("thin-pool-data", {'nascluster_thin_pool_data_percent{job="node"}': "89x30"}, False, id="89 %"),

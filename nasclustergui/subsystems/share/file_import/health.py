@@ -1,0 +1,58 @@
+"""The problems of imports, and the causes of failed runs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import ShareState
+
+
+def import_problems(state: ShareState) -> Iterator[Problem]:
+    for node in state.nodes:
+        for failure in node.failed_imports:
+            text, hint = explain_cause(failure.cause)
+            ending = _("The warning ends with the next pass or verification, or with “share import finish”.")
+            yield Problem(
+                key=f"share/import/{failure.share}/{node.name}",
+                severity=Severity.WARN,
+                title=_("The import into {name} failed").format(name=failure.share),
+                text=text,
+                advice=(hint, ending) if hint else (ending,),
+                action=Action("share.smb.import-files", subject=failure.share, label=_("Import files…")),
+                subject=failure.share,
+            )
+
+
+def explain_cause(cause: str) -> tuple[str, str]:
+    """Return what has happened, and what to do."""
+    again = _("Start it again. What has been copied is kept.")
+    edit = _("Correct the import's settings.")
+    mount = _("Nothing was deleted. Check the path, and that its disk is mounted.")
+    causes = {
+        "cancelled": (_("The run was cancelled."), again),
+        "interrupted": (_("The run was stopped, or its node has restarted."), again),
+        "source-unreachable": (_("The source cannot be read."), _("Check the address and the connection.")),
+        "source-untrusted": (
+            _("The source's host key is not the one in the known_hosts file."),
+            _("Compare the key on the source itself before you replace the file."),
+        ),
+        "source-denied": (_("The source refused the login."), edit),
+        "source-lacks-program": (_("The source needs rsync and Python 3."), _("Install them, or import over SMB.")),
+        "source-empty": (_("The source has no files."), mount),
+        "source-unmounted": (_("The source is not on the same mount as before."), mount),
+        "source-incomplete": (
+            _("The source volume hides files, because some of its bricks are offline."),
+            _("Check the volume and its mount."),
+        ),
+        "source-overlaps": (_("The source and the destination overlap."), edit),
+        "unknown-account": (
+            _("A mapped user or group cannot be found."),
+            _("Create it or correct the mapping. Write a group as @NAME."),
+        ),
+        "share-unavailable": (_("The share's files cannot be reached."), _("Check the volume and its mount.")),
+        "share-full": (_("The share has no space left for the import."), _("Free some space, or raise its limit.")),
+        "node-full": (_("The node's system disk has no space left for the list of files."), ""),
+    }
+    return causes.get(cause, (_("The run has failed."), again))
