@@ -105,3 +105,8 @@ def processes(paths: LabPaths) -> list[int]:
             except OSError:
                 continue
     return sorted(pids)
+
+
+def cpu_seconds(paths: LabPaths) -> float:
+    """Return the CPU time that the lab's nodes have used."""
+    return int((hierarchies()[-1] / paths.cgroup / "cpu.stat").read_text().split()[1]) / 1e6
