@@ -64,7 +64,7 @@ def prometheus_settings(
 
     With `listen_publicly`, other nodes can scrape it. With `keep_data`, it keeps using its existing data directory.
     """
-    data_dir = DEBIAN_DATA_DIR if keep_data else _data_dir(PROMETHEUS_SERVER)
+    data_dir = DEBIAN_DATA_DIR if keep_data else managed_data_dir(PROMETHEUS_SERVER)
     options = f"--storage.tsdb.path={data_dir} --storage.tsdb.retention.time={days}d"
     if max_bytes:
         options += f" --storage.tsdb.retention.size={max(1, max_bytes >> 20)}MB"
@@ -111,7 +111,7 @@ def alertmanager_settings(config: str, peer_host: str = "") -> ComponentSettings
     cluster = "--cluster.listen-address="
     if peer_host:
         cluster += f"0.0.0.0:{GOSSIP_PORT} --cluster.peer={join_host_port(peer_host, GOSSIP_PORT)}"
-    options = f"--storage.path={_data_dir(ALERTMANAGER)} {cluster} {SILENCE_SAVE_INTERVAL_OPTION}"
+    options = f"--storage.path={managed_data_dir(ALERTMANAGER)} {cluster} {SILENCE_SAVE_INTERVAL_OPTION}"
     listen = _listen_option(ALERTMANAGER, listen_publicly=bool(peer_host))
     log_filter = resource_text("monitoring", "mask_log.pl")
     return ComponentSettings(f"{_config_option(ALERTMANAGER)} {options} {listen}", config, log_filter)
@@ -134,7 +134,7 @@ def _config_option(name: str) -> str:
     return f"--config.file=/etc/prometheus/nascluster-{PACKAGES[name]}/config.yml"
 
 
-def _data_dir(name: str) -> str:
+def managed_data_dir(name: str) -> str:
     return f"/var/lib/prometheus/nascluster-{PACKAGES[name]}"
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from dataclasses import replace
 
 import pytest
@@ -11,6 +12,7 @@ from nasclustergui.cluster.power.health import power_problems
 from nasclustergui.cluster.power.model import NodePower
 from nasclustergui.cluster.power.shutdown_plans import plan_cluster_shutdown
 from nasclustergui.cluster.power.start_plans import plan_cluster_start
+from nasclustergui.cluster.power.tasks import task_command
 from nasclustergui.cluster.power.ups.files import SCRIPT_DIRECTORY, shutdown_files
 from nasclustergui.cluster.power.ups.model import AttachedUpsSpec, UpsLogin
 from nasclustergui.cluster.power.ups.plans import plan_ups_setup
@@ -21,6 +23,7 @@ from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.secret import Secret
 from nasclustergui.machines.daemons.model import Daemon
 from nasclustergui.machines.ups import NutState, UpsReading, parse_nut
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.checks import CtdbHasStarted
 from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember
 from nasclustergui.subsystems.share.parse.status import NodeStatus
@@ -99,6 +102,17 @@ def test_the_start_does_not_wait_for_ctdb_where_it_is_absent():
     plan = plan_cluster_start(replace(power_facts(STOPPED, "node2"), profile=shares.PROFILE), without=("node2",))
     conditions = (each for step in plan.steps for each in step.postconditions if "CTDB" in each.description)
     assert [each.args["node"] for each in conditions] == ["node1", "node3"]
+
+
+def test_a_shutdown_makes_alertmanager_forget_what_it_has_sent(tmp_path):
+    (task,) = MONITORING.power_tasks(shares.PROFILE)
+    assert task.arguments == ("/var/lib/prometheus/nascluster-prometheus-alertmanager/nflog",)
+    log = tmp_path / "nflog"
+    log.touch()
+    task = replace(task, units=(), processes=(), arguments=(str(log),))
+    for verb, is_kept in (("list", True), ("stop", False)):
+        subprocess.run(task_command(task, verb).argv, check=True)
+        assert log.exists() == is_kept
 
 
 def test_all_nodes_share_one_timetable():
