@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from nasclustergui.subsystems.monitoring.model import RULES_FILE
 from tests.bench.watched_lab import checkout_of
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
@@ -93,3 +94,7 @@ def test_one_plan_updates_the_cluster(cluster: Lab, earlier: Workstation) -> Non
     programs = json.loads(current.run("node", "program", "list", "--json").stdout)["programs"]
     assert {program["status"] for program in programs} == {"current"}
     assert current.run("drift").stdout == "No drift\n"
+
+    cluster.exec(1, "sed", "-i", "s/import-failed/earlier-rule/", RULES_FILE)
+    change(current, "cluster", "upgrade")
+    assert "import-failed" in cluster.exec(1, "cat", RULES_FILE).stdout

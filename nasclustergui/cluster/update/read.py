@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 
@@ -14,6 +14,7 @@ from nasclustergui.cluster.programs.drift import program_drift_key
 from nasclustergui.cluster.programs.plans import command_advice, plan_update_programs
 from nasclustergui.cluster.rebuild.driver import RebuildDriver
 from nasclustergui.cluster.update.plans import DRIVER, UpdateFacts, plan_update_cluster
+from nasclustergui.core.drift import Drift
 from nasclustergui.core.errors import InvalidInput, ReadOnly
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
@@ -28,6 +29,8 @@ from nasclustergui.session.node_list.steps import record_step
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem.desired import CorrectionPlanner
+from nasclustergui.subsystems.monitoring.alerts.delivery import find_alerting_nodes
+from nasclustergui.subsystems.monitoring.drift import read_rules_drift
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
 
@@ -50,6 +53,7 @@ def _read_facts(session: Session, job: Job) -> UpdateFacts:
         corrections=(
             *_read_subsystem_corrections(session, state, job),
             *_read_program_updates(session, state, ignored, job),
+            *_read_rule_updates(session, state, ignored, job),
             *_read_administrator_updates(session, ignored, job),
         ),
         needs=tuple(need for need in report.needs if need.key not in ignored),
@@ -91,10 +95,23 @@ def _read_program_updates(
         yield partial(plan_update_programs, part, monitoring)
 
 
+def _read_rule_updates(
+    session: Session, state: ClusterState, ignored: frozenset[str], job: Job
+) -> Iterator[CorrectionPlanner]:
+    """A release can add an alert rule without changing a program."""
+    if monitoring := state.state_of(MONITORING):
+        for node_state in find_alerting_nodes(monitoring):
+            yield from _enforcing_planners(read_rules_drift(monitoring, node_state, session, job), ignored)
+
+
 def _read_administrator_updates(session: Session, ignored: frozenset[str], job: Job) -> Iterator[CorrectionPlanner]:
     names = list(session.nodes)
-    for drift in read_key_drift(session, names, job):
-        if drift.enforce_plan_factory and drift.key not in ignored:
-            yield drift.enforce_plan_factory
+    yield from _enforcing_planners(read_key_drift(session, names, job), ignored)
     if not all(copy.node_list.entries for copy in read_copies(session.nodes, names, job).values()):
         yield lambda _cluster: plan_node_list_step(session.profile, record_step(NodeEvent.ALL))
+
+
+def _enforcing_planners(drifts: Iterable[Drift], ignored: frozenset[str]) -> Iterator[CorrectionPlanner]:
+    for drift in drifts:
+        if drift.enforce_plan_factory and drift.key not in ignored:
+            yield drift.enforce_plan_factory

@@ -59,11 +59,7 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
     for node_state in find_alerting_nodes(state):
         if node_state.error:
             continue
-        if not state.store_error and node_state.component(PROMETHEUS_SERVER).running:
-            node = cluster.nodes[node_state.node]
-            response = NodeHttpClient(node, PORTS[PROMETHEUS_SERVER]).request("/api/v1/status/runtimeinfo", job)
-            loaded_at, _succeeded = parse.parse_response(node_state.node, response, parse.parse_last_reload)
-            yield from rules_drift(state, node_state.node, node.run(_READ_RULES_FILE, job), loaded_at)
+        yield from read_rules_drift(state, node_state, cluster, job)
         yield from silences_drift(state, node_state)
         yield from _receivers_drift(state, node_state)
         if (
@@ -126,6 +122,15 @@ def setup_planner(state: MonitoringState, central: MonitoringNode) -> DriftPlann
     return partial(
         plan_setup, state, central_node, state.retention_days_or_default, retention_size=state.retention_size
     )
+
+
+def read_rules_drift(state: MonitoringState, node_state: MonitoringNode, cluster: Cluster, job: Job) -> Iterator[Drift]:
+    if state.store_error or node_state.error or not node_state.component(PROMETHEUS_SERVER).running:
+        return
+    node = cluster.nodes[node_state.node]
+    response = NodeHttpClient(node, PORTS[PROMETHEUS_SERVER]).request("/api/v1/status/runtimeinfo", job)
+    loaded_at, _succeeded = parse.parse_response(node_state.node, response, parse.parse_last_reload)
+    yield from rules_drift(state, node_state.node, node.run(_READ_RULES_FILE, job), loaded_at)
 
 
 def rules_drift(state: MonitoringState, node: str, file: Result, loaded_at: float) -> Iterator[Drift]:
