@@ -281,7 +281,6 @@ nav:
           - design/credentials.md
           - design/administrators.md
           - design/consul.md
-          - design/consul-operations.md
           - design/discovery.md
           - design/docker.md
           - design/drbd.md
@@ -298,7 +297,6 @@ nav:
           - design/gluster.md
           - design/impact.md
           - design/k3s.md
-          - design/k3s-changes.md
           - design/logs.md
           - design/maintenance.md
           - design/monitoring.md
