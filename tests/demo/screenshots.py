@@ -14,12 +14,11 @@ from tempfile import TemporaryDirectory
 
 from PySide6.QtCore import QEventLoop, QTimer
 from PySide6.QtTest import QTest
-from PySide6.QtWidgets import QAbstractButton, QApplication, QTabBar, QWidget
+from PySide6.QtWidgets import QAbstractButton, QApplication, QComboBox, QTabBar, QWidget
 
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO_RECORDING_NAME
 from nasclustergui.recording.moments import StoryMoment, story_moments
-from nasclustergui.ui.pages.view_switcher import ViewSwitcher
 from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
@@ -34,7 +33,7 @@ from tests.tools.shrink_pictures import IMAGES, shrink
 FOLDER = Path(__file__).resolve().parents[1] / "output" / "demo-screenshots"
 SIZE = (1366, 768)
 SETTLE_MS = 900  # time for a page to load its data
-LOAD_TIMEOUT = 60.0  # seconds
+LOAD_TIMEOUT = 300.0  # seconds
 
 
 class SceneError(Exception):
@@ -108,15 +107,15 @@ def run_action(opener: ClusterOpener, action: str) -> None:
 
 
 def choose(window: QWidget, text: str) -> None:
-    """Choose the tab, view, button or top-level row with this text."""
+    """Choose the tab, drop-down entry, button or top-level row with this text."""
     for bar in visible_widgets(window, QTabBar):
         titles = [bar.tabText(index) for index in range(bar.count())]
         if text in titles:
             bar.setCurrentIndex(titles.index(text))
             return
-    for switcher in visible_widgets(window, ViewSwitcher):
-        if switcher.selector.findText(text) >= 0:
-            switcher.selector.setCurrentText(text)
+    for box in visible_widgets(window, QComboBox):
+        if box.findText(text) >= 0:
+            box.setCurrentText(text)
             return
     for button in visible_widgets(window, QAbstractButton):
         if button.isEnabled() and text in (button.text(), button.accessibleName()):

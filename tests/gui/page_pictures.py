@@ -10,6 +10,7 @@ from PySide6.QtWidgets import QApplication, QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.ui.pages.page import Page
+from nasclustergui.ui.pages.tabs import Tab, TabView
 from nasclustergui.ui.widgets.parts import BackgroundWidget, Label, col, row, stretched
 
 
@@ -32,3 +33,13 @@ def save_screenshot(widget: QWidget, path: Path, dpr: float = 1.0) -> None:
     picture.setDevicePixelRatio(dpr)
     widget.render(picture)
     assert picture.save(str(path))
+
+
+def save_tab_screenshot(content: QWidget, path: Path) -> None:
+    """Save a screenshot of a tab's content with its details, which only a `TabView` places. This ends its use."""
+    view = TabView("", [Tab("only", "", content)])
+    view.resize(1160, 560)
+    view.show()
+    QApplication.processEvents()
+    save_screenshot(view, path)
+    content.setParent(None)  # The test owns it.

@@ -1,106 +1,153 @@
-"""Update the manual's screenshots in docs/images from the output of `./run test all`.
+"""Renew the pictures in docs/images. None of them needs a lab.
 
-The remaining images are written by `./run tour --docs` and `python -m tests.demo.screenshots --docs`.
+Most come from the demo recording (`tests/demo/scenes.py`). GUI tests save those of states that the demo does not have.
 """
 
 from __future__ import annotations
 
 import argparse
+import shutil
 import sys
+from collections.abc import Sequence
 from pathlib import Path
+from typing import NamedTuple
 
-from PySide6.QtGui import QImage
+from tests.demo.scenes import SCENES
+from tests.tools import screen
+from tests.tools.shrink_pictures import IMAGES, shrink
 
-from tests.tools.shrink_pictures import shrink
+TESTS = Path(__file__).resolve().parents[1]
 
-ROOT = Path(__file__).resolve().parents[2]
-OUTPUT = ROOT / "tests" / "output"
-IMAGES = ROOT / "docs" / "images"
 
-# The name of an image in the manual, and the name under which a test saves it.
-SOURCES = {
-    "access-users": "lab-access-users",
-    "add-node": "lab-join-obstacles",
-    "balancer-statistics": "balancer-statistics-light",
-    "bitrot": "lab-bitrot-no-good-copy",
-    "brick-guard": "brick-guard",
-    "ceph-create-pool": "lab-ceph-create-pool",
-    "changes-live": "lab-changes-live-1280",
-    "clients-stop": "lab-clients-stop",
-    "cluster-settings": "dialog-profile-light",
-    "connect": "dialog-connect-found",
-    "consul-keys": "consul-keys",
-    "consul-recovery": "consul-recovery",
-    "consul-register": "consul-register",
-    "coordination": "lab-coordination-locks",
-    "differences": "differences",
-    "docker-rescue": "docker-lab-force-new-cluster",
-    "docker-stack": "docker-stack",
-    "drbd-create": "drbd-create",
-    "drbd-split-brain": "drbd-split-brain",
-    "failed-disk-1": "lab-disk-storage",
-    "failed-disk-2": "lab-disk-broken",
-    "failed-disk-3": "lab-disk-same-place",
-    "failed-disk-4": "lab-disk-plan",
-    "failed-disk-5": "lab-disk-heal",
-    "fewer-copies": "lab-fewer-copies",
-    "geo-replication": "lab-geo-replication-light",
-    "heal-disk-full": "lab-heal-disk-full",
-    "heal-files": "lab-heal-files",
-    "k3s-apply": "k3s-apply",
-    "k3s-drain": "k3s-drain",
-    "leave-remove": "lab-leave-remove",
-    "machine-disks": "lab-machine-disks",
-    "maintenance": "maintenance",
-    "more-copies": "lab-more-copies",
-    "peers-add": "lab-peers-add",
-    "gluster-tls": "gluster-tls",
-    "peers-rejected": "lab-peers-rejected",
-    "performance": "lab-performance",
-    "rebalance-left": "rebalance-left-behind",
-    "rebalance-section": "rebalance",
-    "remove-bricks": "lab-remove-bricks",
-    "remove-bricks-progress": "lab-remove-bricks-progress",
-    "roles-promote": "lab-roles-promote",
-    "setup-checks": "setup-checks",
-    "setup-disks": "setup-disks",
-    "setup-done": "setup-done",
-    "setup-machines": "setup-machines",
-    "setup-progress": "setup-progress",
-    "setup-roles": "setup-roles",
-    "share-tune": "share-tune-dialog",
-    "smb-setup": "smb-setup",
-    "snapshots-restore": "lab-snapshots-restore",
-    "split-brain": "split-brain-preview",
-    "split-brain-plan": "split-brain-plan",
-    "terminal-htop": "lab-terminal-htop",
-    "two-admins": "lab-oplock-plan",
-    "usage": "usage",
+class SavedByTest(NamedTuple):
+    """A picture that a test saves in tests/output. `module` is the test's path in tests/gui."""
+
+    module: str
+    test: str
+    saved_as: str
+
+    @property
+    def test_file(self) -> Path:
+        return TESTS / "gui" / self.module
+
+    @property
+    def picture(self) -> Path:
+        return TESTS / "output" / f"{self.saved_as}.png"
+
+
+SAVED_BY_TESTS = {
+    "access-users": SavedByTest(
+        "subsystems/etcd/access/test_view.py", "test_stale_data_is_marked_and_disables_changes", "access-users"
+    ),
+    "add-node": SavedByTest(
+        "cluster/membership/test_join_dialogs.py", "test_check_results_appear_during_the_inspection", "join-add-blocked"
+    ),
+    "bitrot": SavedByTest("subsystems/gluster/bitrot/test_view.py", "test_heal_requires_a_verified_copy", "bitrot"),
+    "brick-guard": SavedByTest(
+        "subsystems/gluster/test_brick_guard.py", "test_plan_warns_of_a_nearly_full_pool", "brick-guard"
+    ),
+    "cluster-settings": SavedByTest(
+        "window/test_profile_dialog.py", "test_screenshots[light-1.0]", "dialog-profile-light"
+    ),
+    "connect": SavedByTest("window/test_connect_dialog.py", "test_screenshots", "dialog-connect-found"),
+    "create-volume": SavedByTest(
+        "subsystems/gluster/page/test_screenshots.py", "test_create_volume", "create-volume-light"
+    ),
+    "differences": SavedByTest("cluster/drift/test_view.py", "test_each_row_offers_its_actions", "differences"),
+    "docker-stack": SavedByTest("subsystems/docker/test_stack_dialog.py", "test_screenshot", "docker-stack"),
+    "drbd-split-brain": SavedByTest(
+        "subsystems/drbd/test_page.py", "test_survivor_is_never_preselected", "drbd-split-brain"
+    ),
+    "geo-replication": SavedByTest(
+        "subsystems/gluster/bitrot/test_view.py", "test_geo_replication_screenshot", "geo-replication"
+    ),
+    "gluster-tls": SavedByTest(
+        "cluster/test_gluster_tls_dialog.py", "test_each_choice_has_its_plan_or_its_reason", "gluster-tls"
+    ),
+    "leave-remove": SavedByTest(
+        "cluster/membership/test_leave_dialogs.py", "test_selected_destination_is_used_in_the_plan", "leave-remove"
+    ),
+    "machine-disks": SavedByTest(
+        "machines/test_details_tabs.py", "test_disks_show_their_health", "machine-disks-light"
+    ),
+    "maintenance": SavedByTest(
+        "cluster/maintenance/test_dialog.py", "test_reboot_check_results_are_shown_before_the_plan", "maintenance"
+    ),
+    "more-copies": SavedByTest(
+        "subsystems/gluster/bricks/test_dialogs.py", "test_screenshots[light]", "bricks-more-light"
+    ),
+    "peers-rejected": SavedByTest(
+        "subsystems/gluster/page/test_pool_sections.py",
+        "test_rejected_peer_is_explained_and_repair_is_offered",
+        "peers-rejected",
+    ),
+    "probe-failed": SavedByTest(
+        "cluster/test_probes.py", "test_the_overview_lists_failures_first_and_leads_to_their_probes", "probes"
+    ),
+    "rebalance-section": SavedByTest(
+        "subsystems/gluster/rebalance/test_view.py", "test_screenshots[1440-light]", "rebalance-running-light-1216"
+    ),
+    "remove-bricks": SavedByTest(
+        "subsystems/gluster/bricks/test_dialogs.py", "test_screenshots[light]", "bricks-remove-light"
+    ),
+    "roles-promote": SavedByTest(
+        "subsystems/etcd/node_roles/test_dialogs.py", "test_screenshots[light]", "roles-promote-light"
+    ),
+    "service-discovery": SavedByTest(
+        "cluster/test_service_discovery.py", "test_an_instance_names_its_load_balancers", "service-discovery"
+    ),
+    "setup-disks": SavedByTest(
+        "window/test_setup_wizard.py", "test_used_disk_can_be_selected_after_a_confirmed_wipe", "setup-used-disk"
+    ),
+    "share-tune": SavedByTest(
+        "subsystems/share/test_speed_dialogs.py",
+        "test_without_round_trips_a_share_is_tuned_only_unmeasured",
+        "share-tune-dialog",
+    ),
+    "split-brain": SavedByTest(
+        "subsystems/gluster/split_brain/test_view.py", "test_screenshots", "split-brain-section-light"
+    ),
+    "terminal-brick": SavedByTest(
+        "subsystems/terminal/test_window.py", "test_banner_warns_inside_a_brick", "terminal-brick"
+    ),
+    "usage": SavedByTest(
+        "subsystems/gluster/test_usage_section.py", "test_a_tile_opens_its_folder_and_the_way_leads_back", "usage"
+    ),
 }
 
 
-def update_images(output: Path, images: Path) -> list[str]:
-    """Copy the screenshots from `output` to `images`, and return the names of those that were not found."""
-    missing = []
-    for name, source in SOURCES.items():
-        image = QImage(str(output / f"{source}.png"))
-        if image.isNull():
-            missing.append(name)
-        elif image.save(str(images / f"{name}.png")):
-            shrink(images / f"{name}.png")
-        else:
-            raise OSError(f"cannot write {name}.png in {images}")
-    return missing
+def renew_from_tests(names: Sequence[str]) -> int:
+    """Run the tests that save these pictures, and return the exit status. If one fails, no picture is replaced."""
+    recipes = {name: SAVED_BY_TESTS[name] for name in names}
+    for recipe in recipes.values():
+        recipe.picture.unlink(missing_ok=True)
+    tests = sorted({f"{recipe.test_file}::{recipe.test}" for recipe in recipes.values()})
+    if status := screen.main([sys.executable, "-m", "pytest", "-q", *tests]):
+        return status
+    for name, recipe in recipes.items():
+        target = IMAGES / f"{name}.png"
+        shutil.copyfile(recipe.picture, target)
+        shrink(target)
+        print(target, flush=True)
+    return 0
+
+
+def renew_from_scenes(names: Sequence[str]) -> int:
+    return screen.main([sys.executable, "-m", "tests.demo.screenshots", "--docs", *names])
 
 
 def main(arguments: list[str]) -> int:
-    parser = argparse.ArgumentParser(prog="python -m tests.tools.screenshots", description=__doc__)
-    parser.add_argument("output", nargs="?", type=Path, default=OUTPUT, help="test output (default: tests/output)")
-    missing = update_images(parser.parse_args(arguments).output, IMAGES)
-    for name in missing:
-        print(f"{name}.png was not updated: no test saved {SOURCES[name]}.png", file=sys.stderr)
-    print(f"Updated {len(SOURCES) - len(missing)} of {len(SOURCES)} images in {IMAGES}")
-    return 1 if missing else 0
+    parser = argparse.ArgumentParser(prog="./run pictures", description=__doc__)
+    parser.add_argument("names", nargs="*", metavar="NAME", help="a file name without .png (default: all)")
+    known = SCENES.keys() | SAVED_BY_TESTS.keys()
+    wanted = set(parser.parse_args(arguments).names) or known
+    if unknown := wanted - known:
+        parser.error(f"no recipe for {', '.join(sorted(unknown))}")
+    status = 0
+    for recipes, renew in ((SAVED_BY_TESTS, renew_from_tests), (SCENES, renew_from_scenes)):
+        if names := [name for name in recipes if name in wanted]:
+            status = renew(names) or status
+    return status
 
 
 if __name__ == "__main__":

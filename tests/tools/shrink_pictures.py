@@ -1,7 +1,4 @@
-"""Reduce the pictures in docs/images to 256 colours, because the packages include them.
-
-Run `python -m tests.tools.shrink_pictures` after renewing pictures. Those that are already reduced stay as they are.
-"""
+"""Reduce the pictures in docs/images to 256 colours, because the packages include them."""
 
 from __future__ import annotations
 
@@ -43,12 +40,3 @@ def choose_palette(colours: np.ndarray, counts: np.ndarray) -> tuple[list[int], 
         errors = np.minimum(errors, distances)
         palette.append(int(colours[chosen]))
     return palette, entries
-
-
-def main() -> None:
-    for file in IMAGES.glob("*.png"):
-        shrink(file)
-
-
-if __name__ == "__main__":
-    main()

@@ -1,7 +1,7 @@
-"""A guided tour of the real application on a real four-node cluster: `./run tour [--docs | --short]`.
+"""A guided tour of the real application on a real four-node cluster: `./run tour [--short]`.
 
 It starts its own lab and virtual display, operates the application like a user, and prints a line and saves a
-screenshot in tests/output/tour for each station. With --docs it also updates the pictures in the documentation.
+screenshot in tests/output/tour for each station.
 """
 
 from __future__ import annotations
@@ -23,15 +23,7 @@ from tests.tools.results import SKIPPED
 from tests.tools.screen import NoScreen, virtual_screen
 
 FOLDER = ROOT / "tests" / "output" / "tour"
-IMAGES = ROOT / "docs" / "images"
 DISK_MB = 700
-DOCUMENTED_STATIONS = (  # the stations shown in the documentation
-    "overview",
-    "create-volume",
-    "plan",
-    "probe-failed",
-    "storage",
-)
 
 
 def main(words: list[str]) -> int:
@@ -51,16 +43,12 @@ def main(words: list[str]) -> int:
     except KeyboardInterrupt:
         print("Interrupted. The cluster was removed.", file=sys.stderr)
         return 128 + signal.SIGINT
-    if code == 0 and options.docs:
-        _update_images()
     return code if code >= 0 else 128 - code  # report a signal the way shells do
 
 
 def _parse_arguments(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./run tour", description=__doc__)
-    extent = parser.add_mutually_exclusive_group()
-    extent.add_argument("--docs", action="store_true", help="also update docs/images")
-    extent.add_argument("--short", action="store_true", help="take the tour of `./run` without a display")
+    parser.add_argument("--short", action="store_true", help="take the tour of `./run` without a display")
     parser.add_argument("--where-possible", action="store_true", help=f"exit with {SKIPPED} if no lab can run")
     parser.add_argument("--guided", default="", help=argparse.SUPPRESS)  # marks the second process and names its lab
     parser.add_argument("--profile", type=Path, help=argparse.SUPPRESS)
@@ -110,19 +98,6 @@ def _run_stations(name: str, profile: Path, *, is_short: bool) -> int:
     finally:
         app.close()
     return 0
-
-
-def _update_images() -> None:
-    """Copy the documented stations to docs/images, without their number prefixes."""
-    from tests.tools.shrink_pictures import shrink  # Its imports start a thread; see `_run_stations`.
-
-    IMAGES.mkdir(parents=True, exist_ok=True)
-    for path in sorted(FOLDER.glob("*.png")):
-        name = path.stem.partition("-")[2]
-        if name in DOCUMENTED_STATIONS:
-            shutil.copyfile(path, IMAGES / f"{name}.png")
-            shrink(IMAGES / f"{name}.png")
-    print(f"Updated: {IMAGES}", flush=True)
 
 
 if __name__ == "__main__":

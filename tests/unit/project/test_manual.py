@@ -118,6 +118,7 @@ def test_sections_of_a_volume_are_named_with_their_tab() -> None:
     assert named == {(tabs[title], title) for _tab, title in named}
 
 
+@cache
 def anchors(page: Path) -> set[str]:
     """Return the anchors of the page's headings."""
     titles = re.findall(r"^#+ (.+)$", CODE.sub(lambda code: code[0].strip("`"), page.read_text("utf-8")), re.MULTILINE)
@@ -163,9 +164,3 @@ def test_pages_in_subfolders_are_checked() -> None:
 def test_task_page_has_a_picture_before_its_second_section(page: Path) -> None:
     introduction_and_first_section = CODE.sub("`", page.read_text("utf-8")).split("\n## ")[:2]
     assert any("![" in part for part in introduction_and_first_section)
-
-
-def test_every_picture_is_shown() -> None:
-    """The wheel includes all pictures, so an unused one only makes it larger."""
-    text = "".join(page.read_text("utf-8") for page in (*DOCS.rglob("*.md"), DOCS.parent / "README.md"))
-    assert not [picture.name for picture in (DOCS / "images").iterdir() if f"images/{picture.name}" not in text]

@@ -123,6 +123,7 @@ def test_check_results_appear_during_the_inspection(qtbot: Any, jobs: JobRunner,
         dialog.check_list.layout().itemAt(0).layout().itemAt(0).widget() is rows[JoinCheck.CLOCK]
     )  # blocking checks come first
     assert "1 problem blocks the join. You can add the machine" in dialog._note.text()
+    screenshot(qtbot, dialog, output / "join-add-blocked.png")
     with qtbot.waitSignal(dialog.add_requested) as wanted:
         dialog.add_button.click()
     assert wanted.args == [NodeProfile("node5", "10.0.0.5", role="worker")]

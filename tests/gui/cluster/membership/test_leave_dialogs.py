@@ -22,6 +22,7 @@ from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.ui.theme import manager as theme
+from tests.gui.page_pictures import save_screenshot
 from tests.recorded.pools import state, volume
 from tests.recorded.pools import with_bricks as changed
 from tests.support.node_removal_states import DATA, ETCD, PROFILE, disk, drained, leaving
@@ -65,7 +66,7 @@ def open_drain_dialog(qtbot: Any) -> tuple[DrainNodeDialog, FakeReader, list[Pla
     return dialog, reader, plans
 
 
-def test_selected_destination_is_used_in_the_plan(qtbot: Any) -> None:
+def test_selected_destination_is_used_in_the_plan(qtbot: Any, output: Path) -> None:
     dialog, reader, plans = open_remove_dialog(qtbot)
     assert dialog.validation_error() == "Checking the services and the nodes…"
     assert not dialog.review_button.isEnabled()
@@ -76,6 +77,7 @@ def test_selected_destination_is_used_in_the_plan(qtbot: Any) -> None:
         "node5: /bricks/d1/data",
     ]
     assert dialog.phases_label.text().splitlines()[1] == "2. Replace 1 brick and heal the new one"
+    save_screenshot(dialog, output / "leave-remove.png")
     choice.setCurrentIndex(1)
     dialog.recheck_button.click()
     reader.answer(leaving())  # the selection is kept

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.terminal.page.painting import MARGIN
 from nasclustergui.subsystems.terminal.page.window import TerminalWindow
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style, tokens
+from tests.gui.page_pictures import save_screenshot
 from tests.support.fake_shell import PROFILE, FakeShell, FakeShells
 
 Key = Qt.Key
@@ -337,6 +338,8 @@ def test_banner_warns_inside_a_brick(scene: TerminalScene, output: Path) -> None
     scene.until(scene.tab.brick_warning.isVisible)
     assert scene.tab.brick_warning.title() == "You are inside a brick of volume data: /bricks/d1/data/x"
     assert "mount -t glusterfs node1:/data" in scene.tab.brick_warning.accessibleName()
+    scene.print("root@node1:~# cd /bricks/d1/data/x\r\nroot@node1:/bricks/d1/data/x# ")
+    save_screenshot(scene.window, output / "terminal-brick.png")
     scene.shell.process_report = "s 10 10\nd /root\n"
     scene.until(lambda: not scene.tab.brick_warning.isVisible())
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from PySide6.QtTest import QTest
@@ -29,6 +30,7 @@ from nasclustergui.subsystems.etcd.health import SECONDS_PER_DAY
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.theme import style
+from tests.gui.page_pictures import save_screenshot
 
 PROFILE = Profile("fra-storage", (NodeProfile("node1", "10.0.0.11"),))
 DENIED = StoreError("This etcd user does not have permission for this operation.", permission_denied=True)
@@ -80,10 +82,11 @@ def test_unreadable_users_are_not_shown_as_empty(section: AccessSection) -> None
     assert section.header.logout_button.isVisible()
 
 
-def test_stale_data_is_marked_and_disables_changes(section: AccessSection) -> None:
+def test_stale_data_is_marked_and_disables_changes(section: AccessSection, output: Path) -> None:
     section.access_query._on_value(ACCESS)
     section.select("users:nasadmin")
     assert section.users.buttons["password"].isEnabled()
+    save_screenshot(section, output / "access-users.png")
     section.access_query._on_failed(StoreError("No etcd endpoint is reachable."))
     assert "Values below are from" in visible_text(section)
     assert not section.users.buttons["password"].isEnabled()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.gluster.geo_replication.read import GsyncdNotInsta
 from nasclustergui.subsystems.gluster.geo_replication.view.section import GeoReplicationSection
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
+from tests.gui.page_pictures import save_tab_screenshot
 from tests.support import storage_scenes as scenes
 
 VOLUME = replace(scenes.healthy(), options={"features.bitrot": "on"})
@@ -68,7 +70,7 @@ def test_node_that_was_never_scrubbed_is_not_shown_as_healthy(bitrot: BitrotSect
     assert [cell.text for cell in rows["node2"].cells[2:]] == ["—"] * 4
 
 
-def test_heal_requires_a_verified_copy(bitrot: BitrotSection) -> None:
+def test_heal_requires_a_verified_copy(bitrot: BitrotSection, output: Path) -> None:
     plans: list[Plan] = []
     bitrot.plan_proposed.connect(plans.append)
     bitrot.tree.select_key(f"f/{CORRUPTED.gfid}/{CORRUPTED.brick}")
@@ -80,7 +82,7 @@ def test_heal_requires_a_verified_copy(bitrot: BitrotSection) -> None:
         size=1,
         checksum="cd" * 32,
         signed_checksum=CHECKSUM,
-        error=True,
+        error="Input/output error",
     )
     bitrot.copies[CORRUPTED.key] = [bad, *(FileCopy(b.name, CopyIntegrity.CORRUPT, 1, "cd" * 32) for b in others)]
     bitrot._show_card()
@@ -92,6 +94,7 @@ def test_heal_requires_a_verified_copy(bitrot: BitrotSection) -> None:
     bitrot._show_card()
     bitrot.action_set.trigger("heal")
     assert plans[0].risk is Risk.DESTRUCTIVE
+    save_tab_screenshot(bitrot, output / "bitrot.png")
 
 
 def test_failed_read_disables_actions_and_disabled_shows_empty_state(bitrot: BitrotSection) -> None:
@@ -140,6 +143,12 @@ def test_session_shows_worst_status_and_matching_actions(
     assert selected.cells[1].text == word
     names = {geo.action_set.actions_by_button[button].id for button in geo.action_set.applicable_buttons()}
     assert names == offered | {"new", "settings", "remove"}
+
+
+def test_geo_replication_screenshot(geo: GeoReplicationSection, output: Path) -> None:
+    geo.reading._on_value((session(WorkerStatus.ACTIVE, WorkerStatus.PASSIVE, WorkerStatus.FAULTY),))
+    assert len(geo.tree.current_row().children) == 3
+    save_tab_screenshot(geo, output / "geo-replication.png")
 
 
 def test_geo_replication_empty_not_installed_and_failed_read(geo: GeoReplicationSection) -> None:

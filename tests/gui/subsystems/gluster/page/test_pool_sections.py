@@ -34,6 +34,7 @@ from nasclustergui.subsystems.gluster.performance.model import (
 from nasclustergui.subsystems.gluster.performance.view.section import PerformanceSection
 from nasclustergui.subsystems.gluster.quorum.view import QuorumSection
 from nasclustergui.ui.theme import manager as theme
+from tests.gui.page_pictures import save_tab_screenshot
 from tests.gui.subsystems.gluster import pool_scenes as pool
 from tests.support import storage_scenes as scenes
 
@@ -101,11 +102,12 @@ def test_rejected_peer_is_explained_and_repair_is_offered(qtbot: QtBot, output: 
     assert "node5 is rejected" in section.banner.title()
     select(section, "node5")
     assert section.card.differences.isVisible()
-    save(section, output, "section-peers-rejected")
     section.action_set.button("repair").click()
     assert made[0].title == "Repair the rejected peer node5"
     select(section, "node1")
     assert section.card.differences.isHidden()
+    select(section, "node5")
+    save_tab_screenshot(section, output / "peers-rejected.png")
 
 
 def test_detach_is_offered_when_nothing_blocks_it(qtbot: QtBot) -> None:
