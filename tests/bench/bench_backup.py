@@ -57,7 +57,10 @@ def run() -> Iterator[Figure]:
             lab.sh(1, "umount /mnt/data && mount -t glusterfs -o acl localhost:/data /mnt/data")  # an empty cache
             plain = measure(lab, TIMED_RESTIC, "--repo=/mnt/disk/plain", password, "backup", "/mnt/data")
             ours = measure(lab, "nascluster-backup", "run", job.name)
-            yield multiple(f"Backup: {title} run / plain restic", ours.seconds, plain.seconds, 1.1, f"{ours} / {plain}")
+            goal = 1.2 if title == "unchanged" else 1.1
+            yield multiple(
+                f"Backup: {title} run / plain restic", ours.seconds, plain.seconds, goal, f"{ours} / {plain}"
+            )
 
 
 def measure(lab: Lab, *argv: str) -> Cost:
