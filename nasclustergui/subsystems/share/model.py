@@ -15,6 +15,7 @@ from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.permissions.model import Acl, AclEntry
 
 DRIVER = "share"
+STALE_SIZE_MODULE = "io_uring"  # With this VFS module, FUSE trusts the file size that its node last saw.
 PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
 USER_DIRECTORY = "/%u"
 

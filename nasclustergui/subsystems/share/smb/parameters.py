@@ -9,7 +9,13 @@ from dataclasses import replace
 from itertools import takewhile
 
 from nasclustergui.subsystems.share.access.closing import closed_masks
-from nasclustergui.subsystems.share.model import PURPOSE_PARAMETER, USER_DIRECTORY, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import (
+    PURPOSE_PARAMETER,
+    STALE_SIZE_MODULE,
+    USER_DIRECTORY,
+    SmbShare,
+    parse_smb_bool,
+)
 from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
@@ -134,7 +140,8 @@ def has_application_defaults(parameters: Mapping[str, str]) -> bool:
 
 def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
-    modules = [module for module in parse_list(settings.get("vfs objects", "")) if not module.startswith("glusterfs")]
+    inherited = parse_list(settings.get("vfs objects", ""))
+    modules = [module for module in inherited if not module.startswith(("glusterfs", STALE_SIZE_MODULE))]
     if spec.purpose is SharePurpose.WINDOWS and "acl_xattr" not in modules:
         modules.append("acl_xattr")
     spec = replace(spec, macos=spec.macos or "fruit" in modules)

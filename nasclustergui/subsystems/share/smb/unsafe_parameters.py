@@ -8,7 +8,7 @@ from typing import NamedTuple
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
 
 _FUSE_MODULE = "glusterfs_fuse"
@@ -38,19 +38,29 @@ def parameter_corrections(state: ShareState, share: SmbShare) -> Iterator[Parame
     if share.lacks_strict_rename:
         reason = _("A folder can be renamed while someone else has a file in it open, who then cannot save it.")
         yield ParameterCorrection(STRICT_RENAME, "yes", reason)
-    yield from _file_id_corrections(state, share)
+    yield from _cluster_corrections(state, share)
 
 
-def _file_id_corrections(state: ShareState, share: SmbShare) -> Iterator[ParameterCorrection]:
+def _cluster_corrections(state: ShareState, share: SmbShare) -> Iterator[ParameterCorrection]:
     nodes = [node for node in state.clustered_nodes if node.name in share.nodes]
     if len(nodes) < 2:
         return
     reason = _("Clients of different nodes can both open the same file exclusively.")
-    if _FILE_ID_MODULES.isdisjoint(share.vfs_modules):
-        modules = " ".join([*share.vfs_modules, _FUSE_MODULE])
-        lacks_module = any(node.missing_modules([_FUSE_MODULE]) for node in nodes)
-        yield ParameterCorrection("vfs objects", modules, reason, changes_file_ids=True, lacks_module=lacks_module)
-    elif "fileid" in share.vfs_modules and share.parameter_value("fileid:algorithm") == "hostname":
+    modules = [module for module in share.vfs_modules if module != STALE_SIZE_MODULE]
+    size_reason = ""
+    if STALE_SIZE_MODULE in share.vfs_modules:
+        size_reason = _("With io_uring, clients can miss data that was appended through another node.")
+    if _FILE_ID_MODULES.isdisjoint(modules):
+        yield ParameterCorrection(
+            "vfs objects",
+            " ".join([*modules, _FUSE_MODULE]),
+            join_sentences(reason, size_reason),
+            changes_file_ids=True,
+            lacks_module=any(node.missing_modules([_FUSE_MODULE]) for node in nodes),
+        )
+    elif size_reason:
+        yield ParameterCorrection("vfs objects", " ".join(modules), size_reason)
+    if "fileid" in modules and share.parameter_value("fileid:algorithm") == "hostname":
         yield ParameterCorrection("fileid:algorithm", "fsname", reason, changes_file_ids=True)
 
 

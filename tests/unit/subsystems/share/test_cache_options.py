@@ -9,6 +9,7 @@ import pytest
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.parse.config import _parse_volume, _served_shares
+from nasclustergui.subsystems.share.smb.parameters import ShareSpec, new_parameters
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
@@ -87,3 +88,19 @@ def test_share_of_an_earlier_release_gets_strict_rename(parameters: dict[str, st
     spec = TuningSpec("team", WorkloadProfile.GENERAL, benchmark=None)
     steps = plan_tune_share(state, spec, volume_options({}), PROFILE).steps
     assert [step.command.argv[-2:] for step in steps].count(("strict rename", "yes")) == 1
+
+
+@pytest.mark.parametrize("modules", ["catia io_uring glusterfs_fuse", "catia io_uring"])
+def test_io_uring_is_reported_and_removed(modules: str) -> None:
+    current = MEASURABLE.shares[0]
+    sections = {"team": {"path": current.path, "read only": "no", "vfs objects": modules}}
+    (parsed,) = _served_shares(sections, sections, {})
+    state = replace(MEASURABLE, shares=(replace(parsed, nodes=current.nodes, volume=current.volume),))
+    (problem,) = unsafe_parameter_problems(state)
+    assert "miss data" in problem.text
+    assert problem.advice[-1] == "Tune the share, which sets vfs objects = catia glusterfs_fuse."
+
+
+def test_a_new_share_does_not_inherit_io_uring() -> None:
+    parameters = new_parameters(ShareSpec("team", "files"), "/srv/gluster/files", {"vfs objects": "catia io_uring"})
+    assert {"catia", "io_uring"}.intersection(parameters["vfs objects"].split()) == {"catia"}
