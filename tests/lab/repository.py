@@ -12,7 +12,7 @@ PACKAGE_GROUPS = (
     " prometheus-node-exporter psmisc python3 rsyslog rsyslog-relp socat thin-provisioning-tools xfsprogs",
     "systemd-timesyncd ufw",
     "ctdb ethtool fio nfs-ganesha nfs-ganesha-gluster nfs-ganesha-vfs samba samba-vfs-glusterfs samba-vfs-modules",
-    "python3-samba",
+    "python3-samba rclone rsync",
 )
 
 
