@@ -30,6 +30,9 @@ def confirm_changed_host_key(error: HostKeyChanged, fingerprints: Collection[str
     """Return whether the new key's fingerprint was given as an argument. A mere "yes" never replaces a key."""
     if error.presented_fingerprint in fingerprints:
         return True
+    if fingerprints:
+        mismatch = _("The key that {machine} presents has none of the given fingerprints.")
+        print_stderr(mismatch.format(machine=error.machine_label))
     text = _(
         "The host key of {machine} has changed. To replace it, run “{command}” on the machine's own console, "
         "and pass the fingerprint to “nasclustergui profile trust”."

@@ -108,7 +108,7 @@ def validate_spec(spec: ImportSpec) -> None:
             ),
             "map": (
                 bool(spec.account_map) and not is_mapped,
-                _("Users and groups are mapped only with the source's permissions."),
+                _("Users and groups are mapped only with the source's permissions (--permissions source)."),
             ),
             "exclude": (
                 any("/" in pattern for pattern in spec.excludes),
