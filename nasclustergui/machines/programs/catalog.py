@@ -151,6 +151,7 @@ RECYCLE_BIN_CLEANER = NodeProgram(
     main_file=f"{_RECYCLE}/recycle_bins.py",
     paths=(_RECYCLE,),
     units=_RECYCLE_UNITS,
+    presence_test=f"test -e {_RECYCLE}/recycle_bins.py || test -e {UNITS_DIR}/{_RECYCLE_UNITS[0]}",
     removal_command="share teardown",
 )
 ANNOUNCEMENTS = NodeProgram(

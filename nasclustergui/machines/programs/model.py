@@ -101,3 +101,6 @@ class ProgramInventory:
 
     installed: tuple[InstalledProgram, ...]
     errors: Mapping[str, str]
+
+    def nodes_with(self, program: NodeProgram) -> set[str]:
+        return {each.node for each in self.installed if each.program is program}

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.machines.programs.catalog import BOOT_GUARD, BRICK_GUARD, REPLICA_VERIFICATION
+from nasclustergui.machines.programs.catalog import BOOT_GUARD, BRICK_GUARD, REPLICA_VERIFICATION, SNAPSHOT_SCRIPT
 from nasclustergui.machines.programs.model import NodeProgram, ProgramInventory
 from nasclustergui.machines.programs.read import read_inventory
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
@@ -38,10 +38,12 @@ _INSTALLATIONS: tuple[tuple[NodeProgram, Callable[[str], Iterable[Step]]], ...] 
 
 def read_node_needs(state: GlusterState, manager: GlusterManager, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
     nodes = [peer.node for peer in peers_in_failover_order(state)]
-    inventory = read_inventory(cluster.nodes, nodes, job, [program for program, _steps in _INSTALLATIONS])
+    programs = [SNAPSHOT_SCRIPT, *(program for program, _steps in _INSTALLATIONS)]
+    inventory = read_inventory(cluster.nodes, nodes, job, programs)
     yield from program_needs(inventory, nodes)
     schedules, errors = read_schedules_and_errors(manager.pool, nodes, job)
-    yield from schedule_needs(state, schedules)
+    with_script = inventory.nodes_with(SNAPSHOT_SCRIPT).union(inventory.errors)
+    yield from schedule_needs(state, schedules, without_script=[node for node in nodes if node not in with_script])
     if errors := {**inventory.errors, **errors}:
         raise NasError(join_sentences(*errors.values()))
 
@@ -51,19 +53,21 @@ def program_needs(inventory: ProgramInventory, peers: Sequence[str]) -> Iterator
     nodes = [node for node in peers if node not in inventory.errors]
     for node in nodes:
         for program, steps_for in _INSTALLATIONS:
-            owners = {each.node for each in inventory.installed if each.program is program}
+            owners = inventory.nodes_with(program)
             if node not in owners and 2 * len(owners) >= len(nodes):
                 key = f"gluster/program/{node}/{program.name}"
                 yield NodeNeed(key, program.label, node, NeedCause.NEW_NODE, tuple(steps_for(node)))
 
 
-def schedule_needs(state: GlusterState, schedules: Sequence[ScheduleStatus]) -> Iterator[NodeNeed]:
+def schedule_needs(
+    state: GlusterState, schedules: Sequence[ScheduleStatus], without_script: Sequence[str] = ()
+) -> Iterator[NodeNeed]:
     managed = {peer.uuid for peer in state.peers if peer.node}
     for status in schedules:
         if state.volume(status.volume) is None:
             continue
         named = {peer.uuid for peer in state.peers if peer.uuid in status.node_schedules[0].peer_uuids}
-        for step in schedule_update_steps(status, managed | named, new_nodes=status.missing_on):
+        for step in schedule_update_steps(status, managed | named, status.missing_on, without_script):
             yield NodeNeed(
                 key=f"gluster/schedule/{status.volume}/{status.period}/{step.node}",
                 title=_("Snapshot schedule of {volume}").format(volume=status.volume),

@@ -158,6 +158,15 @@ def test_a_new_peer_gets_the_schedule_and_edited_copies_stay() -> None:
     assert all(storage_scenes.uuid_of("node4") in need.steps[0].command_text for need in needs)
 
 
+def test_a_schedule_that_has_lost_its_script_is_installed_again() -> None:
+    pool = storage_scenes.pool()
+    schedule = SnapshotSchedule("data", SchedulePeriod.DAILY, keep=7)
+    uuids = tuple(peer.uuid for peer in pool.peers)
+    copy = NodeSchedule("node1", "data", schedule.period, schedule, peer_uuids=uuids, timer_active=True)
+    status = ScheduleStatus("data", schedule.period, (copy, replace(copy, node="node2")))
+    assert [need.node for need in schedule_needs(pool, [status], without_script=["node2"])] == ["node2"]
+
+
 def test_a_removed_ups_client_stops_and_a_dead_server_is_a_warning() -> None:
     assert {step.node for step in ups_leave_steps({"node1": UPS_SERVER, "node2": UPS_CLIENT}, "node2").steps} == {
         "node2"

@@ -107,9 +107,9 @@ def install_schedule_step(
 
 
 def schedule_update_steps(
-    status: ScheduleStatus, peer_uuids: Iterable[str], new_nodes: Sequence[str]
+    status: ScheduleStatus, peer_uuids: Iterable[str], new_nodes: Sequence[str], without_script: Sequence[str] = ()
 ) -> Iterator[Step]:
-    """Install the schedule on the new nodes, and name these peers in the other copies.
+    """Install the schedule on the new nodes and where its script is lost, and name these peers in all copies.
 
     Each copy keeps its own times and retention. One that was edited by hand or turned off is left alone.
     """
@@ -118,7 +118,11 @@ def schedule_update_steps(
     if not active:
         return
     longest = max(active.values(), key=lambda schedule: schedule.keep)
-    outdated = {copy.node: schedule for copy, schedule in active.items() if set(copy.peer_uuids) != set(uuids)}
+    outdated = {
+        copy.node: schedule
+        for copy, schedule in active.items()
+        if set(copy.peer_uuids) != set(uuids) or copy.node in without_script
+    }
     for node, schedule in (dict.fromkeys(new_nodes, longest) | outdated).items():
         yield install_schedule_step(schedule, node, uuids, is_new=False, keeps_fewer=False)
 
