@@ -36,8 +36,7 @@ from tests.plans.docker import UNLOCK_KEY
 from tests.support import nfs
 from tests.support.s3_setup_states import SPEC, finished_facts
 from tests.support.share_speed import volume_options
-
-CLUSTER = "office"
+from tests.support.surveyed_remedies import CLUSTER, SURVEYED_PLANNERS
 
 
 def _of(state: ClusterState, subsystem: str) -> Any:
@@ -106,29 +105,10 @@ PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "share.nfs.setup": lambda state, _subject: plan_setup_nfs(_of(state, "share"), nfs.setup_facts(), CLUSTER),
     "share.smb.server": _repair_announcements,
     "share.smb.tune": _tune,
+    **SURVEYED_PLANNERS,
 }
-# These plan from their own survey of the nodes, so a module of tests/lab runs them against real ones.
-LAB_TESTS = {
-    "cluster.gluster_tls": "gluster_tls",
-    "cluster.replace_credentials": "replace_credentials",
-    "consul.recover": "consul_faults",
-    "discovery.review": "discovery_window",
-    "drbd.replace-disk": "drbd_operations",
-    "gluster.add-brick": "window_bricks",
-    "gluster.failed-disk": "window_disk",
-    "gluster.peers": "window_peers",
-    "gluster.replace-brick": "window_disk",
-    "gluster.split-brain": "window_split_brain",
-    "k3s.certificates": "k3s_stand_in",
-    "node.heartbeat": "window_join",
-    "node.join": "window_join",
-    "node.rebuild": "rebuild",
-    "node.remove": "window_leave",
-    "node.replace": "rebuild_interrupted",
-    "power.start": "power",
-    "service.install": "add_service",
-    "share.setup": "smb_setup",
-}
+# All of its steps come from a survey of the nodes, so a module of tests/lab runs it against real ones.
+LAB_TESTS = {"node.rebuild": "rebuild"}
 # These open a view, an editor or a login.
 WITHOUT_PLAN = frozenset({
     "balancer.certificates", "balancer.edit-config", "balancer.versions", "config.access", "consul.login", "nodes.add",

@@ -680,6 +680,16 @@ class Resource:
             replica.is_behind(other) for other in self.replicas_except(replica.node)
         )
 
+    def sync_source_for(self, replica: Replica) -> Replica | None:
+        """Return a peer from which a new disk of the replica would get the newest data."""
+        for other in self.replicas_with_newest_data:
+            connection = other.peer(replica.node).connection
+            # Whether a node that is down has newer data is unknown, so only a primary counts as its source.
+            awaits_node = not replica.is_up and other.is_primary and connection is ConnectionState.CONNECTING
+            if connection is ConnectionState.CONNECTED or awaits_node:
+                return other
+        return None
+
     def replicas_except(self, node: str) -> tuple[Replica, ...]:
         return tuple(replica for replica in self.replicas if replica.node != node)
 

@@ -20,7 +20,7 @@ from nasclustergui.subsystems.drbd.config.model import VolumeConfig
 from nasclustergui.subsystems.drbd.difference_guards import guard_choice_of_copy, guard_disconnection, guard_resync
 from nasclustergui.subsystems.drbd.disks.model import BackingDisk, InspectedResource, usable_size
 from nasclustergui.subsystems.drbd.disks.new_disk import NewDisk
-from nasclustergui.subsystems.drbd.model import ConnectionState, DiskState, DrbdState, Replica, Resource, Volume
+from nasclustergui.subsystems.drbd.model import DiskState, DrbdState, Replica, Resource, Volume
 from nasclustergui.subsystems.drbd.quorum.forecast import ResourceChange, resync_change
 from nasclustergui.subsystems.drbd.quorum.guards import check_quorum
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, external_metadata_warnings, resource_plan
@@ -217,12 +217,8 @@ def _sync_source(resource: Resource, replica: Replica) -> Replica:
     """Return a node from which the new disk will get the newest data."""
     if not replica.is_up:
         guards.refuse_externally_promoted(resource)
-    for other in resource.replicas_with_newest_data:
-        connection = other.peer(replica.node).connection
-        # Whether a node that is down has newer data is unknown, so only a primary counts as its source.
-        awaits_node = not replica.is_up and other.is_primary and connection is ConnectionState.CONNECTING
-        if connection is ConnectionState.CONNECTED or awaits_node:
-            return other
+    if source := resource.sync_source_for(replica):
+        return source
     text = _("{node} has no peer with an up-to-date copy to resynchronise from.").format(node=replica.node)
     hint = _("Connect the nodes first.") if replica.is_up else _("Promote and connect the other node first.")
     raise InvalidInput(text, hint=hint, field="node")

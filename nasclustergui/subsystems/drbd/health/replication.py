@@ -51,13 +51,14 @@ def _disk_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFin
     names = {"resource": resource.name, "node": replica.node}
     if lost := [volume.number for volume in replica.volumes if volume.has_lost_disk]:
         cause = _("The disk failed, was detached or has no metadata. This node depends on a peer for all data.")
+        replace_disk = resource_action("replace-disk", _("Replace disk…"), resource, replica.node)
         yield ResourceFinding(
             ResourceStatus.DISKLESS,
             Severity.WARN,
             _("DRBD resource {resource} has no disk on {node}").format(**names),
             text=join_sentences(cause, affected_volumes_text(lost)) if len(lost) < len(replica.volumes) else cause,
             advice=_("Look for I/O errors in the kernel log. Then replace the disk, or attach it again."),
-            action=resource_action("replace-disk", _("Replace disk…"), resource, replica.node),
+            action=replace_disk if resource.sync_source_for(replica) else None,
             nodes=(replica.node,),
         )
     elif any(replica.lacks_volumes_of(other) for other in resource.replicas):
