@@ -27,6 +27,7 @@ CORRECTIONS = {
     "strict rename": "net conf getparm team 'strict rename' | grep -ix yes",
     "programs": "net conf getparm team 'acl allow execute always' | grep -ix yes",
     "export's owner": f"setpriv --reuid 4711 --regid 4711 --clear-groups touch {MOUNT_POINT}/builds/file",
+    "CTDB's socket": "grep -x RuntimeDirectory=ctdb /etc/systemd/system/ctdb.service.d/nascluster.conf",
     "brick guard": "systemctl is-active nascluster-brick-guard",
     "verification": "systemctl is-active nascluster-verify-agent.socket",
     "boot guard": "systemctl is-enabled nascluster-late-disks",

@@ -1,4 +1,4 @@
-"""What every CTDB member must have besides its configuration."""
+"""What every CTDB member must have."""
 
 from __future__ import annotations
 
@@ -14,11 +14,13 @@ from nasclustergui.subsystems.share.domain.dns_renewal import read_dns_renewal_n
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
 from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
+from nasclustergui.subsystems.share.setup.socket_directory import read_socket_directory_needs
 
 
 def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
     yield from _read_bindings_needs(state, cluster, job)
     yield from read_dns_renewal_needs(state, cluster.nodes, job)
+    yield from read_socket_directory_needs(state, cluster.nodes, job)
 
 
 def _read_bindings_needs(state: ShareState, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:

@@ -9,6 +9,7 @@ from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, m
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 
 NODES_FILE = "/etc/ctdb/nodes"
+DROP_IN_FILE = "/etc/systemd/system/ctdb.service.d/nascluster.conf"
 _CTDB_CONF = """\
 [logging]
     location = syslog
@@ -55,9 +56,7 @@ def render_nodes_file(lines: Sequence[str]) -> str:
 def ctdb_files(spec: SmbClusterSpec, node: SmbNodeFacts, node_lines: Sequence[str]) -> dict[str, str]:
     """Return the contents of the node's files by path. CTDB cannot start before the last one exists."""
     return {
-        "/etc/systemd/system/ctdb.service.d/nascluster.conf": _DROP_IN.format(
-            mount_unit=mount_unit(spec.volume), mount_point=mount_point(spec.volume)
-        ),
+        DROP_IN_FILE: _DROP_IN.format(mount_unit=mount_unit(spec.volume), mount_point=mount_point(spec.volume)),
         "/etc/ctdb/ctdb.conf": _CTDB_CONF.format(
             lock_directory=lock_directory(spec.volume), realtime=str(node.allows_realtime).lower()
         ),

@@ -4,20 +4,25 @@ import subprocess
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
+from nasclustergui.core.command import Result
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.machines.addresses import EXCLUDE_CTDB_IPS_SCRIPT
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, PublicAddress, ShareNode, ShareState
-from nasclustergui.subsystems.share.setup.config import NODES_FILE
+from nasclustergui.subsystems.share.setup.config import DROP_IN_FILE, NODES_FILE, ctdb_files
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
 from nasclustergui.subsystems.share.setup.model import SambaFacts, SmbClusterSpec, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
+from nasclustergui.subsystems.share.setup.read import vfs_package_for
+from nasclustergui.subsystems.share.setup.socket_directory import read_socket_directory_needs
 from tests.plans.smb_setup import CTDB, FRESH, OWN_SAMBA, SPEC, STANDALONE, TWO_MEMBERS, changed
 from tests.support.platforms import needs_linux
 
@@ -131,3 +136,29 @@ def test_addresses_of_ctdb_are_not_taken_for_the_nodes_own(tmp_path: Path) -> No
     assert subprocess.check_output(("sh", "-c", script), input=both, text=True) == both
     file.write_text("# 10.0.0.2/24 eth0\n10.9.0.201/24 eth0\n  fd00::9/64\teth0\n")
     assert subprocess.check_output(("sh", "-c", script), input=both, text=True) == own
+
+
+def test_earlier_drop_in_gets_the_directory_of_the_socket() -> None:
+    drop_ins = {
+        "node1": "[Service]\nRestart=always\n[Unit]\nAfter=own.service\n",
+        "node2": ctdb_files(SPEC, FRESH.nodes["node2"], [])[DROP_IN_FILE],
+        "node3": "",
+    }
+    nodes = {name: Mock(run=Mock(return_value=Result(0, text))) for name, text in drop_ins.items()}
+    state = Mock(clustered_nodes=[ShareNode(name) for name in nodes])
+    (need,) = read_socket_directory_needs(state, nodes, Job("read"))
+    (step,) = need.steps
+    assert step.node == "node1"
+    assert step.command.stdin == b"[Service]\nRuntimeDirectory=ctdb\nRestart=always\n[Unit]\nAfter=own.service\n"
+
+
+@pytest.mark.parametrize(
+    ("distribution", "package"),
+    [
+        ("ubuntu-22.04", "samba-vfs-modules"),
+        ("ubuntu-24.04", "samba-vfs-modules-extra"),
+        ("debian-13", "samba-vfs-glusterfs"),
+    ],
+)
+def test_glusterfs_modules_come_from_the_package_of_the_distribution(distribution: str, package: str) -> None:
+    assert vfs_package_for(distribution) == package
