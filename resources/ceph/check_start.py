@@ -1,12 +1,12 @@
 """Check whether Ceph's daemons on this node could start again. Changes nothing, and prints no key.
 
-Usage: check_start.py FSID BOOT_UNITS DAEMON…, with names such as osd.1, mon.a or rgw.a.
+Usage: check_start.py reboot|restart FSID BOOT_UNITS DAEMON…, with names such as osd.1, mon.a or rgw.a.
 BOOT_UNITS are the units that a boot starts, separated by spaces. Standard input is a JSON object with the pools that
 each daemon must be able to read and write.
 Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
-The entry of a gateway that could be logged in as also has "zone", the zone that it would join. If the query for it has
-failed, that is empty, and "zone_error" is "timeout" or the error message.
-It also has "missing_tls_files", the certificate and key files that its next start would lack, or null if unknown.
+The entry of a gateway that could be logged in as also has "missing_tls_files", the certificate and key files that its
+next start would lack, or null if unknown. For a reboot, it has "zone", the zone that it would join. If the query for it
+has failed, that is empty, and "zone_error" is "timeout" or the error message.
 "unchecked" names the pools and certificates about which Ceph gave no clear answer.
 """
 
@@ -95,6 +95,10 @@ def is_rebuilt_at_boot(directory):
     return any(fields[1:3] == [os.path.realpath(directory), "tmpfs"] for fields in mounts)
 
 
+def activates_itself(osd_id):
+    return "activate" in run("systemctl", "show", "--property=ExecStartPre", "--", f"ceph-osd@{osd_id}.service").stdout
+
+
 def device_links(directory):
     return [path for path in (os.path.join(directory, name) for name in DEVICE_LINKS) if os.path.lexists(path)]
 
@@ -108,8 +112,6 @@ def file_faults(paths, process_id=None, mode=os.R_OK):
 
 
 def data_faults(kind, directory, process_id):
-    if kind == "osd" and is_rebuilt_at_boot(directory):
-        return list(file_faults(device_links(directory)))
     paths = [os.path.join(directory, name) for name in DATA_FILES.get(kind, ())]
     devices = []
     if kind == "osd" and read_text(os.path.join(directory, "type")).strip() not in ("filestore", "memstore"):
@@ -126,7 +128,7 @@ def space_faults(directory, settings):
     return [("space", directory)] if space.f_blocks and 100 * space.f_bavail // space.f_blocks <= limit else []
 
 
-def check_packaged(kind, process_id, instance):
+def check_packaged(kind, process_id, instance, *, is_reboot):
     """Return the faults, and the command that logs in as the daemon would, or None."""
     entity = f"client.{instance}" if kind == "rgw" else f"{kind}.{instance}"
     options = [*configuration_options(process_id), "--admin-socket=", "--log-file="]
@@ -137,7 +139,8 @@ def check_packaged(kind, process_id, instance):
         return [*faults, ("configuration", last_error(result))], None
     settings = dict(line.partition(" = ")[::2] for line in result.stdout.splitlines())
     directory = settings[f"{kind}_data"]
-    faults += data_faults(kind, directory, process_id)
+    is_rebuilt = kind == "osd" and is_rebuilt_at_boot(directory) and (is_reboot or activates_itself(instance))
+    faults += file_faults(device_links(directory)) if is_rebuilt else data_faults(kind, directory, process_id)
     if kind == "mon":
         faults += space_faults(directory, settings)
     if settings.get("auth_cluster_required") == "none":
@@ -149,7 +152,7 @@ def check_packaged(kind, process_id, instance):
         keyring = next(filter(os.path.exists, settings["keyring"].split(",")), keyring)
     # A gateway reads its key before it gives up root's privileges.
     if key_faults := list(file_faults([keyring], None if kind == "rgw" else process_id)):
-        return faults if is_rebuilt_at_boot(directory) else faults + key_faults, None
+        return faults if is_rebuilt else faults + key_faults, None
     return faults, ["rados", "--name", "mon." if kind == "mon" else entity, *options, "--keyring", keyring]
 
 
@@ -183,7 +186,7 @@ def missing_osd_unit(osd_id, is_enabled, at_boot):
     if any(name.startswith((f"ceph-volume@lvm-{instance}", f"ceph-volume@simple-{instance}")) for name in at_boot):
         return None
     needs_activation = is_rebuilt_at_boot(directory) and packaged_process("osd", osd_id)
-    if needs_activation and "activate" not in run("systemctl", "show", "--property=ExecStartPre", "--", unit).stdout:
+    if needs_activation and not activates_itself(osd_id):
         return f"ceph-volume@lvm-{instance}.service"
     if not is_enabled:
         return unit
@@ -391,7 +394,7 @@ def check_pool(report, login_options, pool, ends_at):
                 return
 
 
-def main(fsid, at_boot, daemons, pools):
+def main(fsid, at_boot, daemons, pools, *, is_reboot):
     ends_at = time.monotonic() + ZONE_TIMEOUT
     reports = []
     logins = []
@@ -403,13 +406,13 @@ def main(fsid, at_boot, daemons, pools):
         if os.path.isdir(f"/var/lib/ceph/{fsid}/{daemon}"):
             report["faults"] = check_cephadm(kind, f"/var/lib/ceph/{fsid}/{daemon}")
         elif found := packaged_process(kind, name):
-            report["faults"], command = check_packaged(kind, *found)
+            report["faults"], command = check_packaged(kind, *found, is_reboot=is_reboot)
             if command:
                 logins.append((report, command[1:], start_login(command)))
             if command and kind == "rgw":
                 gateways.append((report, command[1:], found[0]))
     threads = ThreadPoolExecutor()  # Only now, since `can_access` forks.
-    zone_queries = [(report, threads.submit(zone_report, *login)) for report, *login in gateways]
+    zone_queries = [(report, threads.submit(zone_report, *login)) for report, *login in gateways if is_reboot]
     checks = [threads.submit(check_tls, *gateway) for gateway in gateways]
     for daemon, unit in autostart_faults(fsid, at_boot):
         if daemon not in daemons:
@@ -430,4 +433,4 @@ def main(fsid, at_boot, daemons, pools):
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], sys.argv[2].split(), sys.argv[3:], json.load(sys.stdin))
+    main(sys.argv[2], sys.argv[3].split(), sys.argv[4:], json.load(sys.stdin), is_reboot=sys.argv[1] == "reboot")

@@ -9,7 +9,6 @@ from nasclustergui.cluster.s3_setup import balancer
 from nasclustergui.cluster.s3_setup.certificate import certificate_change, require_name
 from nasclustergui.cluster.s3_setup.model import S3Facts, S3SetupSpec
 from nasclustergui.cluster.s3_setup.settings import desired_gateways, desired_settings
-from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, summarize_names
@@ -144,7 +143,7 @@ def _daemon_steps(
         if not (is_intact and node.is_enabled):
             steps += gateway_steps.gateway_steps(gateway, restart=needs_restart)
         elif needs_restart:
-            steps.append(gateway_steps.restart_step(gateway).with_daemon_stop(DaemonStop(gateway.unit)))
+            steps.append(gateway_steps.restart_step(gateway))
         else:
             continue
         has_restart |= needs_restart

@@ -49,7 +49,7 @@ def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str,
 
 def restart_effects(state: CephState, nodes: Nodes, node: str, daemon: str, job: Job) -> list[FailureEffect]:
     """Like `start_effects` for one daemon, without what only a boot needs. Raises NasError."""
-    reports = _read_reports(state, nodes[node], [daemon], boot_units=(), job=job)
+    reports = _read_reports(state, nodes[node], [daemon], boot_units=None, job=job)
     with translate_parse_errors():
         return [*fault_effects(node, reports), *tls_effects(reports)]
 
@@ -63,7 +63,7 @@ def takeover_effects(state: CephState, nodes: Nodes, stopping: Collection[str], 
     effects: list[FailureEffect] = []
     text, advice = _fault_texts("capability")
     for standby in (server for server in servers if server.is_standby and server.node in remaining):
-        reports = _read_reports(state, nodes[standby.node], [standby.full_name], boot_units=(), job=job)
+        reports = _read_reports(state, nodes[standby.node], [standby.full_name], boot_units=None, job=job)
         with translate_parse_errors():
             denied = {evidence for kind, evidence in reports[0]["faults"] if kind == "capability"} & pools
             effects += _unchecked_effects(reports)
@@ -73,9 +73,14 @@ def takeover_effects(state: CephState, nodes: Nodes, stopping: Collection[str], 
     return effects
 
 
-def _read_reports(state: CephState, node: Node, daemons: Sequence[str], boot_units: Iterable[str], job: Job) -> Any:
+def _read_reports(
+    state: CephState, node: Node, daemons: Sequence[str], boot_units: Iterable[str] | None, job: Job
+) -> Any:
+    """Check for a start without a reboot if `boot_units` is None."""
     pools = {daemon.full_name: _needed_pools(state, daemon) for daemon in state.daemons if daemon.full_name in daemons}
-    argv = ("python3", "-ISc", resource_text("ceph", "check_start.py"), state.fsid, " ".join(boot_units), *daemons)
+    event = "restart" if boot_units is None else "reboot"
+    script = resource_text("ceph", "check_start.py")
+    argv = ("python3", "-ISc", script, event, state.fsid, " ".join(boot_units or ()), *daemons)
     command = Command(argv, stdin=json.dumps(pools).encode(), timeout=CHECK_TIMEOUT, include_in_recording=False)
     return parse_document(run_checked(node, command, job).stdout)
 
@@ -142,12 +147,12 @@ def tls_effects(reports: Sequence[Any]) -> Iterator[FailureEffect]:
         name = report["daemon"]
         paths = report.get("missing_tls_files", ())
         if paths is None:
-            title = _("It is unknown which certificate {name} would load after the reboot").format(name=name)
+            title = _("It is unknown which certificate {name} would load at its next start").format(name=name)
             yield FailureEffect(Harm.UNKNOWN, title, _("Its setting rgw_frontends cannot be read."), temporary=True)
             continue
         for path in paths:
             text, advice = _fault_texts("missing")
-            title = _("{name} would refuse TLS connections after the reboot").format(name=name)
+            title = _("{name} would refuse TLS connections after its next start").format(name=name)
             yield FailureEffect(Harm.OUTAGE, title, text.format(evidence=printable(path)), advice)
 
 
@@ -166,7 +171,7 @@ def fault_effects(node: str, reports: Sequence[Any]) -> Iterator[FailureEffect]:
 
 def _fault_texts(kind: str) -> tuple[str, str]:
     return {
-        "missing": (_("{evidence} is missing or empty."), _("Restore it before the reboot.")),
+        "missing": (_("{evidence} is missing or empty."), _("Restore it first.")),
         "autostart": (_("systemd does not start {evidence} at boot."), _("Enable the unit.")),
         "permission": (_("The daemon's user has no access to {evidence}."), _("Correct its owner and mode.")),
         "configuration": (

@@ -24,7 +24,7 @@ from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.ceph import hosts
 from nasclustergui.subsystems.ceph.cephfs.prober import FILE_SYSTEM_PROBE, FileSystemProber
 from nasclustergui.subsystems.ceph.client import CephClient, CephTimeout
-from nasclustergui.subsystems.ceph.features import feature_functions, feature_modules
+from nasclustergui.subsystems.ceph.features import PACKAGE, feature_functions, feature_modules
 from nasclustergui.subsystems.ceph.image_listing import RbdReader
 from nasclustergui.subsystems.ceph.inventory import ImageInventory
 from nasclustergui.subsystems.ceph.listing import BackgroundListing, ListingContext
@@ -36,17 +36,11 @@ from nasclustergui.subsystems.ceph.s3.prober import S3_ROUND_TRIP, run_round_tri
 if TYPE_CHECKING:
     from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
 
+_CHECK_MODULES = ("flags.checks", "images.checks", "metrics.checks", "osds.checks", "pools.checks")
+
 
 class CephManager(Manager[CephState]):
-    check_table = CheckTable(
-        "nasclustergui.subsystems.ceph",
-        "flags.checks",
-        "images.checks",
-        "metrics.checks",
-        "osds.checks",
-        "pools.checks",
-        *feature_modules("checks"),
-    )
+    check_table = CheckTable(PACKAGE, *_CHECK_MODULES, *feature_modules("checks"))
 
     def __init__(self, cluster: Cluster) -> None:
         self.nodes = cluster.nodes

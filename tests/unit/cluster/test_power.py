@@ -144,6 +144,13 @@ def test_invalid_settings_are_refused(spec):
         plan_ups_setup(ups_facts(), spec)
 
 
+def test_connected_ups_gets_the_udev_rules_before_its_driver_starts():
+    steps = plan_ups_setup(ups_facts(), AttachedUpsSpec("node1")).steps
+    commands = "\n".join(str(step.command) for step in steps if step.node == "node1")
+    trigger = commands.index("udevadm trigger --settle --subsystem-match=usb")
+    assert trigger < commands.index("nut-driver-enumerator") < commands.index("nut-driver@")
+
+
 def test_passwords_are_not_shown_or_stored():
     secret = Secret("tangerine")
     for spec in (UpsLogin("ups@nut", "monitor", secret), AttachedUpsSpec("node1", primary_password=secret)):

@@ -108,6 +108,16 @@ def test_interrupted_renewal_restarts_only_the_outdated_gateway() -> None:
     plan = plan_set_up_s3(with_node(finished_facts(), "node2", serves_certificate=False), SPEC)
     assert {step.node for step in plan.steps} == {"node2"}
     assert titles(plan)[-1] == "node2: Restart rgw.nascluster.node2"
+    assert plan.steps[-1].daemon_stop.unit == "ceph-radosgw@rgw.nascluster.node2"
+
+
+def test_gateway_is_not_restarted_while_a_pool_for_its_start_is_full() -> None:
+    state = with_gateways()
+    full = replace(state.pools[0], name="default.rgw.log", applications=("rgw",), flags=frozenset({"full"}))
+    with pytest.raises(InvalidInput, match=r"default\.rgw\.log is full"):
+        plan_restart_gateway(replace(state, pools=(full,)), "node2", "office")
+    full_of_objects = replace(full, name="default.rgw.buckets.data")
+    assert plan_restart_gateway(replace(state, pools=(full_of_objects,)), "node2", "office").steps
 
 
 def test_pending_configuration_of_an_interrupted_run_is_confirmed() -> None:

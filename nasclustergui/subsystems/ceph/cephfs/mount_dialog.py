@@ -52,15 +52,17 @@ class MountDialog(SmallDialog):
         self.keyring_button = Button(_("Copy with secret"), icon="key-round", on_click=self._fetch_keyring)
         self.status = Label("", "caption", "text_secondary", wrap=True)
         keyring_path = self._instructions[0].keyring_path
-        body = col(
+        file_rows = (
             row(stretched(Label("/etc/ceph/ceph.conf", "mono")), self.configuration_button),
             row(stretched(Label(keyring_path, "mono")), self.keyring_button),
+        )
+        command_fields = (
             Field(_("Directory"), self.location),
             Field(_("Kernel client"), self.kernel_command),
             Field("/etc/fstab", self.fstab_line),
             Field(_("With ceph-fuse"), self.fuse_command),
-            gap=12,
         )
+        body = col(*file_rows, *command_fields, gap=12)
         close_button = Button(_("Close"), "primary", on_click=self.accept)
         self.set_body_and_footer(body, row(stretched(self.status), FLEXIBLE_SPACE, close_button))
         self.location.currentIndexChanged.connect(self._show_commands)

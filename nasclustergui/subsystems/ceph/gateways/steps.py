@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from nasclustergui.core.daemon_stop import DaemonStop
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
@@ -57,7 +58,7 @@ def gateway_steps(gateway: Gateway, *, install: bool = False, restart: bool = Fa
 def restart_step(gateway: Gateway) -> Step:
     title = _("Restart {name}").format(name=gateway.full_name)
     step = unit_step(gateway.node, title, UnitVerb.RESTART, gateway.unit, risk=Risk.CAUTION)
-    return step.with_postconditions(_gateway_answers(gateway))
+    return step.with_daemon_stop(DaemonStop(gateway.unit)).with_postconditions(_gateway_answers(gateway))
 
 
 def stop_steps(gateway: Gateway) -> tuple[Step, ...]:

@@ -180,9 +180,11 @@ def _change_settings(state: CephState, user: S3User, changes: UserChanges) -> Pl
         raise InvalidInput(_("Ceph 18 can change an email address, but not remove it."), field="email")
     old = {name: current[name] for name in new}
     zone = require_zone(state)
-    modify = partial(commands.change_user, state.profile, zone, user.id, "user", "modify")
+    change_user = partial(commands.change_user, state.profile, zone, user.id)
+    modify = change_user("user", "modify", *_setting_options(new))
+    undo = change_user("user", "modify", *_setting_options(old))
     title = _("Change S3 user {user}").format(user=user.id)
-    step = admin_step(state, title, modify(*_setting_options(new)), undo=modify(*_setting_options(old)))
+    step = admin_step(state, title, modify, undo=undo)
     has_settings = partial(_has_settings, zone, user.id)
     return PlanPart((step.with_postconditions(has_settings(new), after_undo=[has_settings(old)]),))
 

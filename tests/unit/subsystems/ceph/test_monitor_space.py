@@ -23,7 +23,7 @@ def test_free_space(tmp_path: Path, free_blocks: int, config: str, blocks: bool)
     )
     space = Mock(f_blocks=1000, f_bavail=free_blocks)
     with patch("os.statvfs", return_value=space, create=True), patch("os.readlink", return_value="ceph-mon"):
-        faults, _login = script["check_packaged"]("mon", "0", "a")
+        faults, _login = script["check_packaged"]("mon", "0", "a", is_reboot=True)
         assert script["check_cephadm"]("mon", str(tmp_path)) == faults
     effects = fault_effects("node1", [{"daemon": "mon.a", "faults": faults}])
     assert ["too little free space" in effect.text for effect in effects] == ([True] if blocks else [])
