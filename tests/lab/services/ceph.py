@@ -11,7 +11,7 @@ from typing import Any
 
 from tests.lab import disks
 from tests.lab.inside import in_node
-from tests.lab.paths import SCRIPTS, LabError, node_address, node_name
+from tests.lab.paths import LabError, node_address, node_name
 from tests.lab.procs import wait_until
 from tests.lab.roots import NodeOS
 from tests.lab.service import Context, Service
@@ -111,8 +111,6 @@ class Ceph(Service):
     def install(self, context: Context, tree: OverlayTree) -> None:
         owner = tree.owner("ceph")
         tree.empty("/var/log/ceph", owner=owner)
-        if context.spec.system is NodeOS.TESTING:
-            tree.copy(SCRIPTS / "ceph_volume_without_udev.sh", "/usr/local/sbin/ceph-volume", 0o755)
         tree.enable("ceph.target")
         for daemon in ("mon", "mgr", "osd", "mds", "radosgw"):
             tree.directory(f"/var/lib/ceph/{daemon}", owner=owner)
