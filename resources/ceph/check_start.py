@@ -1,6 +1,7 @@
 """Check whether Ceph's daemons on this node could start again. Changes nothing, and prints no key.
 
-Usage: check_start.py reboot|restart FSID BOOT_UNITS DAEMON…, with names such as osd.1, mon.a or rgw.a.
+Usage: check_start.py reboot|restart SECONDS FSID BOOT_UNITS DAEMON…, with names such as osd.1, mon.a or rgw.a.
+SECONDS is the time for the queries about pools and certificates.
 BOOT_UNITS are the units that a boot starts, separated by spaces. Standard input is a JSON object with the pools that
 each daemon must be able to read and write.
 Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
@@ -23,7 +24,7 @@ from concurrent.futures import ThreadPoolExecutor
 LOGIN_TIMEOUT = 6  # Seconds
 # In Ceph 18, radosgw gives its main thread the name of a worker.
 GATEWAY_NAMES = ("radosgw", "notif-worker0")
-ZONE_TIMEOUT = 20  # For all queries about one gateway
+ZONE_TIMEOUT = 20  # For all queries about one gateway's zone
 ABSENT_OBJECT = "nascluster-absent-object"
 STORED_PREFIX = "config://"
 ROOT_POOL = ".rgw.root"
@@ -298,14 +299,14 @@ def zone_report(login_options, process_id):
         return {"zone": "", "zone_error": str(error)}
 
 
-def next_frontends(login_options, process_id):
+def next_frontends(login_options, process_id, ends_at):
     """Return rgw_frontends. The gateway's command line overrides ceph.conf, and that the monitors' database."""
     if match := re.search(r"\0--rgw[-_]frontends[=\0]([^\0]*)", read_text(f"/proc/{process_id}/cmdline")):
         return match[1]
     if in_file := run("ceph-conf", *login_options, "--lookup", "rgw_frontends").stdout.strip():
         return in_file
     entity = login_options[login_options.index("--name") + 1]
-    return query(["ceph", *login_options, "config", "get", entity, "rgw_frontends"], time.monotonic() + ZONE_TIMEOUT)
+    return query(["ceph", *login_options, "config", "get", entity, "rgw_frontends"], ends_at)
 
 
 def tls_sources(frontends):
@@ -345,10 +346,9 @@ def read_pem(login_options, source, ends_at):
     return read_text(source)
 
 
-def check_tls(report, login_options, process_id):
-    ends_at = time.monotonic() + ZONE_TIMEOUT
+def check_tls(report, login_options, process_id, ends_at):
     try:
-        frontends = next_frontends(login_options, process_id)
+        frontends = next_frontends(login_options, process_id, ends_at)
     except (OSError, subprocess.SubprocessError):
         report["missing_tls_files"] = None
         return
@@ -394,8 +394,7 @@ def check_pool(report, login_options, pool, ends_at):
                 return
 
 
-def main(fsid, at_boot, daemons, pools, *, is_reboot):
-    ends_at = time.monotonic() + ZONE_TIMEOUT
+def main(fsid, at_boot, daemons, pools, *, is_reboot, time_limit):
     reports = []
     logins = []
     gateways = []
@@ -411,9 +410,10 @@ def main(fsid, at_boot, daemons, pools, *, is_reboot):
                 logins.append((report, command[1:], start_login(command)))
             if command and kind == "rgw":
                 gateways.append((report, command[1:], found[0]))
+    ends_at = time.monotonic() + time_limit
     threads = ThreadPoolExecutor()  # Only now, since `can_access` forks.
     zone_queries = [(report, threads.submit(zone_report, *login)) for report, *login in gateways if is_reboot]
-    checks = [threads.submit(check_tls, *gateway) for gateway in gateways]
+    checks = [threads.submit(check_tls, *gateway, ends_at) for gateway in gateways]
     for daemon, unit in autostart_faults(fsid, at_boot):
         if daemon not in daemons:
             reports.append({"daemon": daemon, "logged_in": False, "faults": []})
@@ -433,4 +433,5 @@ def main(fsid, at_boot, daemons, pools, *, is_reboot):
 
 
 if __name__ == "__main__":
-    main(sys.argv[2], sys.argv[3].split(), sys.argv[4:], json.load(sys.stdin), is_reboot=sys.argv[1] == "reboot")
+    event, seconds, cluster_id, units, *names = sys.argv[1:]
+    main(cluster_id, units.split(), names, json.load(sys.stdin), is_reboot=event == "reboot", time_limit=float(seconds))

@@ -23,7 +23,10 @@ from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, ServiceDa
 from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
 from nasclustergui.subsystems.ceph.s3.texts import zone_setting_advice
 
-CHECK_TIMEOUT = 30.0  # Seconds
+QUERY_SECONDS = 20
+# A reboot check can answer WAIT, but a restart would fail. A gateway's queries take about 3 s of CPU time.
+RESTART_QUERY_SECONDS = 60
+LOCAL_CHECK_SECONDS = 10
 
 
 def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str, job: Job) -> list[FailureEffect]:
@@ -49,7 +52,7 @@ def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str,
 
 def restart_effects(state: CephState, nodes: Nodes, node: str, daemon: str, job: Job) -> list[FailureEffect]:
     """Like `start_effects` for one daemon, without what only a boot needs. Raises NasError."""
-    reports = _read_reports(state, nodes[node], [daemon], boot_units=None, job=job)
+    reports = _read_reports(state, nodes[node], [daemon], boot_units=None, job=job, seconds=RESTART_QUERY_SECONDS)
     with translate_parse_errors():
         return [*fault_effects(node, reports), *tls_effects(reports)]
 
@@ -74,14 +77,21 @@ def takeover_effects(state: CephState, nodes: Nodes, stopping: Collection[str], 
 
 
 def _read_reports(
-    state: CephState, node: Node, daemons: Sequence[str], boot_units: Iterable[str] | None, job: Job
+    state: CephState,
+    node: Node,
+    daemons: Sequence[str],
+    boot_units: Iterable[str] | None,
+    job: Job,
+    *,
+    seconds: int = QUERY_SECONDS,
 ) -> Any:
     """Check for a start without a reboot if `boot_units` is None."""
     pools = {daemon.full_name: _needed_pools(state, daemon) for daemon in state.daemons if daemon.full_name in daemons}
     event = "restart" if boot_units is None else "reboot"
     script = resource_text("ceph", "check_start.py")
-    argv = ("python3", "-ISc", script, event, state.fsid, " ".join(boot_units or ()), *daemons)
-    command = Command(argv, stdin=json.dumps(pools).encode(), timeout=CHECK_TIMEOUT, include_in_recording=False)
+    argv = ("python3", "-ISc", script, event, str(seconds), state.fsid, " ".join(boot_units or ()), *daemons)
+    timeout = seconds + LOCAL_CHECK_SECONDS
+    command = Command(argv, stdin=json.dumps(pools).encode(), timeout=timeout, include_in_recording=False)
     return parse_document(run_checked(node, command, job).stdout)
 
 
@@ -101,7 +111,13 @@ def _unchecked_effects(reports: Sequence[Any]) -> Iterator[FailureEffect]:
         if report.get("unchecked"):
             title = _("It is unknown whether {name} has access to {targets}")
             targets = printable(summarize_names(sorted(report["unchecked"])))
-            yield FailureEffect(Harm.UNKNOWN, title.format(name=report["daemon"], targets=targets), temporary=True)
+            yield FailureEffect(
+                Harm.UNKNOWN,
+                title.format(name=report["daemon"], targets=targets),
+                text=_("Ceph did not answer in time, or not clearly."),
+                advice=_("Repeat the check when the node is less busy."),
+                temporary=True,
+            )
 
 
 def _add_configured_zones(state: CephState, client: CephClient, reports: Sequence[Any], job: Job) -> None:
@@ -184,7 +200,7 @@ def _fault_texts(kind: str) -> tuple[str, str]:
         ),
         "key": (
             _("The monitors do not accept the key in the daemon's keyring."),
-            _("Compare the keyring with “ceph auth get”, and register it again with “ceph auth add”."),
+            _("Compare the keyring with “ceph auth get”. Restore the file, or register its key with “ceph auth add”."),
         ),
         "certificate": (
             _("Ceph's config-key store lacks {evidence}."),

@@ -127,6 +127,8 @@ class CephManager(Manager[CephState]):
         else:
             evidence = _("No running monitor was found.")
         advice = _("More than half of the monitors must run and reach each other. Start those that are stopped.")
+        if running:
+            advice = join_sentences(advice, _("If all of them run, check the network and the load of their nodes."))
         text = _("Ceph's monitors do not respond. They have probably lost quorum.")
         return ServiceDown(join_sentences(text, evidence), hint=advice, details=str(timeout))
 

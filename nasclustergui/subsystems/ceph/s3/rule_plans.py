@@ -42,7 +42,9 @@ def plan_set_rule(state: CephState, name: str, rule: ExpiryRule, cluster: str, *
     if existing and is_new:
         raise NameTaken(_("The rule {rule} already exists.").format(rule=rule.id), field="rule")
     if existing and existing.has_other_settings:
-        text = _("The rule {rule} has settings that would be lost, such as tags or transitions.").format(rule=rule.id)
+        text = _("The rule {rule} has settings that would be lost, such as versions to keep, sizes or tags.").format(
+            rule=rule.id
+        )
         raise InvalidInput(text, hint=_("Change it with an S3 client."))
     deletes_data = rule.is_enabled and bool(rule.days or rule.noncurrent_days)
     title = _("Set the expiry rule {rule} of {bucket}").format(rule=rule.id, bucket=name)

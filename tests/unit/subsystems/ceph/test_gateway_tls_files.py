@@ -19,7 +19,7 @@ def check_tls(query: Mock, *, in_file: str = "", **replacements: Mock) -> dict[s
     exec(resource_text("ceph", "check_start.py"), script)
     script.update(run=Mock(return_value=Mock(stdout=in_file)), query=query, **replacements)
     report = {"daemon": "rgw.a", "faults": [], "unchecked": []}
-    script["check_tls"](report, ["--name", "client.rgw.a"], "0")
+    script["check_tls"](report, ["--name", "client.rgw.a"], "0", ends_at=0)
     return report
 
 
