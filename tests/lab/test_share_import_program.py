@@ -321,3 +321,9 @@ def test_failures_have_their_causes_and_finishing_deletes_the_keys(old: Nas, new
     program.call("finish")
     assert program.status().finished_at
     assert all(".json" in name for name in new.run("ls", "-A", STATE).split())
+
+
+def test_a_link_to_a_renamed_folder_is_reported(old: Nas, program: ImportProgram) -> None:
+    old.sh("mkdir a:b other; echo text >a:b/file; ln -s file a:b/intact; ln -s ../a:b/file other/broken")
+    for kind in ("check", "copy", "verify"):
+        assert program.findings(kind) == {"a:b": "renamed", "other/broken": "link-to-renamed"}

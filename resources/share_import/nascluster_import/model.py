@@ -41,6 +41,7 @@ class Finding(Enum):
     EXCLUDED = "excluded"
     SPECIAL_FILE = "special-file"
     OUTSIDE_LINK = "outside-link"
+    LINK_TO_RENAMED = "link-to-renamed"
     EXISTING_FOLDER = "existing-folder"
     EXISTING_FILE = "existing-file"
     MORE_OPEN_FOLDER = "more-open-folder"

@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 from collections import Counter
+from collections.abc import Iterator
 from itertools import islice
 from typing import Any
 
@@ -45,6 +46,7 @@ class Survey:
         if self._run.settings.maps_permissions:
             self._translate_permissions()
         self._assign_targets()
+        self._report_links_to_renamed()
         self.save()
 
     def commit(self) -> None:
@@ -184,6 +186,22 @@ class Survey:
         for (path,) in self._index.stream("SELECT path FROM listed WHERE depth AND target = ''"):
             self._index.add_finding(path, Finding.NO_FOLDER)
         self._index.execute("DELETE FROM listed WHERE depth AND target = ''")
+
+    def _report_links_to_renamed(self) -> None:
+        """A link keeps its text, so it no longer finds a target that gets another name."""
+        for path, link in self._index.stream(f"SELECT path, link FROM listed WHERE kind = '{SYMLINK}'"):
+            if any(self._index.has_finding(Finding.RENAMED, named) for named in _paths_named_by_link(path, link)):
+                self._index.add_finding(path, Finding.LINK_TO_RENAMED, os.fsdecode(link))
+
+
+def _paths_named_by_link(path: bytes, link: bytes) -> Iterator[bytes]:
+    current = os.path.dirname(path)
+    for part in link.split(b"/"):
+        if part == b"..":
+            current = os.path.dirname(current)
+        elif part not in (b"", b"."):
+            current = os.path.join(current, part)
+            yield current
 
 
 def _is_other_acl(attribute: str) -> bool:

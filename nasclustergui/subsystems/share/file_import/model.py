@@ -19,6 +19,7 @@ HARMLESS_FINDINGS = frozenset(
         "excluded",
         "special-file",
         "outside-link",
+        "link-to-renamed",
         "existing-folder",
         "existing-file",
         "deleted",
