@@ -31,10 +31,10 @@ def read_rebuild_steps(cluster: Cluster, target: RebuildTarget, job: Job) -> Reb
 
 
 def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
-    """Yield the rebuild's steps for each node that lacks one of its jobs."""
+    """Yield the rebuild's steps for each node that lacks one of its jobs, or a part such as its timer."""
     for node in state.readable_nodes:
         own = [status for status in state.jobs if node.name in status.job.node_names]
-        if all(node.stored_job(status.name) for status in own):
+        if not any(_lacks_part_of(node, status.job) for status in own):
             continue
         identity = NodeIdentity(node.name, addresses=())
         credentials = {status.name: read_credentials(cluster.nodes, status, job) for status in own}
@@ -47,6 +47,11 @@ def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job:
             cause=NeedCause.NEW_NODE,
             steps=(*installation, *missing.steps),
         )
+
+
+def _lacks_part_of(node: BackupNode, job: BackupJob) -> bool:
+    """A copy with other settings is left to `backup repair`."""
+    return node.stored_job(job.name) in (None, job) and not matches_job(node, job)
 
 
 def rebuild_steps(state: BackupState, target: RebuildTarget, credentials: Mapping[str, JobCredentials]) -> RebuildSteps:

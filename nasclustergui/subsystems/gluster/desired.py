@@ -67,12 +67,14 @@ def schedule_needs(
         if state.volume(status.volume) is None:
             continue
         named = {peer.uuid for peer in state.peers if peer.uuid in status.node_schedules[0].peer_uuids}
-        for step in schedule_update_steps(status, managed | named, status.missing_on, without_script):
+        idle = (copy.node for copy in status.node_schedules if not copy.timer_active or copy.node in without_script)
+        lacking = (*status.missing_on, *idle)
+        for step in schedule_update_steps(status, managed | named, new_nodes=lacking):
             yield NodeNeed(
                 key=f"gluster/schedule/{status.volume}/{status.period}/{step.node}",
                 title=_("Snapshot schedule of {volume}").format(volume=status.volume),
                 node=step.node,
-                cause=NeedCause.NEW_NODE if step.node in status.missing_on else NeedCause.MEMBERS,
+                cause=NeedCause.NEW_NODE if step.node in lacking else NeedCause.MEMBERS,
                 steps=(step,),
             )
 

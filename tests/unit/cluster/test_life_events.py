@@ -24,6 +24,7 @@ from nasclustergui.session.desired.scope import closing_scope, with_closing_noti
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps, Subsystem
 from nasclustergui.subsystem.desired import NeedCause
 from nasclustergui.subsystems.backup.lifecycle import leave_steps as backup_leave_steps
+from nasclustergui.subsystems.backup.rebuild import _lacks_part_of
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.gluster.desired import program_needs, schedule_needs
@@ -148,13 +149,17 @@ def test_a_peer_needs_the_programs_of_most_others(program: Any, owners: list[str
     assert [need.node for need in program_needs(inventory, shares.NODES)] == lacking
 
 
-def test_a_new_peer_gets_the_schedule_and_edited_copies_stay() -> None:
+def test_a_peer_without_a_running_timer_gets_the_schedule_and_edited_copies_stay() -> None:
     schedule = SnapshotSchedule("data", SchedulePeriod.DAILY, keep=7)
     copy = NodeSchedule("node1", "data", schedule.period, schedule, peer_uuids=("gone",), timer_active=True)
     copies = (copy, replace(copy, node="node2", schedule=None), replace(copy, node="node3", timer_active=False))
     status = ScheduleStatus("data", schedule.period, copies, missing_on=("node4",))
     needs = list(schedule_needs(storage_scenes.pool(), [status]))
-    assert {need.node: need.cause for need in needs} == {"node4": NeedCause.NEW_NODE, "node1": NeedCause.MEMBERS}
+    assert {need.node: need.cause for need in needs} == {
+        "node3": NeedCause.NEW_NODE,
+        "node4": NeedCause.NEW_NODE,
+        "node1": NeedCause.MEMBERS,
+    }
     assert all(storage_scenes.uuid_of("node4") in need.steps[0].command_text for need in needs)
 
 
@@ -165,6 +170,12 @@ def test_a_schedule_that_has_lost_its_script_is_installed_again() -> None:
     copy = NodeSchedule("node1", "data", schedule.period, schedule, peer_uuids=uuids, timer_active=True)
     status = ScheduleStatus("data", schedule.period, (copy, replace(copy, node="node2")))
     assert [need.node for need in schedule_needs(pool, [status], without_script=["node2"])] == ["node2"]
+
+
+def test_a_backup_node_needs_the_timers_of_its_job() -> None:
+    node = backup_jobs.state(backup_jobs.JOB).nodes[0]
+    assert not _lacks_part_of(node, backup_jobs.JOB)
+    assert _lacks_part_of(replace(node, active_timers=()), backup_jobs.JOB)
 
 
 def test_a_removed_ups_client_stops_and_a_dead_server_is_a_warning() -> None:

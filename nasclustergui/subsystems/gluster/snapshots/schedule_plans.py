@@ -107,22 +107,18 @@ def install_schedule_step(
 
 
 def schedule_update_steps(
-    status: ScheduleStatus, peer_uuids: Iterable[str], new_nodes: Sequence[str], without_script: Sequence[str] = ()
+    status: ScheduleStatus, peer_uuids: Iterable[str], new_nodes: Sequence[str]
 ) -> Iterator[Step]:
-    """Install the schedule on the new nodes and where its script is lost, and name these peers in all copies.
+    """Install the schedule on the new nodes, and name these peers in the other copies.
 
-    Each copy keeps its own times and retention. One that was edited by hand or turned off is left alone.
+    Each of those keeps its own times and retention. One that was edited by hand or turned off is left alone.
     """
     uuids = tuple(sorted(peer_uuids))
     active = {copy: copy.schedule for copy in status.node_schedules if copy.schedule and copy.timer_active}
     if not active:
         return
     longest = max(active.values(), key=lambda schedule: schedule.keep)
-    outdated = {
-        copy.node: schedule
-        for copy, schedule in active.items()
-        if set(copy.peer_uuids) != set(uuids) or copy.node in without_script
-    }
+    outdated = {copy.node: schedule for copy, schedule in active.items() if set(copy.peer_uuids) != set(uuids)}
     for node, schedule in (dict.fromkeys(new_nodes, longest) | outdated).items():
         yield install_schedule_step(schedule, node, uuids, is_new=False, keeps_fewer=False)
 
