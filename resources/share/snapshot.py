@@ -1,9 +1,8 @@
-"""Print what a node knows about Samba and CTDB, as JSON.
+"""Print a node's Samba configuration and accounts, as JSON.
 
-Usage: snapshot.py status|config|config-and-bricks|sessions SECONDS [TEXT_OF_FOLDER_ACLS_PY]
+Usage: snapshot.py config|config-and-bricks SECONDS [TEXT_OF_FOLDER_ACLS_PY]
 
-Samba's tools block while CTDB recovers, so each has a time limit. A volume may hang too, so only child
-processes touch one.
+A volume may hang, so only child processes touch one.
 """
 
 import calendar
@@ -19,90 +18,13 @@ import time
 import zlib
 from concurrent.futures import ThreadPoolExecutor
 
-TIMEOUT = float(sys.argv[2])
+from samba_tools import TIMEOUT, read_lines, run, run_all
+
 ACL_SCRIPT = "".join(sys.argv[3:])  # Without it, no permissions are read.
 DIRECTORY_TIMEOUT = 5
 WSDD_START_SECONDS = 15
-LISTENERS = "ss -Hltn sport = :445"
 GLUSTERD = "/var/lib/glusterd"
 IMPORTS = "/var/lib/nascluster-import"
-os.environ["PATH"] += ":/usr/sbin:/usr/local/samba/bin:/usr/local/samba/sbin"
-os.environ["LC_ALL"] = "C.UTF-8"
-
-
-def run(line):
-    try:
-        result = subprocess.run(
-            line.split(), capture_output=True, timeout=TIMEOUT, encoding="utf-8", errors="surrogateescape", check=False
-        )
-    except subprocess.TimeoutExpired as error:
-        messages = (error.stderr or b"")[-1000:].decode(errors="replace")
-        return {"status": -1, "stdout": "", "stderr": f"{messages}\n{line}: timed out after {TIMEOUT:g} s".lstrip()}
-    except OSError as error:
-        return {"status": -1, "stdout": "", "stderr": str(error)}
-    return {"status": result.returncode, "stdout": result.stdout, "stderr": result.stderr[-1000:]}
-
-
-def run_all(**lines):
-    with ThreadPoolExecutor(len(lines)) as pool:
-        futures = {name: pool.submit(run, line) for name, line in lines.items()}
-    return {name: future.result() for name, future in futures.items()}
-
-
-def read_lines(path):
-    try:
-        with open(path, encoding="utf-8", errors="surrogateescape") as file:
-            return file.read().split("\n")
-    except OSError:
-        return []
-
-
-def running_daemons():
-    """Return which of smbd, ctdbd and winbindd run on the node itself, rather than in a container."""
-    found = set()
-    for process in filter(str.isdigit, os.listdir("/proc")):
-        name = "".join(read_lines(f"/proc/{process}/comm"))
-        if name in ("smbd", "ctdbd", "winbindd"):
-            try:
-                if os.path.samefile(f"/proc/{process}/root", "/"):
-                    found.add(name)
-            except OSError:  # It has ended.
-                continue
-    return sorted(found)
-
-
-def fuse_clients():
-    """Return the cache options of each GlusterFS mount, which /proc/mounts does not show."""
-    clients = {}
-    for process in filter(str.isdigit, os.listdir("/proc")):
-        if read_lines(f"/proc/{process}/comm")[:1] == ["glusterfs"]:
-            words = "".join(read_lines(f"/proc/{process}/cmdline")).rstrip("\0").split("\0")
-            options = re.findall(r" --(\S+-timeout|direct-io-mode)[= ](\S+)", " ".join(words))
-            clients[words[-1].rstrip("/")] = dict(options)
-    return clients
-
-
-def status():
-    daemons = running_daemons()
-    data = {
-        "daemons": daemons,
-        "mounts": [line for line in read_lines("/proc/mounts") if " fuse.glusterfs " in line],
-        "fstab": [line for line in read_lines("/etc/fstab") if line.split()[2:3] == ["glusterfs"]],
-        "mount_units": glob.glob("/etc/systemd/system/multi-user.target.wants/nascluster-mount@*.service"),
-    }
-    if "ctdbd" in daemons:
-        data["fuse_clients"] = fuse_clients()
-        data["ctdb"] = run_all(
-            status="ctdb status",
-            addresses="ctdb -X -v ip",
-            checks="ctdb event status legacy monitor",
-            lock="ctdb getreclock",
-            takeover="ctdb getvar NoIPTakeover",
-            listeners=LISTENERS,
-        )
-    elif "smbd" in daemons:
-        data["listeners"] = run(LISTENERS)["stdout"]
-    return data
 
 
 def without_passwords(path):
@@ -396,23 +318,5 @@ def config_and_bricks():
     return {**config(), "without_snapshot_support": volumes_without_snapshot_support()}
 
 
-def sessions():
-    """In Samba 4.17, the JSON output panics while a file is open with the right WRITE_OWNER, as for full access."""
-    result = run("smbstatus --json --byterange --option=panicaction=")  # Debian's action would send a mail each time.
-    if result["status"] in (0, -1):
-        return result
-    parts = run_all(
-        sessions="smbstatus --json --processes",
-        tcons="smbstatus --json --shares",
-        locks="smbstatus --locks --byterange",
-    )
-    if any(part["status"] for part in parts.values()):
-        return result
-    data = {"lock_tables": parts.pop("locks")["stdout"]}
-    for name, part in parts.items():
-        data[name] = json.loads(part["stdout"][part["stdout"].index("{") :])[name]
-    return {"status": 0, "stdout": json.dumps(data), "stderr": ""}
-
-
-PARTS = {"status": status, "config": config, "config-and-bricks": config_and_bricks, "sessions": sessions}
+PARTS = {"config": config, "config-and-bricks": config_and_bricks}
 json.dump(PARTS[sys.argv[1]](), sys.stdout)

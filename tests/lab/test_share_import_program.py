@@ -10,9 +10,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.file_import.model import ImportPermissions
 from nasclustergui.subsystems.share.file_import.validation import parse_source
+from nasclustergui.subsystems.share.read import node_script
 from tests.lab.import_program import STATE, ImportProgram
 from tests.lab.procs import wait_until
 from tests.lab.requirements import require_lab
@@ -282,7 +282,7 @@ def test_smb_source_gets_the_permissions_of_the_share(old: Nas, new: Nas, progra
 
 def test_failure_is_published_until_the_next_pass_or_the_end(old: Nas, new: Nas, program: ImportProgram) -> None:
     def published_causes() -> list[str]:
-        reading = json.loads(new.run("python3", "-ISc", resource_text("share", "snapshot.py"), "config", "60"))
+        reading = json.loads(new.run("python3", "-ISc", node_script("config"), "config", "60"))
         causes = [item["cause"] for item in reading["failed_imports"]]
         metrics = new.sh("cat /var/lib/prometheus/node-exporter/*.prom || true")
         assert re.findall(r'share="office",cause="(.*)"', metrics) == causes

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import math
+import re
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from typing import Any, Literal, TypeVar
 
 from nasclustergui.core.command import Command, Result
@@ -36,6 +37,13 @@ READ_TIMEOUT = 15.0
 _SCRIPT_ALLOWANCE = 8.0
 
 
+@cache
+def node_script(part: Part) -> str:
+    """Return the script that reads the part, with the module that it imports in front of it."""
+    script = resource_text("share", "samba_status.py" if part in ("status", "sessions") else "snapshot.py")
+    return resource_text("share", "samba_tools.py") + re.sub(r"\nfrom samba_tools import .*", "", script)
+
+
 def query_node(
     node: Node,
     part: Part,
@@ -46,7 +54,7 @@ def query_node(
     with_acls: bool = False,
 ) -> T:
     helpers = [resource_text("share", "folder_acls.py")] if with_acls else []
-    argv = ("python3", "-ISc", resource_text("share", "snapshot.py"), part, str(timeout), *helpers)
+    argv = ("python3", "-ISc", node_script(part), part, str(timeout), *helpers)
     result = node.run(
         Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, include_in_recording=False, read_only=True), job
     )

@@ -1,1 +1,1 @@
-"""Parsers for the output of `resources/share/snapshot.py`."""
+"""Parsers for the output of `samba_status.py` and `snapshot.py` in `resources/share`."""

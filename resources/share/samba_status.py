@@ -1,0 +1,111 @@
+"""Print what every poll reads about Samba and CTDB, as JSON. Like `samba_tools.py`, it avoids slow imports.
+
+Usage: samba_status.py status|sessions SECONDS
+"""
+
+import os
+import sys
+
+from samba_tools import read_lines, run, run_all
+
+LISTENERS = "ss -Hltn sport = :445"
+ENABLED_UNITS = "/etc/systemd/system/multi-user.target.wants"
+JSON_ESCAPES = {code: f"\\u{code:04x}" for code in range(32)} | str.maketrans({"\n": "\\n", '"': '\\"', "\\": "\\\\"})
+
+
+def to_json(value):
+    """Encode dictionaries, lists, strings and integers."""
+    if isinstance(value, dict):
+        return "{" + ",".join(f"{to_json(key)}:{to_json(item)}" for key, item in value.items()) + "}"
+    if isinstance(value, list):
+        return "[" + ",".join(map(to_json, value)) + "]"
+    return f'"{value.translate(JSON_ESCAPES)}"' if isinstance(value, str) else str(value)
+
+
+def process_names():
+    return {pid: "".join(read_lines(f"/proc/{pid}/comm")) for pid in os.listdir("/proc") if pid.isdigit()}
+
+
+def running_daemons(names):
+    """Return which of smbd, ctdbd and winbindd run on the node itself, rather than in a container."""
+    found = set()
+    for pid, name in names.items():
+        if name in ("smbd", "ctdbd", "winbindd") and name not in found:
+            try:
+                if os.path.samefile(f"/proc/{pid}/root", "/"):
+                    found.add(name)
+            except OSError:  # It has ended.
+                continue
+    return sorted(found)
+
+
+def cache_options(words):
+    options = {}
+    for index, word in enumerate(words[:-1]):
+        name, value = word.rsplit("=", 1) if "=" in word else (word, words[index + 1])
+        if name == "--direct-io-mode" or (name.startswith("--") and name.endswith("-timeout")):
+            options[name[2:]] = value
+    return options
+
+
+def fuse_clients(names):
+    """Return the cache options of each GlusterFS mount, which /proc/mounts does not show."""
+    clients = {}
+    for pid, name in names.items():
+        if name == "glusterfs":
+            words = "".join(read_lines(f"/proc/{pid}/cmdline")).rstrip("\0").split("\0")
+            clients[words[-1].rstrip("/")] = cache_options(words)
+    return clients
+
+
+def mount_units():
+    units = os.listdir(ENABLED_UNITS) if os.path.isdir(ENABLED_UNITS) else []
+    return [unit for unit in units if unit.startswith("nascluster-mount@") and unit.endswith(".service")]
+
+
+def status():
+    names = process_names()
+    daemons = running_daemons(names)
+    data = {
+        "daemons": daemons,
+        "mounts": [line for line in read_lines("/proc/mounts") if " fuse.glusterfs " in line],
+        "fstab": [line for line in read_lines("/etc/fstab") if line.split()[2:3] == ["glusterfs"]],
+        "mount_units": mount_units(),
+    }
+    if "ctdbd" in daemons:
+        data["fuse_clients"] = fuse_clients(names)
+        data["ctdb"] = run_all(
+            status="ctdb status",
+            addresses="ctdb -X -v ip",
+            checks="ctdb event status legacy monitor",
+            lock="ctdb getreclock",
+            takeover="ctdb getvar NoIPTakeover",
+            listeners=LISTENERS,
+        )
+    elif "smbd" in daemons:
+        data["listeners"] = run(LISTENERS)["stdout"]
+    return data
+
+
+def sessions():
+    """In Samba 4.17, the JSON output panics while a file is open with the right WRITE_OWNER, as for full access."""
+    result = run("smbstatus --json --byterange --option=panicaction=")  # Debian's action would send a mail each time.
+    if result["status"] in (0, -1):
+        return result
+    parts = run_all(
+        sessions="smbstatus --json --processes",
+        tcons="smbstatus --json --shares",
+        locks="smbstatus --locks --byterange",
+    )
+    if any(part["status"] for part in parts.values()):
+        return result
+    import json
+
+    data = {"lock_tables": parts.pop("locks")["stdout"]}
+    for name, part in parts.items():
+        data[name] = json.loads(part["stdout"][part["stdout"].index("{") :])[name]
+    return {"status": 0, "stdout": json.dumps(data), "stderr": ""}
+
+
+PARTS = {"status": status, "sessions": sessions}
+sys.stdout.buffer.write(to_json(PARTS[sys.argv[1]]()).encode("utf-8", "surrogateescape"))
