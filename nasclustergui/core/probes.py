@@ -23,7 +23,7 @@ class ProbeLevel(StrEnum):
     ACCESS = "access"  # Whether an ordinary user could write. Changes nothing.
     ROUND_TRIP = "round-trip"  # Writes, reads back and deletes. Runs only after `probe setup`.
 
-    @property
+    @cached_property
     def depth(self) -> int:
         return list(ProbeLevel).index(self)
 
@@ -41,6 +41,9 @@ class ProbeOutcome(StrEnum):
     SLOW = "slow"
     FAILED = "failed"
     NOT_CHECKED = "not-checked"
+
+
+_WORST_FIRST = (ProbeOutcome.FAILED, ProbeOutcome.SLOW, ProbeOutcome.OK)
 
 
 class FailureKind(StrEnum):
@@ -195,8 +198,10 @@ class Observation:
 def combine_outcomes(outcomes: Iterable[ProbeOutcome]) -> ProbeOutcome:
     """Return the worst outcome that was observed, or NOT_CHECKED if there is none."""
     seen = set(outcomes)
-    worst_first = (ProbeOutcome.FAILED, ProbeOutcome.SLOW, ProbeOutcome.OK)
-    return next((outcome for outcome in worst_first if outcome in seen), ProbeOutcome.NOT_CHECKED)
+    for outcome in _WORST_FIRST:
+        if outcome in seen:
+            return outcome
+    return ProbeOutcome.NOT_CHECKED
 
 
 @dataclass(frozen=True)
@@ -208,25 +213,25 @@ class ProbeResult:
     observations: tuple[Observation, ...]
     failing_since: float | None = None
 
-    @property
+    @cached_property
     def outcome(self) -> ProbeOutcome:
         return combine_outcomes(observation.outcome for observation in self.observations)
 
-    @property
+    @cached_property
     def failures(self) -> tuple[Observation, ...]:
         return tuple(observation for observation in self.observations if observation.outcome is ProbeOutcome.FAILED)
 
-    @property
+    @cached_property
     def overdue_nodes(self) -> tuple[str, ...]:
         """The nodes that did not report in time, unless another vantage point has a result."""
         nodes = tuple(observation.vantage for observation in self.observations if observation.is_overdue)
         return nodes if nodes and self.outcome is ProbeOutcome.NOT_CHECKED else ()
 
-    @property
+    @cached_property
     def has_missed(self) -> bool:
         return bool(self.failures or self.overdue_nodes)
 
-    @property
+    @cached_property
     def seconds(self) -> float | None:
         """The longest time that an observation took, or None unless the probe has succeeded."""
         if self.failures:
@@ -243,7 +248,11 @@ class EndpointStatus:
 
     @cached_property
     def outcome(self) -> ProbeOutcome:
-        return combine_outcomes(result.outcome for result in self.results)
+        return combine_outcomes(self.result_outcomes)
+
+    @cached_property
+    def result_outcomes(self) -> tuple[ProbeOutcome, ...]:
+        return tuple(result.outcome for result in self.results)
 
     @cached_property
     def failed_results(self) -> tuple[ProbeResult, ...]:
@@ -263,6 +272,11 @@ class EndpointStatus:
         group = (probe.kind, probe.fallback_group)
         fallbacks = sum(other.has_fallback and (other.kind, other.fallback_group) == group for other in working)
         return fallbacks < probe.fallbacks_needed
+
+    @cached_property
+    def due_at(self) -> float:
+        """The Unix time at which the first of its results is as old as its probe's interval."""
+        return min((result.at + result.probe.interval for result in self.results), default=float("inf"))
 
     @cached_property
     def is_down(self) -> bool:

@@ -6,6 +6,7 @@ import json
 import re
 import shlex
 from collections.abc import Mapping, Sequence
+from enum import StrEnum
 from functools import cache, lru_cache
 from hashlib import blake2b
 from typing import Any
@@ -138,7 +139,8 @@ def dump_masked(data: Any) -> bytes:
 
     Secrets are masked before encoding, because JSON's escapes would hide their patterns.
     """
-    return json.dumps(_mask_value(data, _mask_text), separators=(",", ":")).encode()
+    mask = cache(_mask_text)  # Most texts repeat. It lasts only for this call, since known secrets come and go.
+    return json.dumps(_mask_value(data, mask), separators=(",", ":")).encode()
 
 
 _mask_patterns_cached = lru_cache(4096)(mask_secret_patterns)  # A state's short texts repeat at every poll.
@@ -161,6 +163,10 @@ def _mask_value(data: Any, mask: TextTransform, secret: bool = False) -> Any:
         return SECRET_MASK if secret and data else mask(data)
     if kind in SCALAR_TYPES:
         return data
+    if isinstance(data, StrEnum):
+        return _mask_value(data.value, mask, secret)
+    if kind is tuple and str not in map(type, data):  # Without a text, no item names another as a secret.
+        return [_mask_value(item, mask, secret) for item in data]
     if (plain_fields := _independent_fields(kind)) is not None:
         return {
             stored: value if type(value := getattr(data, name)) in _NEVER_MASKED else _mask_value(value, mask, hidden)

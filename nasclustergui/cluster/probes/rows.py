@@ -30,17 +30,21 @@ def is_stale(result: ProbeResult) -> bool:
     return wall_time() - result.at > result.probe.interval + STALE_SECONDS
 
 
+def _has_stale_result(status: EndpointStatus) -> bool:
+    return wall_time() > status.due_at + STALE_SECONDS
+
+
 def display_state(status: EndpointStatus) -> DisplayState:
     if status.failed_results and not status.is_down:
         return DisplayState.WARNING
-    if status.outcome is ProbeOutcome.OK and any(map(is_stale, status.results)):
+    if status.outcome is ProbeOutcome.OK and _has_stale_result(status):
         return DisplayState.STALE
     return _DISPLAY_STATES[status.outcome]
 
 
 def endpoint_row(status: EndpointStatus) -> Row:
     endpoint = status.endpoint
-    stale = any(map(is_stale, status.results))
+    stale = _has_stale_result(status)
     probed_at = max((result.at for result in status.results), default=None)
     cells = (
         Cell(endpoint.name, secondary_text=endpoint.kind),

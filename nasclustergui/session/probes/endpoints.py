@@ -49,10 +49,18 @@ def with_results(endpoints: Iterable[Endpoint], results: Mapping[str, ProbeResul
     def results_of(endpoint: Endpoint) -> Iterator[ProbeResult]:
         for probe in endpoint.probes:
             if (result := results.get(probe.key)) is not None:
-                # A failure stays with the node that had it, also if the address has moved since.
-                yield result if result.probe == probe else replace(result, probe=replace(probe, node=result.probe.node))
+                yield _as_result_of(probe, result)
 
     return tuple(EndpointStatus(endpoint, tuple(results_of(endpoint))) for endpoint in endpoints)
+
+
+def _as_result_of(probe: Probe, result: ProbeResult) -> ProbeResult:
+    """Return the result with the probe as one endpoint declares it, since those that share it may differ in details."""
+    if result.probe is probe or result.probe == probe:
+        return result
+    if probe.node != result.probe.node:  # A failure stays with the node that had it, also if the address has moved.
+        probe = replace(probe, node=result.probe.node)
+    return ProbeResult(probe, result.at, result.observations, result.failing_since)
 
 
 def failing_with_dependencies(statuses: Sequence[EndpointStatus]) -> dict[str, list[EndpointStatus]]:

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Problem
 from nasclustergui.core.probes import Endpoint, EndpointStatus, Probe, ProbeResult, ProbesState
+from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.session.probes.endpoints import failing_with_dependencies, with_results
 from nasclustergui.session.probes.large_packets import has_timeouts
 
@@ -29,6 +30,7 @@ class ProbeFindings:
         self._lock = threading.Lock()
         self._results: dict[str, ProbeResult] = {}
         self._causes: dict[str, tuple[Problem, ...]] = {}
+        self._with_results = reuse_last_result(with_results)
         self.diagnosed_at: dict[str, float] = {}
         self.revision = 0
 
@@ -49,9 +51,10 @@ class ProbeFindings:
         with self._lock:
             for result in results:
                 earlier = self._results.get(result.probe.key)
-                continues = result.failures and earlier is not None and earlier.failures
-                since = earlier.failing_since if earlier is not None and continues else result.failing_since
-                self._results[result.probe.key] = replace(result, failing_since=since)
+                if earlier is not None and earlier.failures and result.failures:
+                    self._results[result.probe.key] = replace(result, failing_since=earlier.failing_since)
+                else:
+                    self._results[result.probe.key] = result
             self.revision += 1
         self._on_change()
 
@@ -74,7 +77,7 @@ class ProbeFindings:
         self, endpoints: Sequence[Endpoint], unconfirmed: Mapping[str, ProbeResult] = {}
     ) -> tuple[EndpointStatus, ...]:
         with self._lock:
-            return with_results(endpoints, {**self._results, **unconfirmed})
+            return self._with_results(endpoints, {**self._results, **unconfirmed})
 
     def snapshot(self, endpoints: Sequence[Endpoint], *, is_complete: bool, has_read_errors: bool) -> ProbesState:
         """Return the state. Causes count only while an endpoint or a reading that they could explain still fails."""

@@ -233,5 +233,5 @@ class Prober:
 
 
 def _without_times(state: ProbesState) -> object:
-    outcomes = [(status.endpoint, [result.outcome for result in status.results]) for status in state.endpoints]
+    outcomes = [(status.endpoint, status.result_outcomes) for status in state.endpoints]
     return outcomes, state.causes, state.overdue_nodes, state.is_complete, state.available
