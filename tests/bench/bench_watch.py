@@ -1,7 +1,12 @@
-"""What it costs to watch an idle, healthy cluster, compared with an earlier release on the same lab."""
+"""What it costs to watch an idle, healthy cluster, compared with an earlier release on the same lab.
+
+The environment variable NAS_BENCH_SCENES selects among the scenes "large", "small" and "setup", separated by commas.
+"""
 
 from __future__ import annotations
 
+import json
+import os
 import statistics
 import time
 from collections.abc import Iterator, Sequence
@@ -22,12 +27,13 @@ from tests.bench.watched_lab import (
     status_seconds,
     typed_commands_seconds,
 )
+from tests.bench.watched_office import office_window, office_workstation
 from tests.lab.cluster import Lab
 from tests.lab.requirements import unavailable_reason
 
 SMALL = ClusterSize(nodes=4, volumes=4)
 LARGE = ClusterSize(nodes=12, volumes=40)
-TIMEOUT = 1500  # seconds
+TIMEOUT = 3600  # seconds
 
 
 class Schedule(NamedTuple):
@@ -49,15 +55,36 @@ class Baseline(NamedTuple):
 
 
 BASELINE = Baseline("f3df4f8d", cpu_goal=0.25, status_goal=0.6, status_goal_size=SMALL)
-SIZES = (LARGE, SMALL)
+SIZES = {"large": LARGE, "small": SMALL}
+SETUP_SCENE = "setup"
+SCENES = (*SIZES, SETUP_SCENE)
 SCHEDULE = Schedule()
 TINY_SCHEDULE = Schedule(status_runs=1, settle_seconds=0, warm_up_seconds=2, measure_seconds=1)
 LAB = True
-TINY = {"SIZES": (ClusterSize(nodes=3, volumes=1),), "SCHEDULE": TINY_SCHEDULE}
+TINY = {"SIZES": {"small": ClusterSize(nodes=3, volumes=1)}, "SCENES": ("small",), "SCHEDULE": TINY_SCHEDULE}
 
 
 def run() -> Iterator[Figure]:
-    return measure_clusters(SIZES, SCHEDULE)
+    scenes = os.environ.get("NAS_BENCH_SCENES", "").replace(",", " ").split() or SCENES
+    if unknown := set(scenes) - {*SIZES, SETUP_SCENE}:
+        raise ValueError(f"no such scene: {', '.join(sorted(unknown))}")
+    yield from measure_clusters([SIZES[scene] for scene in scenes if scene in SIZES], SCHEDULE)
+    if SETUP_SCENE in scenes:
+        yield from setup_figures(SCHEDULE)
+
+
+def setup_figures(schedule: Schedule) -> Iterator[Figure]:
+    """Measure a cluster as the setup makes it. The reference version cannot watch its services, so there is no goal."""
+    with office_workstation() as workstation:
+        with office_window(workstation) as window:
+            time.sleep(schedule.warm_up_seconds)
+            watched = measure_cpu(workstation.lab, schedule.measure_seconds, (window,))
+        time.sleep(schedule.settle_seconds)
+        idle = measure_cpu(workstation.lab, schedule.measure_seconds).node
+        verdict = json.loads(workstation.run("status", "--json").stdout)["verdict"]
+    yield Figure("after the setup: CPU of the window", f"{watched.windows[0]:.2%} of a core", detail=verdict)
+    detail = f"above the idle node's {idle:.2%}"
+    yield Figure("after the setup: CPU added to a node", f"{watched.node - idle:.2%} of a core", detail=detail)
 
 
 def measure_clusters(

@@ -28,6 +28,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "share_import",
     "smb_failover",
     "usage",
+    "watch_setup",
 )
 BENCHMARKS = [
     pytest.param(name, marks=pytest.mark.long if name in SUBPARTS else ()) for name in names() if needs_lab(name)
@@ -42,3 +43,11 @@ def test_benchmark_runs(name: str) -> None:
     if name == "consul":
         require_programs(CONSUL_PROGRAMS)
     assert_runs_at_tiny_size(name)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("scene", [pytest.param("setup", id="watch_setup")])
+def test_scene_of_watch_runs(scene: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    require_lab()
+    monkeypatch.setenv("NAS_BENCH_SCENES", scene)
+    assert_runs_at_tiny_size("watch")
