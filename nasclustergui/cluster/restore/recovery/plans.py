@@ -67,7 +67,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         cluster=cluster,
         steps=steps,
         consequences=sort_by_severity(dict.fromkeys(consequences)),
-        undo_text=_("Delete the restored shares, users and files. The repository is not changed."),
+        undo_text=_("What is overwritten cannot be brought back. The repository is not changed."),
         locked_resources=(
             "share",
             *(f"gluster/{part.point.volume}" for part in facts.volumes),
