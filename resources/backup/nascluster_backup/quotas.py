@@ -28,7 +28,7 @@ def _read_limits(job: Job, volume: str, listing: str) -> Iterator[dict[str, Any]
     try:
         reply = gluster("volume", "quota", volume, listing, volume=volume)
     except BackupError as error:
-        if "No quota configured" in error.detail:
+        if "No quota configured" in error.detail or "No inode quota configured" in error.detail:
             return
         raise
     for limit in reply.iter("limit"):
