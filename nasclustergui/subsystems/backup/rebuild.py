@@ -6,8 +6,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Consequence, Step
@@ -47,6 +48,8 @@ def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job:
             cause=NeedCause.NEW_NODE,
             steps=(*installation, *missing.steps),
         )
+    if errors := [f"{node.name}: {node.error}" for node in state.nodes if node.has_runner_failed]:
+        raise NasError(join_sentences(*errors))
 
 
 def _lacks_part_of(node: BackupNode, job: BackupJob) -> bool:

@@ -14,7 +14,7 @@ import pytest
 from nasclustergui.cluster.addresses.validation import require_supported_services
 from nasclustergui.cluster.membership.leave.plans import plan_remove_node
 from nasclustergui.cluster.power.ups.desired import ups_leave_steps
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.programs.catalog import BOOT_GUARD, BRICK_GUARD, REPLICA_VERIFICATION
 from nasclustergui.machines.programs.model import InstalledProgram, ProgramInventory
@@ -24,7 +24,8 @@ from nasclustergui.session.desired.scope import closing_scope, with_closing_noti
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps, Subsystem
 from nasclustergui.subsystem.desired import NeedCause
 from nasclustergui.subsystems.backup.lifecycle import leave_steps as backup_leave_steps
-from nasclustergui.subsystems.backup.rebuild import _lacks_part_of
+from nasclustergui.subsystems.backup.model import BackupNode
+from nasclustergui.subsystems.backup.rebuild import _lacks_part_of, read_node_needs
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.gluster.desired import program_needs, schedule_needs
@@ -176,6 +177,13 @@ def test_a_backup_node_needs_the_timers_of_its_job() -> None:
     node = backup_jobs.state(backup_jobs.JOB).nodes[0]
     assert not _lacks_part_of(node, backup_jobs.JOB)
     assert _lacks_part_of(replace(node, active_timers=()), backup_jobs.JOB)
+
+
+def test_a_backup_runner_that_does_not_answer_is_not_compared() -> None:
+    failed = BackupNode("node1", error="timeout", has_runner_failed=True)
+    state = replace(backup_jobs.state(backup_jobs.JOB), nodes=(failed,))
+    with pytest.raises(NasError, match="node1: timeout"):
+        list(read_node_needs(state, None, None, None))
 
 
 def test_a_removed_ups_client_stops_and_a_dead_server_is_a_warning() -> None:

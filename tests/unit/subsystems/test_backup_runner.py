@@ -17,11 +17,11 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
     patch.setattr(sys, "dont_write_bytecode", True)
-    from nascluster_backup import commands, drill, etcd_snapshot, gluster, restic, system, watchdog
+    from nascluster_backup import commands, drill, etcd_snapshot, gluster, quotas, restic, system, watchdog
     from nascluster_backup.changes import Changes, count_changes, is_unchanged, is_unusual
     from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
     from nascluster_backup.diagnosis import condense, find_cause
-    from nascluster_backup.errors import BackupError
+    from nascluster_backup.errors import BackupError, Cause
     from nascluster_backup.file_errors import has_vanished
     from nascluster_backup.job import RETENTION_RULES, Source, parse_job
     from nascluster_backup.records import Records
@@ -386,3 +386,12 @@ def test_only_saved_folders_keep_their_quotas() -> None:
     assert is_saved(job, "/volumes/data/team")
     assert not is_saved(job, "/volumes/data/scratch/anna")
     assert not is_saved(job, "/volumes/database")
+
+
+@pytest.mark.parametrize(("listing", "kind"), [("list", "quota"), ("list-objects", "inode quota")])
+def test_a_volume_may_lack_either_kind_of_quota(monkeypatch, listing, kind):
+    def refuse(*_words, volume):
+        raise BackupError(Cause.CONFIGURATION_INCOMPLETE, f"No {kind} configured on volume {volume}")
+
+    monkeypatch.setattr(quotas, "gluster", refuse)
+    assert list(quotas._read_limits(None, "files", listing)) == []
