@@ -170,10 +170,7 @@ class AlertsPage(Page):
         self._state = state
         monitoring = state.state_of(MONITORING)
         error = state.read_errors.get(MONITORING.id)
-        show = partial(self.alerting.show_state, monitoring, error)
-        if not self.alerting.is_confirmed_by(monitoring, error):
-            show()  # The tables' actions can also be started from other pages.
-        self.update_when_shown(show)
+        self.alerting.show_state(monitoring, error)
         for tab in self.alerting.tabs:  # Recordings of earlier releases contain only charts
             self.tabs.set_tab_visible(tab.id, monitoring is None or bool(monitoring.nodes))
         problem = notification_problem(monitoring, error)

@@ -7,7 +7,6 @@ from typing import Any
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.state_cache import comparable_fields
 from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.monitoring.page.receivers import ReceiversTable
 from nasclustergui.subsystems.monitoring.page.tables import AlertRulesTable, SilencesTable
@@ -29,13 +28,6 @@ class AlertingTabs:
             Tab("receivers", _("Receivers"), self.receivers),
         )
         self._shown: tuple[MonitoringState | None, NasError | None] = None, None
-
-    def is_confirmed_by(self, state: MonitoringState | None, error: NasError | None) -> bool:
-        """Return whether the reading differs from the shown one at most in its time."""
-        shown, shown_error = self._shown
-        if state is None or shown is None or error is not shown_error:
-            return False
-        return comparable_fields(state) == comparable_fields(shown)
 
     def show_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
         if (state, error) == self._shown:  # Called after every reading of any subsystem

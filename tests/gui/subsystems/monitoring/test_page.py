@@ -10,7 +10,7 @@ from unittest.mock import Mock
 
 import numpy as np
 import pytest
-from PySide6.QtWidgets import QApplication, QCompleter, QFileDialog, QWidget
+from PySide6.QtWidgets import QApplication, QCompleter, QFileDialog
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.alerts.page import AlertsPage
@@ -258,22 +258,3 @@ def test_series_are_named_by_distinguishing_labels() -> None:
     ]
     assert series_names([curve(a="1", b="1"), curve(a="1", b="2", c="3")]) == ['{b="1"}', '{b="2", c="3"}']
     assert series_names([curve()]) == ["Value"]
-
-
-def test_covered_alerting_tables_follow_changes_but_not_read_times(qtbot: QtBot) -> None:
-    window = QWidget()
-    qtbot.addWidget(window)
-    window.show()
-    alerts = AlertsPage(PROFILE)
-    alerts.setParent(window)
-    state = healthy_monitoring()
-    show_alerting(alerts, state)
-    show_alerting(alerts, replace(state, read_at=state.read_at + 3))
-    assert alerts.alerting.rules.state is state
-    changed = replace(state, rules=state.rules[:1])
-    show_alerting(alerts, changed)
-    assert alerts.alerting.rules.state is changed
-    confirmed = replace(changed, read_at=state.read_at + 9)
-    show_alerting(alerts, confirmed)
-    alerts.show()
-    assert alerts.alerting.rules.state is confirmed
