@@ -10,6 +10,7 @@ import argparse
 import os
 import shutil
 import signal
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -43,11 +44,14 @@ def main(words: list[str]) -> int:
     except KeyboardInterrupt:
         print("Interrupted. The cluster was removed.", file=sys.stderr)
         return 128 + signal.SIGINT
+    if code == 0 and options.docs:
+        code = subprocess.call([sys.executable, "-m", "tests.tools.screenshots"], cwd=ROOT)
     return code if code >= 0 else 128 - code  # report a signal the way shells do
 
 
 def _parse_arguments(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./run tour", description=__doc__)
+    parser.add_argument("--docs", action="store_true", help="then renew the pictures, as `./run pictures` does")
     parser.add_argument("--short", action="store_true", help="take the tour of `./run` without a display")
     parser.add_argument("--where-possible", action="store_true", help=f"exit with {SKIPPED} if no lab can run")
     parser.add_argument("--guided", default="", help=argparse.SUPPRESS)  # marks the second process and names its lab
