@@ -111,7 +111,8 @@ def schedule_update_steps(
 ) -> Iterator[Step]:
     """Install the schedule on the new nodes, and name these peers in the other copies.
 
-    Each of those keeps its own times and retention. One that was edited by hand or turned off is left alone.
+    The new nodes get the active schedule that keeps the most snapshots, also if they have a copy. The other copies keep
+    their own times and retention, and are left alone if they were edited by hand or turned off.
     """
     uuids = tuple(sorted(peer_uuids))
     active = {copy: copy.schedule for copy in status.node_schedules if copy.schedule and copy.timer_active}
