@@ -17,6 +17,13 @@ from nasclustergui.core.resources import bundled_path
 HOME_TOPIC = "index"
 FOLDERS = {"en": "user", "de": "de"}  # The manual of each language
 MAX_SEARCH_HITS = 50
+# Topics of earlier releases whose pages have become sections of others
+MERGED_TOPICS = {
+    "consul-nodes": "cluster-store#join-a-node",
+    "failure-simulation": "overview#simulate-failures",
+    "switch-store": "cluster-store#switch-between-etcd-and-consul",
+    "what-to-monitor": "prometheus#what-to-monitor",
+}
 
 _CONTENTS_PAGE = re.compile(r" *- (\S+\.md)")
 _CONTENTS_CHAPTER = re.compile(r" *- (.+):")
@@ -127,7 +134,7 @@ def find_topic(topic: str, language: str) -> ManualLocation | None:
 
     The anchor is always the English one. Translations have the same headings in the same order.
     """
-    name, _hash, anchor = topic.partition("#")
+    name, _hash, anchor = MERGED_TOPICS.get(topic, topic).partition("#")
     english, translated = (_page_of_topic(name, code) for code in ("en", language))
     if english is None or translated is None:
         return None
