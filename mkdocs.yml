@@ -261,7 +261,6 @@ nav:
           - design/alerts.md
           - design/object-status.md
           - design/ceph.md
-          - design/s3-gateways.md
           - design/s3.md
           - design/cephfs.md
           - design/file-restore.md
@@ -279,7 +278,6 @@ nav:
           - design/smb-cluster.md
           - design/domain.md
           - design/nfs.md
-          - design/share-permissions.md
           - design/share-import.md
           - design/access.md
           - design/etcd.md
@@ -297,7 +295,6 @@ nav:
           - design/plans.md
           - design/polling.md
           - design/probes.md
-          - design/rebuild-services.md
           - design/recordings.md
           - design/scaling.md
           - design/setup.md

@@ -1,4 +1,4 @@
-"""Restore a rebuilt node as an HAProxy node, a VRRP router and a server. See docs/design/rebuild-services.md."""
+"""Restore a rebuilt node as an HAProxy node, a VRRP router and a server. See docs/design/rebuild.md."""
 
 from __future__ import annotations
 

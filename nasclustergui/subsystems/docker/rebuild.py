@@ -1,4 +1,4 @@
-"""Give a rebuilt node its place in the swarm. See docs/design/rebuild-services.md."""
+"""Give a rebuilt node its place in the swarm. See docs/design/rebuild.md."""
 
 from __future__ import annotations
 

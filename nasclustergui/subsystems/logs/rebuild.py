@@ -1,4 +1,4 @@
-"""Restore the log collection on a rebuilt node. See docs/design/rebuild-services.md."""
+"""Restore the log collection on a rebuilt node. See docs/design/rebuild.md."""
 
 from __future__ import annotations
 

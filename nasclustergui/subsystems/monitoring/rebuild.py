@@ -1,4 +1,4 @@
-"""Restore Prometheus on a rebuilt node, in its former role. See docs/design/rebuild-services.md."""
+"""Restore Prometheus on a rebuilt node, in its former role. See docs/design/rebuild.md."""
 
 from __future__ import annotations
 

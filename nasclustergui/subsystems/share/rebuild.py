@@ -1,4 +1,4 @@
-"""Restore clustered SMB and the NFS exports on a rebuilt node. See docs/design/rebuild-services.md."""
+"""Restore clustered SMB and the NFS exports on a rebuilt node. See docs/design/rebuild.md."""
 
 from __future__ import annotations
 
