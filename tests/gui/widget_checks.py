@@ -37,6 +37,7 @@ _DATA = re.compile(  # Not translated: names in the cluster, products, units, da
     r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|http|ssh://|"
     r"\b(?:[Cc]eph|Consul|DRBD|StatefulSet)\b|^(?:min_size|default)$|"
     r"^(?:pause|no(?:out|in|down|up|rebalance|backfill|recover|scrub|deep-scrub|snaptrim))$|"  # Ceph's flags
+    r"^(?:DOWN|DRAIN|MAINT|NOLB)$|"  # HAProxy's server states
     r"^@?(?:alice|bob|interns|sales)$|"  # SMB users and groups
     r"^admin(?:@|$)|"  # An SSH user
     r"\b(?:web|office|fra-storage|data|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
