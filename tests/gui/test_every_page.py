@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import functools
 import gettext
+import itertools
 import os
 import re
 import sys
@@ -36,6 +37,12 @@ pytestmark = pytest.mark.extended
 
 # text scale and available screen size, by theme
 APPEARANCES = {"light": (1.0, QSize(1440, 900)), "dark": (2.0, QSize(1920, 1032))}
+# Each walk takes minutes. These two include the longest texts at the largest size.
+WALKS_IN_CI = (("en", "light"), ("de", "dark"))
+WALKS = [
+    pytest.param(*walk, marks=() if walk in WALKS_IN_CI else pytest.mark.long)
+    for walk in itertools.product(i18n.languages(), APPEARANCES)
+]
 SMALL_SCREEN = QSize(1366, 768) - ASSUMED_PANEL_SIZE - WINDOW_FRAME_SIZE
 PARTS = functools.cache(about_dialog.read_licensed_components)  # the same in every language
 EXAMPLE_ERRORS = (StopIteration, ValueError, KeyError)  # errors caused by generated examples that do not fit together
@@ -59,7 +66,7 @@ def _marked(text: str) -> str:
     return widget_checks.MARK + text + widget_checks.MARK
 
 
-@pytest.fixture(params=i18n.languages())
+@pytest.fixture
 def language(request: pytest.FixtureRequest) -> Iterator[str]:
     """Switch to the language, with markers."""
     i18n.set_language(request.param)
@@ -92,7 +99,7 @@ def reopen_volume(opener: ClusterOpener) -> None:
 
 @pytest.mark.qt_no_exception_capture
 @pytest.mark.qt_log_ignore("does not support grabbing the keyboard", extend=True)
-@pytest.mark.parametrize("look", APPEARANCES)
+@pytest.mark.parametrize(("language", "look"), WALKS, indirect=["language"])
 def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: str, look: str) -> None:
     scale, size = APPEARANCES[look]
     check_everything(monkeypatch, tmp_path, f"{language}-{look}", look, scale, size, widget_checks.all_flaws)

@@ -10,7 +10,7 @@ from tests.lab.requirements import require_lab, require_programs
 from tests.lab.services.consul import CONSUL_PROGRAMS
 from tests.lab.services.k3s import KUBERNETES
 
-pytestmark = [pytest.mark.lab, pytest.mark.extended]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 SUBPARTS = (  # the benchmarks that are slow to start
     "gluster_tls",
     "backup",
@@ -30,9 +30,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "usage",
     "watch_setup",
 )
-BENCHMARKS = [
-    pytest.param(name, marks=pytest.mark.long if name in SUBPARTS else ()) for name in names() if needs_lab(name)
-]
+BENCHMARKS = [name for name in names() if needs_lab(name)]
 
 
 @pytest.mark.parametrize("name", BENCHMARKS)
@@ -45,7 +43,6 @@ def test_benchmark_runs(name: str) -> None:
     assert_runs_at_tiny_size(name)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("scene", [pytest.param("setup", id="watch_setup")])
 def test_scene_of_watch_runs(scene: str, monkeypatch: pytest.MonkeyPatch) -> None:
     require_lab()

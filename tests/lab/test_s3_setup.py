@@ -17,7 +17,7 @@ from tests.lab.procs import wait_until
 from tests.lab.s3_endpoint import VIRTUAL_IP, check_round_trips, s3_client
 from tests.lab.services import ceph
 
-pytestmark = [pytest.mark.lab, pytest.mark.extended]
+pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = CEPH_LAB
 URL = f"https://{VIRTUAL_IP}"
 
@@ -43,7 +43,6 @@ def test_bucket_outlasts_the_holder_of_the_virtual_ip(cluster: Lab, tmp_path: Pa
     s3_endpoint.check_setup_and_failover(cluster, tmp_path)
 
 
-@pytest.mark.long
 def test_hung_gateway_is_reported_and_gets_no_clients(cluster: Lab, tmp_path: Path) -> None:
     wait_until_whole(cluster)
     with s3_client(cluster, URL, recorded_root(cluster, tmp_path)) as client:
@@ -56,7 +55,6 @@ def test_hung_gateway_is_reported_and_gets_no_clients(cluster: Lab, tmp_path: Pa
     assert "rgw.nascluster.node3" in status.stdout or "gateway on node3" in status.stdout, status.stdout
 
 
-@pytest.mark.long
 def test_gateway_that_is_cut_off_from_the_osds_is_named(cluster: Lab) -> None:
     """HAProxy's check passes, so the gateway keeps getting clients, also once the manager has dropped it."""
     rule = "OUTPUT -p tcp --dport 6800:7300 -j DROP"
@@ -85,7 +83,6 @@ def test_gateway_that_is_cut_off_from_the_osds_is_named(cluster: Lab) -> None:
     run_cli(cluster, "probe remove --yes")
 
 
-@pytest.mark.long
 def test_interrupted_change_to_own_certificate_is_finished(cluster: Lab, tmp_path: Path) -> None:
     passphrase = Secret("of the other CA")
     ca_key = certificates.create_encrypted_key(passphrase)
@@ -108,7 +105,6 @@ def test_interrupted_change_to_own_certificate_is_finished(cluster: Lab, tmp_pat
         check_round_trips(client, "own-certificate")
 
 
-@pytest.mark.long
 def test_gateway_of_a_lost_node_is_removed(cluster: Lab, tmp_path: Path) -> None:
     with s3_client(cluster, URL, recorded_root(cluster, tmp_path)) as client, s3_endpoint.unplugged(cluster, 3):
         check_round_trips(client, "without-node3")
@@ -119,7 +115,6 @@ def test_gateway_of_a_lost_node_is_removed(cluster: Lab, tmp_path: Path) -> None
     cluster.exec(3, "systemctl", "disable", "--now", "ceph-radosgw@rgw.nascluster.node3", timeout=TIMEOUT)
 
 
-@pytest.mark.long
 def test_buckets_outlast_the_last_gateway(cluster: Lab, tmp_path: Path) -> None:
     for node in ("node1", "node2"):
         run_cli(cluster, f"ceph s3 gateway remove {node} --yes")
