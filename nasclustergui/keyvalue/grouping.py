@@ -10,7 +10,8 @@ from nasclustergui.remote.keyvalue.types import KeyValue, printable
 def group_entries(items: Iterable[KeyValue], prefix: str | bytes) -> dict[str, dict[str, KeyValue]]:
     """Group the keys NAME/ENTRY under a prefix as {name: {entry: key}}, sorted by name."""
     groups: dict[str, dict[str, KeyValue]] = {}
+    prefix = printable(prefix)
     for kv in items:
-        name, _slash, entry = kv.name.removeprefix(printable(prefix)).partition("/")
+        name, _slash, entry = kv.name.removeprefix(prefix).partition("/")
         groups.setdefault(name, {})[entry] = kv
     return dict(sorted(groups.items()))

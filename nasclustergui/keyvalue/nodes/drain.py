@@ -85,7 +85,8 @@ def parse_drains(items: Iterable[KeyValue], key_name: str = "drain") -> dict[str
 
     Other markers in the same format, such as "maintenance", can be parsed by passing their key name.
     """
-    entries = group_entries(items, NODES_PREFIX).items()
+    suffix = f"/{key_name}".encode()
+    entries = group_entries((kv for kv in items if kv.key.endswith(suffix)), NODES_PREFIX).items()
     return {name: parse_drain(name, keys[key_name].text) for name, keys in entries if key_name in keys}
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
@@ -94,22 +95,30 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
         raise rejection_error(response)
     if not lines or lines[-1] != "end":
         raise unexpected_output_error(response, _("the output is incomplete"))
-    oldest = GLUSTERD_PROCESS.search(result.stdout)
-    fingerprint = [f"glusterd {oldest[1]}"] if oldest else []
     spaces: dict[str, BrickSpace] = {}
+    other_lines = []
+    for line in lines:
+        if not line.startswith("size "):
+            other_lines.append(line)
+        elif match := SIZE_LINE.fullmatch(line):
+            with translate_parse_errors(response):
+                _add_space(match, spaces)
+        else:
+            raise unexpected_output_error(response, _("a file system size is invalid"))
+    return replace(_parse_without_sizes("\n".join(other_lines)), space_by_path=spaces)
+
+
+@lru_cache(maxsize=256)  # Usually only the sizes differ from the node's previous sample.
+def _parse_without_sizes(output: str) -> BrickNodeSample:
+    oldest = GLUSTERD_PROCESS.search(output)
+    fingerprint = [f"glusterd {oldest[1]}"] if oldest else []
     empty_indices: set[str] = set()
     working_disks: set[str] = set()
-    for line in lines[:-1]:
+    for line in output.splitlines():
         if line.startswith(EMPTY_INDEX):
             empty_indices.add(line.removeprefix(EMPTY_INDEX))
         elif line.startswith(WORKING_DISK):
             working_disks.add(line.removeprefix(WORKING_DISK))
-        elif line.startswith("size "):
-            match = SIZE_LINE.fullmatch(line)
-            if match is None:
-                raise unexpected_output_error(response, _("a file system size is invalid"))
-            with translate_parse_errors(response):
-                _add_space(match, spaces)
         elif process := VOLUME_PROCESS.match(line):
             if not CLIENT_PROCESS.search(line):
                 fingerprint.append(" ".join(part for part in process.groups() if part))
@@ -117,10 +126,9 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
             fingerprint.append(line)
     return BrickNodeSample(
         fingerprint=tuple(sorted(fingerprint)),
-        space_by_path=spaces,
         paths_with_empty_heal_index=frozenset(empty_indices),
-        disconnected_peers=frozenset(DISCONNECTED_PEER.findall(result.stdout)),
-        brick_processes=BrickProcesses.from_command_lines(result.stdout),
+        disconnected_peers=frozenset(DISCONNECTED_PEER.findall(output)),
+        brick_processes=BrickProcesses.from_command_lines(output),
         paths_with_working_disk=frozenset(working_disks),
     )
 

@@ -71,7 +71,7 @@ def _program_files(modules: Iterable[str]) -> dict[str, str]:
 def lacks_probes(node_state: MonitoringNode, probes: MonitoredProbes) -> bool:
     """Return whether the node is known to have other probes than these. With none wanted, it needs no collector."""
     facts = node_state.scraping_facts
-    if facts is None or (not facts.probes_checksum and not json.loads(probes.entries)):
+    if facts is None or (not facts.probes_checksum and probes.entries == "[]"):
         return False
     return facts.probes_checksum != probes.checksum
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections import Counter
 from collections.abc import Mapping
 
 import pytest
@@ -100,6 +101,24 @@ def test_lock_is_not_taken_while_samples_are_unchanged() -> None:
     assert cluster.reading.read_at >= first
     (brick, _other) = cluster.reading.detail_reports["rb"].bricks
     assert (brick.free, brick.inodes) == (4096 * 70000, 204800)  # the sizes are still up to date
+
+
+def test_idle_polls_send_one_command_to_each_node() -> None:
+    cluster = FakeCluster()
+    cluster.samples = dict.fromkeys(cluster.samples, f"empty-index /bricks/d1/rb\n{SAMPLE}")
+    cluster.read()
+    cluster.nodes.ran.clear()
+    for _poll in range(12):
+        cluster.read()
+    assert Counter(node for node, _words in cluster.nodes.ran) == {"node1": 12, "node2": 12}
+    assert sum(len(word) for _node, words in cluster.nodes.ran for word in words) < 100_000
+
+
+def test_processes_are_not_parsed_again_for_new_sizes() -> None:
+    before = parse_node_sample(make_response("sh", SAMPLE))
+    after = parse_node_sample(make_response("sh", SAMPLE.replace("79947", "70000")))
+    assert after.fingerprint is before.fingerprint
+    assert [sample.space_by_path["/bricks/d1/rb"].free // 4096 for sample in (before, after)] == [79947, 70000]
 
 
 def test_status_is_read_again_while_running_brick_is_reported_offline() -> None:
