@@ -57,9 +57,9 @@ def find_coverage_gaps(state: DiscoveredCluster) -> tuple[CoverageGap, ...]:
 def unsupported_services(inventory: DaemonInventory) -> Iterator[CoverageGap]:
     """Yield a gap for each running service that no subsystem supports."""
     supported = {service.id for _subsystem, module in discovery_modules() for service in module.SERVICES}
-    running = {daemon.service_id for scan in inventory.scans.values() for daemon in scan.daemons}
+    unsupported = inventory.running_service_ids - supported
     for service in known_services():
-        if service.id not in running - supported:
+        if service.id not in unsupported:
             continue
         reason = _("The application cannot check {service}.").format(service=service.name)
         advice = _("Check it with its own tools before a reboot.")

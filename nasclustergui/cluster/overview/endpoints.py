@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from PySide6.QtCore import QRectF, Signal
@@ -15,6 +16,7 @@ from nasclustergui.cluster.probes.texts import response_time_text, status_label
 from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import NO_FAULTS, ObjectStatuses, endpoint_path
 from nasclustergui.core.probes import EndpointStatus, ProbesState
+from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import STATE_ICON_AND_COLOR, STATE_SORT_RANK, DisplayState
 from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Label, Panel, button, col, row
@@ -53,17 +55,26 @@ class EndpointLine(NamedTuple):
             theme.draw_text(painter, kind, self.kind, "caption", "text_muted", elide=True)
 
 
-def _line(status: EndpointStatus, statuses: ObjectStatuses) -> EndpointLine:
-    state = display_state(status)
-    results = {
-        DisplayState.OK: response_time_text(status.seconds),
-        DisplayState.WAITING: f"{status_label(status)} · {response_time_text(status.seconds)}",
-        DisplayState.STALE: _("Stale"),
-    }
+def _result_text(status: EndpointStatus, state: DisplayState) -> str:
+    if state is DisplayState.OK:
+        return response_time_text(status.seconds)
+    if state is DisplayState.WAITING:
+        return f"{status_label(status)} · {response_time_text(status.seconds)}"
+    return _("Stale") if state is DisplayState.STALE else status_label(status)
+
+
+def _line(status: EndpointStatus, state: DisplayState, statuses: ObjectStatuses) -> EndpointLine:
+    text = _result_text(status, state)
     endpoint = status.endpoint
-    shown = statuses.status_of(endpoint_path(endpoint.key), state, results.get(state) or status_label(status))
-    result = f"{shown.label} · {results[state]}" if shown.reason and state is DisplayState.OK else shown.label
+    shown = statuses.status_of(endpoint_path(endpoint.key), state, text)
+    result = f"{shown.label} · {text}" if shown.reason and state is DisplayState.OK else shown.label
     return EndpointLine(endpoint.key, endpoint.name, endpoint.kind, DisplayState(shown.state), result)
+
+
+def _sorted_lines(
+    endpoints: Sequence[tuple[EndpointStatus, DisplayState]], statuses: ObjectStatuses
+) -> list[EndpointLine]:
+    return sorted((_line(status, state, statuses) for status, state in endpoints), key=_rank)
 
 
 class EndpointsCard(Panel):
@@ -78,10 +89,11 @@ class EndpointsCard(Panel):
         super().__init__(col(head, self.list, gap=2, margins=(1, 0, 1, 8)))
         self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Maximum)
         self.list.opened.connect(self.opened)
+        self._sorted_lines = reuse_last_result(_sorted_lines)
         self.hide()
 
     def show_probes(self, probes: ProbesState, statuses: ObjectStatuses = NO_FAULTS) -> None:
-        lines = sorted((_line(status, statuses) for status in probes.endpoints), key=_rank)
+        lines = self._sorted_lines([(status, display_state(status)) for status in probes.endpoints], statuses)
         self.list.show_lines(lines)
         self.setVisible(bool(lines))
 

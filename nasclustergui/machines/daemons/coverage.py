@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
@@ -65,11 +66,17 @@ class DaemonInventory:
     scans: Mapping[str, NodeDaemons]
     rescheduled: frozenset[str] = frozenset()
 
+    @cached_property
+    def running_service_ids(self) -> frozenset[str]:
+        return frozenset(daemon.service_id for scan in self.scans.values() for daemon in scan.daemons)
+
     def nodes_running(self, service: ClusterService) -> Iterator[tuple[str, tuple[Daemon, ...]]]:
         """Yield each node that runs the service, with its daemons.
 
         Stateless ones that would be rescheduled are omitted.
         """
+        if service.id not in self.running_service_ids:
+            return
         replaced = self.rescheduled if service.stateless else frozenset()
         for node, scan in self.scans.items():
             daemons = tuple(daemon for daemon in scan.daemons_of(service.id) if daemon.container_id not in replaced)

@@ -6,24 +6,32 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.probes import Endpoint, EndpointStatus, Probe, ProbeLevel, ProbeResult
+from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.session.state import ClusterState
 
 
 def find_endpoints(state: ClusterState, *, with_standby: bool = False) -> tuple[Endpoint, ...]:
     """Return the endpoints, each with the probes that may run. A stale state still names what clients use."""
     may_write = state.profile.round_trips and not state.profile.read_only
-    return tuple(
-        _with_allowed_probes(endpoint, may_write=may_write, with_standby=with_standby)
+    declared = [
+        endpoint
         for subsystem, subsystem_state in state.subsystem_states
         for endpoint in subsystem.endpoints(subsystem_state, state.profile)
-    )
+    ]
+    return _allowed_here(declared, may_write=may_write, with_standby=with_standby)
 
 
-def _with_allowed_probes(endpoint: Endpoint, *, may_write: bool, with_standby: bool = False) -> Endpoint:
+def _with_allowed_probes(
+    endpoints: Sequence[Endpoint], *, may_write: bool, with_standby: bool = False
+) -> tuple[Endpoint, ...]:
     def may_run(probe: Probe) -> bool:
         return (may_write or probe.level is not ProbeLevel.ROUND_TRIP) and (with_standby or not probe.is_standby)
 
-    return replace(endpoint, probes=tuple(filter(may_run, endpoint.probes)))
+    return tuple(replace(endpoint, probes=tuple(filter(may_run, endpoint.probes))) for endpoint in endpoints)
+
+
+_allowed_here = reuse_last_result(_with_allowed_probes)
+_allowed_on_nodes = reuse_last_result(_with_allowed_probes)
 
 
 def find_lasting_endpoints(state: ClusterState) -> tuple[Endpoint, ...] | None:
@@ -34,8 +42,8 @@ def find_lasting_endpoints(state: ClusterState) -> tuple[Endpoint, ...] | None:
     for subsystem, subsystem_state in state.subsystem_states:
         if (endpoints := subsystem.lasting_endpoints(subsystem_state, state.profile)) is None:
             return None
-        found += (_with_allowed_probes(endpoint, may_write=state.profile.round_trips) for endpoint in endpoints)
-    return tuple(found)
+        found += endpoints
+    return _allowed_on_nodes(found, may_write=state.profile.round_trips)
 
 
 def subsystems_by_probe(endpoints: Iterable[Endpoint]) -> dict[str, tuple[Probe, str]]:

@@ -58,6 +58,16 @@ def test_the_overview_lists_failures_first_and_leads_to_their_probes(space: Work
     save_screenshot(space, output / "probes.png")
 
 
+def test_an_unchanged_result_becomes_stale(space: Workspace, monkeypatch: pytest.MonkeyPatch) -> None:
+    probes = probed_cluster(share("team", result(smb_probe(1), at=wall_time()))).probes
+    card = space.overview.endpoints
+    card.show_probes(probes)
+    assert [line.state for line in card.list.lines] == [DisplayState.OK]
+    monkeypatch.setattr("nasclustergui.cluster.probes.rows.wall_time", lambda: wall_time() + 600)
+    card.show_probes(probes)
+    assert [line.state for line in card.list.lines] == [DisplayState.STALE]
+
+
 def test_an_old_result_is_not_green(space: Workspace) -> None:
     show_state(space, probed_cluster(share("team", result(smb_probe(1), at=wall_time() - 600))))
     assert [line.state for line in space.overview.endpoints.list.lines] == [DisplayState.STALE]
