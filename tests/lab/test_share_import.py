@@ -59,7 +59,9 @@ def test_office_moves_in_over_ssh(cluster: Lab, run: CommandLine, old: Standalon
     assert old.smbclient(share, "get updated -; put /etc/issue edited") == "first\n"
     old.sh("echo second | tee edited updated two; rm deleted; chmod 750 names")
     run("share import set office --map user:4242=bob --yes")
-    assert "do not match" in run("share import copy office --delete --yes --confirm office", Exit.FAILED)
+    output = run("share import copy office --delete --yes --confirm office", Exit.FAILED)
+    assert "do not match" in output
+    assert "Among them: edited." in output
     findings = run.data("share import report office")["findings"]
     assert {item["detail"] for item in findings if item["kind"] == "renamed"} == {
         f"names/{n}" for n in RENAMED.values()

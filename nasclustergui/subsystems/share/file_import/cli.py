@@ -70,7 +70,7 @@ def report(session: Session, options: Namespace) -> Exit:
     run = item.run_of(ImportRunKind(options.of)) if options.of else item.last_run
     if run is None or run.ended_at is None:
         raise NotFound(_("There is no report, because no such run has ended."), hint=run_text(run) if run else "")
-    findings = run_query(session, _("Read the imports"), partial(read_report, session.nodes, item, run.kind))
+    findings = run_query(session, _("Read the imports"), partial(read_report, session.nodes[item.node], item, run.kind))
     if options.json:
         print_json({"run": to_json_data(run), "findings": list(map(to_json_data, findings))})
         return Exit.OK

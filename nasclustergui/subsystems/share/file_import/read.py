@@ -64,10 +64,10 @@ def _parse_imports(node: str, text: str, result: Result) -> tuple[FileImport, ..
     return tuple(replace(item, node=node) for item in imports)
 
 
-def read_report(nodes: Nodes, item: FileImport, kind: ImportRunKind, job: Job, limit: int = 0) -> list[ImportFinding]:
+def read_report(node: Node, item: FileImport, kind: ImportRunKind, job: Job, limit: int = 0) -> list[ImportFinding]:
     """Return the findings of the last run of a kind: all of them, or `limit` of each kind."""
     command = program_command("report", item.settings.share, f"--of={kind}", f"--limit={limit}")
-    result = run_checked(nodes[item.node], command.as_side_effect_free(), job)
+    result = run_checked(node, command.as_side_effect_free(), job)
     try:
         return [from_json_data(ImportFinding, json.loads(line)) for line in result.stdout.splitlines()]
     except (ValueError, LookupError, TypeError, AttributeError) as error:

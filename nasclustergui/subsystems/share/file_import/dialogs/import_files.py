@@ -152,7 +152,9 @@ class ImportFilesDialog(FormDialog):
             self._poll.start()
         elif (run := item.last_run) and run.ended_at is not None:
             self._query.start(
-                lambda manager, job: read_report(manager.nodes, item, run.kind, job, limit=_FINDINGS_PER_KIND),
+                lambda manager, job: read_report(
+                    manager.nodes[item.node], item, run.kind, job, limit=_FINDINGS_PER_KIND
+                ),
                 on_done=lambda findings: self.show_report(findings, total=sum(run.findings.values())),
                 on_failed=lambda error: self.report_note.set_text(error.message_with_hint),
             )
