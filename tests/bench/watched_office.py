@@ -13,6 +13,7 @@ from tests.faults.life.office import LAB, Office
 from tests.lab.cluster import Lab, take_down
 from tests.lab.inside import hub_command
 from tests.lab.new_cluster import MANAGERS, Workstation
+from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.tools.stale_labs import process_lab_name, take_down_stale
 
 FEATURES = (
@@ -34,7 +35,7 @@ def office_workstation() -> Iterator[Workstation]:
     name = process_lab_name("watch")
     try:
         with Lab.up(name=name, **(LAB | {"nodes": len(MANAGERS)})) as lab:
-            office = Office(lab, log=lab.paths.root / "office.log", is_patient=True)
+            office = Office(lab, log=lab.paths.root / "office.log", program=PATIENT_PROGRAM)
             for feature in FEATURES:
                 feature(office)
             yield office.first_workstation

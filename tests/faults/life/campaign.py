@@ -21,6 +21,8 @@ from tests.faults.life.office import LAB, CommandFailure, Office
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
 from tests.lab.paths import LabError, LabPaths
+from tests.lab.patient_program import PATIENT_PROGRAM
+from tests.lab.program import PROGRAM
 
 EVENTS_PER_SEED = 10
 NO_EVENT = "none"  # only runs the judges
@@ -75,7 +77,8 @@ class LifeCampaign:
         is_continued = self.keeps_lab and LabPaths(self.lab_name).spec.exists()
         lab = Lab.open(self.lab_name) if is_continued else Lab.up(name=self.lab_name, **LAB)
         try:
-            yield Office(lab, log=self.output.with_suffix(".log"), is_patient=self.is_patient)
+            program = PATIENT_PROGRAM if self.is_patient else PROGRAM
+            yield Office(lab, log=self.output.with_suffix(".log"), program=program)
         finally:
             if not self.keeps_lab:
                 lab.down()

@@ -7,6 +7,7 @@ import re
 import shlex
 import subprocess
 import time
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
@@ -17,8 +18,6 @@ from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.new_cluster import Workstation
 from tests.lab.paths import HUB_ADDRESS, LabError
-from tests.lab.patient_program import PATIENT_PROGRAM
-from tests.lab.program import PROGRAM
 from tests.lab.rebuilding import trust
 from tests.lab.restic import RESTIC_SOURCE
 from tests.lab.services.shares import FLOATING_ADDRESSES, VOLUME
@@ -63,7 +62,7 @@ class OfficeState:
 
 
 class Office:
-    def __init__(self, lab: Lab, *, log: Path, is_patient: bool) -> None:
+    def __init__(self, lab: Lab, *, log: Path, program: Sequence[str]) -> None:
         self.lab = lab
         self.folder = lab.paths.root / "office"
         self.notifications = self.folder / "notifications.jsonl"
@@ -71,7 +70,7 @@ class Office:
         self.first_workstation = Workstation(lab, self.folder / "first")
         self.second_workstation = Workstation(lab, self.folder / "second")
         self._log = log
-        self._program = PATIENT_PROGRAM if is_patient else PROGRAM
+        self.program = program
         self._state_file = self.folder / "state.json"
         self.first_workstation.folder.mkdir(parents=True, exist_ok=True)
         saved = json.loads(self._state_file.read_text()) if self._state_file.exists() else {}
@@ -100,7 +99,7 @@ class Office:
 
     def _run(self, workstation: Workstation, line: str) -> str:
         """The output goes straight to the log, where a long plan can be followed."""
-        argv = hub_command(self.lab.paths, workstation.command(*self._program, *shlex.split(line)))
+        argv = hub_command(self.lab.paths, workstation.command(*self.program, *shlex.split(line)))
         with self._log.open("a+", errors="replace") as log:
             print(f"\n{time.strftime('%X')} {workstation.folder.name}$ {line}", file=log, flush=True)
             start = log.tell()
