@@ -1,3 +1,4 @@
+# nascluster-exporter 2
 """Find the services of this node, and serve their metrics to its Prometheus. Written by NAS Cluster GUI.
 
 No service has to be reconfigured or restarted for this. Metrics have the names that the services' own exporters use.
@@ -205,10 +206,13 @@ def find_bricks() -> list[tuple[str, str]]:
 def read_bricks() -> Iterator[str]:
     for labels, escaped_path in find_bricks():
         path = re.sub(r"\\(.)", r"\1", escaped_path)
-        usage = os.statvfs(path)
+        try:
+            usage = os.statvfs(path)
+            device = os.stat(path).st_dev
+        except OSError:  # The brick check reports a failed disk. It must not hide the other bricks' metrics.
+            continue
         yield f"gluster_brick_capacity_used_bytes{labels} {(usage.f_blocks - usage.f_bavail) * usage.f_frsize}"
         yield f"gluster_brick_capacity_bytes_total{labels} {usage.f_blocks * usage.f_frsize}"
-        device = os.stat(path).st_dev
         with suppress(FileNotFoundError):  # ZFS and Btrfs have no single block device
             counters = Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat").read_text().split()
             for direction, fields in (("read", counters[:4]), ("write", counters[4:8])):

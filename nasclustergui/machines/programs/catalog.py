@@ -260,7 +260,7 @@ SCALING_ENGINE = NodeProgram(
 SERVICE_EXPORTER = NodeProgram(
     name="exporter",
     title=N_("Service exporter"),
-    version=1,
+    version=2,
     files=lambda: {
         **_copies(_EXPORTER, "monitoring", "exporter.py"),
         f"{_EXPORTER}/haproxy.pl": _haproxy_script('print send_command "show stat -1 3 -1";\n'),

@@ -21,14 +21,6 @@ UNIT = "nascluster-exporter"
 _START = 'systemctl enable -q "$1" && systemctl restart "$1" && echo "$2" | install -m 644 /dev/stdin "$3/started"'
 
 
-# Checksum of the current files → that of an earlier release's files which behave the same, and so need no update.
-_EQUIVALENT_CHECKSUMS = {
-    "bc85f07bc79a09acc557067a6c77b8693b7ceb44f577d0b473e67883f1213bc7": (
-        "d12cb69d82971d45968baf34965211acd55810304f3fd83f4c8e80df5f204ddf"
-    )
-}
-
-
 def exporter_files() -> dict[str, str]:
     endpoints = [endpoint._asdict() for subsystem in subsystems() for endpoint in subsystem.metrics_endpoints()]
     *scripts, unit = SERVICE_EXPORTER.files().items()  # The checksum depends on the order.
@@ -40,8 +32,7 @@ def exporter_steps(node_state: MonitoringNode) -> Iterator[Step]:
     node = node_state.node
     files = exporter_files()
     checksum = files_checksum(files)
-    up_to_date_checksums = (checksum, _EQUIVALENT_CHECKSUMS.get(checksum))
-    if node_state.scraping_facts is None or node_state.scraping_facts.exporter_checksum in up_to_date_checksums:
+    if node_state.scraping_facts is None or node_state.scraping_facts.exporter_checksum == checksum:
         return
     if not node_state.scraping_facts.has_python:
         yield install_step(node, ["python3"])

@@ -78,8 +78,14 @@ def test_endpoint_of_a_subsystem_is_filtered(tmp_path: Path) -> None:
         assert EXPORTER["read_endpoint"](json.loads(json.dumps(endpoint._asdict())), listener) == ["toy_up 1"]
 
 
-def test_released_exporter_that_differs_only_in_names_needs_no_update() -> None:
-    """This holds until the exporter's behaviour changes; `_EQUIVALENT_CHECKSUMS` is obsolete from then on."""
+def test_released_exporter_is_updated() -> None:
     released = FACTS._replace(exporter_checksum="d12cb69d82971d45968baf34965211acd55810304f3fd83f4c8e80df5f204ddf")
-    assert not list(exporter_steps(MonitoringNode("node1", scraping_facts=released)))
-    assert list(exporter_steps(MonitoringNode("node1", scraping_facts=released._replace(exporter_checksum="other"))))
+    assert list(exporter_steps(MonitoringNode("node1", scraping_facts=released)))
+
+
+@needs_posix("statvfs")
+def test_unreadable_brick_does_not_hide_the_others(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    read_bricks = EXPORTER["read_bricks"]
+    bricks = [('{brick="failed"}', str(tmp_path / "missing")), ('{brick="good"}', str(tmp_path))]
+    monkeypatch.setitem(read_bricks.__globals__, "find_bricks", lambda: bricks)
+    assert {line.split('"')[1] for line in read_bricks()} == {"good"}
