@@ -87,7 +87,8 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
             if not component.version:
                 running = _("not installed")
             key = f"monitoring/setup/{node_state.node}"
-            desired = _("same as on {node}").format(node=central.node)
+            is_central = node_state.node == central.node
+            desired = _("as configured") if is_central else _("same as on {node}").format(node=central.node)
             yield Drift(
                 key=key,
                 setting="Prometheus",

@@ -159,6 +159,13 @@ def test_drift_names_what_is_missing_and_what_was_not_compared() -> None:
             list(drift.drifts(state, None, without_grafana, Job("test")))
 
 
+def test_central_node_is_not_compared_with_itself(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(drift, "lifecycle_steps", lambda _state, node, _event: Mock(steps=[Mock(node=node, title="a")]))
+    state = MonitoringState((station(1), station(2)))
+    desired = [each.desired_value for each in drift._setup_drift(state, state.nodes[0])]
+    assert desired == ["as configured", "same as on node1"]
+
+
 def test_port_465_is_encrypted_without_starttls() -> None:
     def starttls(server: str) -> bool:
         settings = yaml.safe_load(render_alertmanager_config(Receivers(("a@example.org",), server, "n@example.org")))
