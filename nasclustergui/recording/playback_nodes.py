@@ -109,7 +109,7 @@ class PlaybackNodes(SshNodes):
     """The nodes of a recording. Listeners are notified when playback or a seek changes a connection state."""
 
     def __init__(self, playback: Playback) -> None:
-        self._playback = playback
+        self.playback = playback
         self._links: list[PlaybackLink] = []
         super().__init__(playback.profile)
 
@@ -121,8 +121,8 @@ class PlaybackNodes(SshNodes):
             keepalive_pool=self.keepalive_pool,
             on_change=self._on_change,
         )
-        self._links.append(link.attach(self._playback))
-        return PlaybackNode(node, link, self.keepalive_pool, self._playback)
+        self._links.append(link.attach(self.playback))
+        return PlaybackNode(node, link, self.keepalive_pool, self.playback)
 
     def connect_separately(self, name: str, before_login: object = None) -> SshTransport:
         raise playback_error(name)

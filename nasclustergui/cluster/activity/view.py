@@ -5,6 +5,7 @@ from __future__ import annotations
 from nasclustergui.cluster.activity.model import Measurement
 from nasclustergui.cluster.activity.read import measure_activity
 from nasclustergui.cluster.activity.report import activity_columns, busiest_activities, summary_sentences
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.i18n import N_, _, join_sentences
 from nasclustergui.core.units import short_time
 from nasclustergui.remote.node import Nodes
@@ -18,7 +19,7 @@ _INTERVAL_MS = 5000
 
 
 class ActivityTab(Section):
-    """Measures only while it is visible. In a recording, its reader is not connected."""
+    """Measures only while it is visible. Of all recordings, only the demo has measurements."""
 
     filter_placeholder = N_("Filter")
 
@@ -42,16 +43,18 @@ class ActivityTab(Section):
         if self._state is None:
             return
         measurement = self.reading.value or Measurement()
+        if is_playback() and not measurement.activities:
+            measurement = Measurement()
         activities = busiest_activities(self._state, measurement)
         is_stale = self.reading.error is not None
         self.tree.update_rows(
             build_rows(activity_columns(), activities, lambda item: f"{item.kind}/{item.node}/{item.name}", is_stale)
         )
         sentences = summary_sentences(self._state, measurement)
-        self.summary.set_text(join_sentences(str(self.reading.error or ""), *sentences, self._source_text()))
+        self.summary.set_text(join_sentences(str(self.reading.error or ""), *sentences, self._source_text(measurement)))
 
-    def _source_text(self) -> str:
-        if not self.reader.connected:
+    def _source_text(self, measurement: Measurement) -> str:
+        if is_playback() and not measurement.activities:
             return _("Processes, disks, links and clients are measured only on a live cluster.")
         if self.reading.value is None:
             return _("Measuring…")

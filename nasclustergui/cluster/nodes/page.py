@@ -171,7 +171,7 @@ class NodesPage(Page):
         self._monitor = monitor
         if session.playback is None:
             self._disk_reader = BackgroundReader(jobs, lambda: session.nodes_manager)
-            self._activity_reader = BackgroundReader(jobs, lambda: session.nodes)
+        self._activity_reader = BackgroundReader(jobs, lambda: session.nodes)
         self._live_checks = LiveCheckReader(session, jobs, self)
         self.detail.reboot_check_bar.use_checks(self._live_checks, lambda: session.cluster_lock.lock_status)
 

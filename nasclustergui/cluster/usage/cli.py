@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.cli.pool import require_volume
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.usage import text
-from nasclustergui.subsystems.gluster.usage.history import load_last_report, scan_and_keep
+from nasclustergui.subsystems.gluster.usage.history import find_last_report, scan_and_keep
 from nasclustergui.subsystems.gluster.usage.model import UsageReport, normalize_directory
 from nasclustergui.subsystems.gluster.usage.snapshots import estimate_snapshot_space
 from nasclustergui.subsystems.share.cli.state import read_configured_state
@@ -34,7 +34,7 @@ def show_usage(session: Session, options: Namespace) -> Exit:
     volume, top = _find_target(session, state, options.name)
     directory = normalize_directory(top + normalize_directory(options.folder))
     if options.last:
-        report = load_last_report(volume, directory)
+        report = find_last_report(manager.pool, volume, directory)
     else:
         report = run_job(Job(_("Usage")), partial(scan_and_keep, manager.pool, volume, directory), read_only=True)
     if report is None:

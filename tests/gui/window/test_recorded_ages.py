@@ -5,6 +5,9 @@ from __future__ import annotations
 import pytest
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.activity import read as activity_read
+from nasclustergui.cluster.activity.model import SHOW_ACTIVITY_ACTION
+from nasclustergui.cluster.activity.view import ActivityTab
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.units import short_time
 from nasclustergui.recording.playback import Playback
@@ -57,11 +60,19 @@ def test_lists_of_a_volume_carry_the_time_of_their_recording(qtbot: QtBot, monke
         assert any(banner.title().startswith("As of ") for banner in visible_widgets(quota, Banner))
 
 
-def test_service_log_says_that_it_was_not_recorded(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_service_log_and_activity_say_that_they_were_not_recorded(
+    qtbot: QtBot, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(docker_recording, "SOURCE", "none")  # Only the demo has these logs.
+    monkeypatch.setattr(activity_read, "load_script", lambda *_path: "not recorded")
     with demo_window(qtbot) as demo:
         demo.workspace.run_action("docker.logs:indexer")
         assert demo.shown(EmptyPlaceholder).title.text() == "This log is not in the recording"
+        demo.workspace.run_action(SHOW_ACTIVITY_ACTION)
+        activity = demo.shown(ActivityTab)
+        demo.wait(lambda: activity.reading.value)
+        assert "only on a live cluster" in activity.summary.text()
+        assert "Not measured" not in activity.summary.text()
 
 
 def test_peers_and_certificates_show_when_they_were_last_recorded(

@@ -15,6 +15,7 @@ from nasclustergui.cluster.restore.dialogs.points import QueryGroup
 from nasclustergui.cluster.restore.model import EntryKind, FileVersion, RestoreLocation, RestorePoint, VersionHistory
 from nasclustergui.cluster.restore.read import RestoreReader
 from nasclustergui.cluster.restore.texts import unread_points_text
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError, NotFound, NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -159,7 +160,7 @@ class FilesPane(QWidget):
         self.path_label.set_text(_("Versions of {path}").format(path=path) if self._versions_path else path)
         can_go_back = bool(self._versions_path or self._search) or self.folder != self.location.directory
         self.up_button.set_enabled(can_go_back and self.point is not None, _("This is the top folder."))
-        self.search_field.setEnabled(self.point is not None)
+        self.search_field.setEnabled(self.point is not None and not is_playback())
         self._on_selection_changed()
         if self._versions_path:
             self._load_versions(self.all_points, self._versions_path)

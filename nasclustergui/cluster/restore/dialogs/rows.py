@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.cluster.restore import texts
 from nasclustergui.cluster.restore.model import CurrentState, EntryKind, FileEntry, FileVersion, RestorePoint
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import exact_time
@@ -34,7 +35,12 @@ def point_row(point: RestorePoint) -> Row:
 def files_tree() -> Tree:
     headers = [(_("Name"), -1), (_("Now"), 120), (_("Size"), 90), (_("Modified"), 160)]
     return Tree(
-        headers, right_aligned=[2], flat=True, accessible_name=_("Files"), sort_by_severity=False, multi_select=True
+        headers,
+        right_aligned=[2],
+        flat=True,
+        accessible_name=_("Files"),
+        sort_by_severity=False,
+        multi_select=not is_playback(),  # The demo has only the plans for single entries.
     )
 
 

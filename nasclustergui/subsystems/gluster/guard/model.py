@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from nasclustergui.core.clock import is_playback
 from nasclustergui.machines.programs.catalog import BRICK_GUARD
 
 GUARD_VERSION = BRICK_GUARD.version
@@ -63,4 +64,5 @@ class NodeGuard:
 
     @property
     def is_current(self) -> bool:
-        return self.is_active and self.version >= GUARD_VERSION
+        """A recording may be older than this release's guard, so its version does not count there."""
+        return self.is_active and (self.version >= GUARD_VERSION or is_playback())

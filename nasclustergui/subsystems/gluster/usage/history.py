@@ -11,10 +11,12 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.local.files import read_limited, save_text
 from nasclustergui.local.paths import data_dir
+from nasclustergui.recording.playback_nodes import PlaybackNodes
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.usage.model import UsageReport
 from nasclustergui.subsystems.gluster.usage.read import scan_usage
+from nasclustergui.subsystems.gluster.usage.recording import replay_usage
 
 MAX_FILE_BYTES = 32 * 2**20
 
@@ -27,6 +29,13 @@ def scan_and_keep(pool: Pool, volume: Volume, directory: str, job: Job) -> Usage
     except NasError as error:
         job.add_notice(str(error))
     return report
+
+
+def find_last_report(pool: Pool, volume: Volume, directory: str) -> UsageReport | None:
+    """Return the last scan of this workstation or, during playback, of the recording."""
+    if isinstance(pool.nodes, PlaybackNodes):
+        return replay_usage(pool.nodes.playback, volume.name, directory)
+    return load_last_report(volume, directory)
 
 
 def load_last_report(volume: Volume, directory: str) -> UsageReport | None:

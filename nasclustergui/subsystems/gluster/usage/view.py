@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import GlusterSection, SectionData
 from nasclustergui.subsystems.gluster.usage import text
 from nasclustergui.subsystems.gluster.usage.actions import usage_actions
-from nasclustergui.subsystems.gluster.usage.history import load_last_report, scan_and_keep
+from nasclustergui.subsystems.gluster.usage.history import find_last_report, scan_and_keep
 from nasclustergui.subsystems.gluster.usage.model import EntryKind, UsageEntry, UsageReport, normalize_directory
 from nasclustergui.ui.charts.treemap import Treemap, TreemapTile
 from nasclustergui.ui.jobs.background_reader import LatestQuery
@@ -92,8 +92,10 @@ class UsageSection(GlusterSection):
 
         self._directory = self._folder = directory
         self._show_report(None)
-        if (volume := self.volume) and not is_playback():
-            self._query.start(lambda _pool, _job: load_last_report(volume, directory), show, self.stack.show_failed)
+        if volume := self.volume:
+            self._query.start(
+                lambda pool, _job: find_last_report(pool, volume, directory), show, self.stack.show_failed
+            )
 
     def _start_scan(self) -> None:
         volume = self.volume

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from PySide6.QtCore import QSignalBlocker, Signal
 from PySide6.QtWidgets import QButtonGroup, QCheckBox, QComboBox, QLineEdit, QRadioButton, QSizePolicy, QWidget
 
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _
 from nasclustergui.machines.block_devices.candidates import BlankDisk
@@ -61,6 +62,7 @@ class RemedyChoice(QWidget):
         self.disks.setMinimumHeight(theme.size("row") * (MIN_DISK_ROWS + 1))
         self.directory_edit = QLineEdit()
         self.directory_edit.setAccessibleName(_("Directory on the disk"))
+        self.directory_edit.setReadOnly(is_playback())  # Another directory would have to be inspected.
         self.notes = NoteList()
         self.rename_checkbox = QCheckBox(_("Rename the old directory"))
         self.accept_risk_checkbox = QCheckBox(_("Use this location anyway"))
