@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from nasclustergui.__main__ import main
+from nasclustergui.cli.arguments import build_parser
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core import clock
 from tests.support.recording_scenes import FAILS, recording
@@ -156,3 +157,8 @@ def test_timeline_ends_at_selected_time(file: str, capsys: pytest.CaptureFixture
 def test_demo_shows_a_kubernetes_object(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["--demo", "k3s", "show", "deployment/portal"]) == Exit.OK
     assert "kind: Deployment" in capsys.readouterr().out
+
+
+def test_time_of_a_schedule_is_not_the_time_of_a_recording() -> None:
+    options = build_parser().parse_args(["gluster", "snapshot", "schedule", "data", "daily", "--at", "00:30"])
+    assert (options.at, options.time_of_day) == ("", "00:30")

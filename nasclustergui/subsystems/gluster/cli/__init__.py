@@ -338,7 +338,9 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
     schedule.add_argument("period", choices=("hourly", "daily", "weekly"), help=_("how often to create a snapshot"))
     schedule.add_argument("operation", nargs="?", choices=["remove"], help=_("remove the schedule"))
     schedule.add_argument("--keep", type=int, metavar="N", help=_("number of snapshots to keep"))
-    schedule.add_argument("--at", default="", metavar="HH:MM", help=_("time of day on the nodes; hourly uses only MM"))
+    schedule.add_argument(
+        "--at", dest="time_of_day", default="", metavar="HH:MM", help=_("time of day on the nodes; hourly uses only MM")
+    )
     schedule.add_argument("--day", default="", metavar="MON", help=_("with weekly: day of the week"))
 
 

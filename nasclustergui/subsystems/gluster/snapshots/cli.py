@@ -166,11 +166,11 @@ def schedule_from_options(options: Namespace, current: SnapshotSchedule | None) 
     hour = base.hour
     minute = base.minute
     day = base.weekday
-    if options.at:
-        match = re.fullmatch(r"(?:(\d{1,2})?:)?(\d{2})", options.at)
+    if options.time_of_day:
+        match = re.fullmatch(r"(?:(\d{1,2})?:)?(\d{2})", options.time_of_day)
         if match is None:
             raise InvalidInput(
-                _("“{time}” is not a valid time.").format(time=options.at), field="at", hint="--at 02:30"
+                _("“{time}” is not a valid time.").format(time=options.time_of_day), field="at", hint="--at 02:30"
             )
         hour = int(match[1] or 0)
         minute = int(match[2])
