@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-# nascluster-scaling 7
+# nascluster-scaling 8
 """Scale Docker Swarm services according to the policies in the cluster's store. Usage: engine.py NODE etcd|consul
 
 The engine runs on every swarm node and reports the resource usage of its tasks. The managers elect a leader, which
@@ -43,7 +43,7 @@ from typing import Any, NamedTuple
 import rules
 from cluster_store import Delete, Entry, LeaseExpired, Put, Store, StoreError, open_store
 
-VERSION = 6
+VERSION = 8
 KEY_PREFIX = "/cluster/scaling/"
 ROUND_SECONDS = float(os.environ.get("SCALING_SECONDS", "10"))
 LEASE_SECONDS = int(ROUND_SECONDS * 2 + 10)  # a busy node may be late

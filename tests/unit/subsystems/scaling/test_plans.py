@@ -16,6 +16,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.resources import resource_text
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.subsystems.scaling import plans
 from nasclustergui.subsystems.scaling.commands import engine_files, parse_engine_status, shipped_version
@@ -239,3 +240,8 @@ def test_unparsable_policy_can_be_deleted() -> None:
     assert step.undo_command is None
     with pytest.raises(NotFound):
         plans.plan_delete_policy(state, "other", "lab")
+
+
+def test_engine_reports_the_shipped_version() -> None:
+    """The report counts while its node does not respond over SSH."""
+    assert f"\nVERSION = {shipped_version()}\n" in resource_text("scaling", "engine.py")
