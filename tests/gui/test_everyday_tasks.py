@@ -303,7 +303,8 @@ def test_restore_a_file(live: DrivenWindow) -> None:
 def see_why_it_is_slow(demo: DrivenWindow, _folder: Path) -> None:
     demo.click_page("Nodes")
     click_tab(demo, "Why is it slow?")
-    assert "only on a live cluster" in demo.shown(ActivityTab).summary.text()
+    tab = demo.shown(ActivityTab)
+    demo.wait(lambda: "Measured at" in tab.summary.text())
 
 
 def see_who_has_a_file_open(demo: DrivenWindow, _folder: Path) -> None:

@@ -15,17 +15,12 @@ import sys
 from contextlib import closing
 from pathlib import Path
 
-from nasclustergui.core.job import Job
-from nasclustergui.recording.answers import dump_masked
-from nasclustergui.recording.audit_stream import AUDIT_STREAM, audit_entries_between
-from nasclustergui.recording.file import RecordingFile, StreamEntry
-from nasclustergui.session.session import Session
-from nasclustergui.subsystems.logs.read.fetching import fetch_logs
+from nasclustergui.recording.file import RecordingFile
 from tests.demo.cluster import ROOT, demo_cluster, without_agent
 from tests.demo.office.commands import VISIT_ENVIRONMENT
 from tests.demo.office.containers import register_images
 from tests.demo.office.merge import merge_supplements
-from tests.demo.office.names import CLUSTER, FAILING_DISK_NODE, SPARE_DISK
+from tests.demo.office.names import FAILING_DISK_NODE, SPARE_DISK
 from tests.demo.office.postprocess import postprocess
 from tests.demo.office.supplements import SUPPLEMENTS, record_supplement
 from tests.demo.office.visit_files import visit_files
@@ -37,7 +32,8 @@ from tests.lab.paths import LabError
 TARGET = ROOT / "resources" / "demo" / "office.nasrec"
 RAW = ROOT / "tests" / "output" / "office.nasrec"
 DISK_MB = 2048
-MAX_LOG_ENTRIES = 3000  # per node
+SCENARIO = "scenario"
+PARTS = (SCENARIO, *SUPPLEMENTS)
 
 
 def main(words: list[str]) -> int:
@@ -47,19 +43,23 @@ def main(words: list[str]) -> int:
         return _record(options.guided, options.profile, options.raw)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     options.raw.parent.mkdir(parents=True, exist_ok=True)
-    supplements = {name: options.raw.with_stem(f"{options.raw.stem}-{name}") for name in options.only or SUPPLEMENTS}
+    supplements = {
+        name: options.raw.with_stem(f"{options.raw.stem}-{name}") for name in options.only if name != SCENARIO
+    }
     if not options.postprocess_only:
         try:
-            if not options.only and (code := _record_on_lab(options.raw)):
+            if SCENARIO in options.only and (code := _record_on_lab(options.raw)):
                 return code
             for subsystem, path in supplements.items():
                 record_supplement(subsystem, path)
         except LabError as error:
             print(f"Cannot set up the demo cluster: {error}", file=sys.stderr)
             return 1
-    if not options.only:
-        postprocess(options.raw, options.output)
-    merge_supplements(options.output, supplements)
+    scenario = options.output
+    if SCENARIO in options.only:
+        scenario = options.raw.with_stem(f"{options.raw.stem}-processed")
+        postprocess(options.raw, scenario)
+    merge_supplements(scenario, supplements, demo=options.output)
     print(f"{options.output}: {options.output.stat().st_size / 1e6:.1f} MB")
     return 0
 
@@ -69,7 +69,7 @@ def _parse_arguments(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--output", type=Path, default=TARGET)
     parser.add_argument("--raw", type=Path, default=RAW, help="path of the unprocessed recording")
     parser.add_argument("--postprocess-only", action="store_true", help="reuse the existing unprocessed recording")
-    parser.add_argument("--only", nargs="+", choices=SUPPLEMENTS, help="renew only these in the existing demo")
+    parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS, help="renew only these in the existing demo")
     parser.add_argument("--guided", default="", help=argparse.SUPPRESS)  # marks the second process and names its lab
     parser.add_argument("--profile", type=Path, help=argparse.SUPPRESS)
     return parser.parse_args(words)
@@ -91,7 +91,9 @@ def _record(name: str, profile: Path, raw: Path) -> int:
     from nasclustergui.local import profiles
     from nasclustergui.recording.metadata import recording_metadata
     from nasclustergui.recording.recorder import Recorder
+    from tests.demo.office import features
     from tests.demo.office.backups import set_up_backups
+    from tests.demo.office.logs import add_audit_log
     from tests.demo.office.meter import UsageMeter
     from tests.demo.office.scenario import DemoScenario
     from tests.demo.office.setup import set_up_cluster
@@ -100,30 +102,24 @@ def _record(name: str, profile: Path, raw: Path) -> int:
     lab = Lab.open(name)
     set_up_cluster(lab, profile)
     set_up_backups(lab, profile)
+    features.fill_etcd(lab)
+    features.add_safeguards(profile)
+    features.add_silence(profile)
+    features.start_profiling(lab)
     disks.add_blank(lab.spec, FAILING_DISK_NODE, DISK_MB, SPARE_DISK)
     file = RecordingFile.create(raw, recording_metadata(profiles.load_profile(profile)))
     recorder = Recorder(lambda _now: file)
     app = App(profile, recorder=recorder)
-    scenario = DemoScenario(app, lab, raw)
+    scenario = DemoScenario(app, lab, file)
     with closing(recorder), closing(app), closing(UsageMeter(lab, recorder.record_entry)):
         scenario.run()
-        add_logs(app.session, file)
+        add_audit_log(app.session, file)
     with closing(sqlite3.connect(raw)) as db, db:
         times = {"marks": scenario.marks, "moments": scenario.moments}
         db.executemany("INSERT INTO about VALUES (?, ?)", ((name, json.dumps(each)) for name, each in times.items()))
     if scenario.failed or recorder.error is not None:
         print(f"The scenario failed: {', '.join(scenario.failed)} {recorder.error or ''}", file=sys.stderr)
     return int(bool(scenario.failed or recorder.error))
-
-
-def add_logs(session: Session, file: RecordingFile) -> None:
-    """Add the nodes' logs and the audit log to the recording."""
-    first, last = file.time_span()
-    logs = fetch_logs([session.nodes[name] for name in session.nodes], first, last, Job("logs"), MAX_LOG_ENTRIES)
-    identity = {"who": {"user": "admin", "host": "workstation", "login": "root"}, "cluster": CLUSTER}
-    changes = audit_entries_between(session.audit.path, session.profile.name, 0.0, last)
-    entries = [StreamEntry(at, dump_masked(entry | identity)) for at, entry in changes]
-    file.add(logs.source_listings, logs.streams | {AUDIT_STREAM: entries})
 
 
 if __name__ == "__main__":

@@ -7,7 +7,8 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from tests.demo.office.names import KERNEL
+from tests.demo.office.names import FURTHER_DISKS, KERNEL
+from tests.lab.disks import MODEL as LAB_MODEL
 
 DISK_MODEL = "Example NAS Disk"
 SYSTEM_DISK = "sda"
@@ -19,13 +20,15 @@ _SECTION = re.compile(r"\n@@(\w+)\n(.*?)(?=\n@@)", re.DOTALL)
 
 
 def with_hardware(output: str, node_number: int, disks: Iterable[str], failed_disk: str = "") -> str:
-    """Replace the hardware in the output of the facts script or the SMART script. Other output is returned as is."""
+    """Replace the hardware in the output of lsblk and of the facts and SMART scripts. Other output stays."""
     if output.startswith("\n@@not-installed\n"):
         reports = (
             f"\n@@smart /dev/{disk}\n{_smart_report(node_number, disk, has_failed=disk == failed_disk)}\n"
             for disk in (SYSTEM_DISK, *disks)
         )
         return "".join(reports) + "\n@@end\n"
+    if re.match(r'\{\s*"blockdevices"', output) and '"serial"' in output:
+        return _block_devices(output, node_number)
     if not output.startswith("\n@@dmi\n"):
         return output
     sections: dict[str, Callable[[str], str]] = {
@@ -36,6 +39,13 @@ def with_hardware(output: str, node_number: int, disks: Iterable[str], failed_di
         "lsblk": lambda text: _block_devices(text, node_number),
     }
     return _SECTION.sub(lambda match: f"\n@@{match[1]}\n{sections.get(match[1], str)(match[2])}", output)
+
+
+def rename_further_disk(text: str, node_number: int) -> str:
+    """Give a disk that was added to the node the same model and serial number in the survey as in its SMART data."""
+    for disk in FURTHER_DISKS.get(node_number, ()):
+        text = re.sub(r"LAB[0-9A-F]{9}", _serial(node_number, disk), text)
+    return text.replace(LAB_MODEL, DISK_MODEL)
 
 
 def rename_system_disk(text: str) -> str:

@@ -12,14 +12,17 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import blake2b
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from nasclustergui.core.masking import SECRET_MASK
+from nasclustergui.core.profile import Profile
 from nasclustergui.local.profile_toml import format_profile, parse_profile
 from nasclustergui.recording.anonymize import word_replacer
-from nasclustergui.recording.file import RecordedAnswer, RecordingFile
+from nasclustergui.recording.file import RecordedAnswer, RecordingFile, TimeSpan
 from nasclustergui.recording.recorder import LINK_STATE_REQUEST, NODE_FACTS_REQUEST
+from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.recording.text_transform import transform_values
+from nasclustergui.session.probes.prober import PROBES_ID
 from tests.demo.office import hardware, names
 from tests.demo.office.postprocess import replacing
 from tests.demo.office.visit_files import visit_files
@@ -32,30 +35,91 @@ _LAB_NAME = re.compile(r"\bt\d+-(?:ceph|consul|drbd|k3s|share)\b")  # Such as in
 _rename = word_replacer(names.table() | hardware.supplement_disk_names(range(1, names.NODES + 1)))
 
 
-def merge_supplements(demo: Path, supplements: Mapping[str, Path]) -> None:
-    """Add the raw recordings, given by subsystem, to the demo. They replace those of an earlier merge.
+class _Addition(NamedTuple):
+    """What a supplement adds, with the office's names: settings, answers by digest, and probed endpoints."""
+
+    profile: Profile
+    answers: dict[str, RecordedAnswer]
+    endpoints: list[Any]
+
+
+def merge_supplements(scenario: Path, supplements: Mapping[str, Path], *, demo: Path) -> None:
+    """Replace `demo` with the scenario and the raw supplements, given by subsystem. It keeps its other supplements.
 
     Where the office's nodes have answered the same command, their answer stays, unless it is about Samba.
     """
-    with replacing(demo) as new, closing(RecordingFile(demo)) as office:
-        profile = parse_profile(office.metadata["profile"], str(demo))
-        merged_queries = dict(office.metadata.get(MERGED_QUERIES, {}))
-        outdated = {digest for subsystem in supplements for digest in merged_queries.get(subsystem, ())}
+    with replacing(demo) as new, closing(RecordingFile(scenario)) as office:
+        span = office.time_span()
+        additions = _merged_additions(demo, span) if demo.exists() else {}
+        additions |= {subsystem: _raw_addition(subsystem, path, span) for subsystem, path in supplements.items()}
+        profile = parse_profile(office.metadata["profile"], str(scenario))
+        outdated = {digest for digests in office.metadata.get(MERGED_QUERIES, {}).values() for digest in digests}
         answers = [answer for answer in office.answers_between(0.0, math.inf) if _digest(answer) not in outdated]
-        for subsystem, path in supplements.items():
-            with closing(RecordingFile(path)) as supplement:
-                lab_profile = parse_profile(_rename(supplement.metadata["profile"]), str(path))
+        merged_queries = {}
+        for subsystem, (lab_profile, added, _endpoints) in additions.items():
             profile = replace(profile, **{subsystem: getattr(lab_profile, subsystem)})
             answers = [answer for answer in answers if answer.source.partition(" ")[0] != subsystem]
-            added = _supplement_answers(subsystem, path, *office.time_span())
             answers = [answer for answer in answers if not ("samba" in answer.request and _digest(answer) in added)]
-            known = set(map(_digest, answers))
-            merged_queries[subsystem] = sorted(added.keys() - known)
+            merged_queries[subsystem] = sorted(added.keys() - set(map(_digest, answers)))
             answers += (added[digest] for digest in merged_queries[subsystem])
         streams = {name: office.read_stream(name, 0.0, math.inf) for name in office.stream_names()}
         metadata = {**office.metadata, "profile": format_profile(profile), MERGED_QUERIES: merged_queries}
         with closing(RecordingFile.create(new, metadata)) as merged:
-            merged.add(answers, streams)
+            merged.add((_with_endpoints(answer, additions) for answer in answers), streams)
+
+
+def _raw_addition(subsystem: str, raw: Path, span: TimeSpan) -> _Addition:
+    with closing(RecordingFile(raw)) as file:
+        profile = parse_profile(_rename(file.metadata["profile"]), str(raw))
+        endpoints = transform_values(_probed_endpoints(file, subsystem), _scrub)
+    return _Addition(profile, _supplement_answers(subsystem, raw, *span), endpoints)
+
+
+def _merged_additions(demo: Path, span: TimeSpan) -> dict[str, _Addition]:
+    """Take the supplements out of a finished demo, and move them to the times of `span`."""
+    with closing(RecordingFile(demo)) as file:
+        profile = parse_profile(file.metadata["profile"], str(demo))
+        start, end = file.time_span()
+        answers = {_digest(answer): answer for answer in file.answers_between(end, end)}
+
+        def move(answer: RecordedAnswer) -> RecordedAnswer:
+            data = _shift_times(json.loads(answer.body), math.floor(span.since - start))
+            return answer._replace(since=span.since, until=span.until, body=_encode(data))
+
+        return {
+            subsystem: _Addition(
+                profile, {digest: move(answers[digest]) for digest in digests}, _probed_endpoints(file, subsystem)
+            )
+            for subsystem, digests in file.metadata[MERGED_QUERIES].items()
+        }
+
+
+def _probed_endpoints(file: RecordingFile, subsystem: str) -> list[Any]:
+    answer = file.answer_at(PROBES_ID, STATE_REQUEST, math.inf)
+    assert answer is not None
+    return [status for status in json.loads(answer.body)["endpoints"] if _subsystem_of(status) == subsystem]
+
+
+def _subsystem_of(endpoint_status: Any) -> str:
+    return endpoint_status["endpoint"]["key"].partition("/")[0]
+
+
+def _with_endpoints(answer: RecordedAnswer, additions: Mapping[str, _Addition]) -> RecordedAnswer:
+    """Add the supplements' results to a state of the probes, as if they were from the same round."""
+    if (answer.source, answer.request) != (PROBES_ID, STATE_REQUEST):
+        return answer
+    state = json.loads(answer.body)
+    own = [status for status in state["endpoints"] if _subsystem_of(status) not in additions]
+    added = [
+        status | {"results": [result | {"at": answer.since} for result in status["results"]]}
+        for addition in additions.values()
+        for status in addition.endpoints
+    ]
+    return answer._replace(body=_encode(state | {"endpoints": own + added}))
+
+
+def _encode(data: Any) -> bytes:
+    return json.dumps(data, separators=(",", ":")).encode()
 
 
 def _digest(answer: RecordedAnswer) -> str:
@@ -82,7 +146,7 @@ def _belongs_to(subsystem: str, answer: RecordedAnswer) -> bool:
 
 def _with_office_names(answer: RecordedAnswer, seconds: int) -> RecordedAnswer:
     data = _shift_times(json.loads(answer.body, object_hook=hardware.with_kubernetes_hardware), seconds)
-    body = json.dumps(transform_values(data, _scrub), separators=(",", ":")).encode()
+    body = _encode(transform_values(data, _scrub))
     return answer._replace(source=_rename(answer.source), request=_rename(answer.request), body=body)
 
 

@@ -6,7 +6,7 @@ import os
 import re
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from functools import partial
+from functools import cache, partial
 from operator import attrgetter
 from pathlib import Path
 from typing import Any
@@ -30,6 +30,7 @@ LEAD_IN = 60.0  # seconds recorded before that chapter
 
 _LAB = re.compile(r"/var/tmp/nasclustergui-lab/[\w-]+(?:/n\d)?")
 _LAB_NAME = re.compile(r"\bt\d+-office\b")
+_LAB_NOISE = re.compile(rb"failed to retrieve XFS stats|session_signal_req|/dev/kmsg")  # in the logs
 _AUTHORITY = re.compile(r"\bNAS lab [\w-]+ CA\b")
 
 
@@ -78,7 +79,7 @@ class RewrittenSource:
             disks.discard(names.FAILING_DISK)
         elif n == names.FAILING_DISK_NODE and answer.since >= marks["failed_disk"]:
             failed_disk = names.FAILING_DISK
-        return hardware.with_hardware(text, n, sorted(disks), failed_disk)
+        return hardware.with_hardware(hardware.rename_further_disk(text, n), n, sorted(disks), failed_disk)
 
     def _scrub(self, text: str, own: dict[str, str]) -> str:
         """Remove the details of the host machine and of other labs on it."""
@@ -103,7 +104,10 @@ class RewrittenSource:
         kind, _blank, node = name.partition(" ")
         rewriter = MetricsRewriter(self._source, node) if kind == METRICS_STREAM else None
         for entry in self._source.read_stream(name, since, until):
-            yield entry if rewriter is None else entry._replace(data=rewriter.rewrite(entry))
+            if rewriter is not None:
+                yield entry._replace(data=rewriter.rewrite(entry))
+            elif not _LAB_NOISE.search(entry.data):
+                yield entry._replace(data=transform_body(entry.data, partial(self._scrub, own=self._all_disks)))
 
 
 def _on_any_node(answer: RecordedAnswer) -> list[RecordedAnswer]:
@@ -140,7 +144,7 @@ def postprocess(raw: Path, target: Path) -> None:
         kernel = {parse_facts(facts.body).kernel: names.KERNEL}
         rename = word_replacer(names.table() | kernel)
         write_extract(
-            ExtractSpec(first, last, lambda text: rename(_without_lab(text))),
+            ExtractSpec(first, last, cache(lambda text: rename(_without_lab(text)))),
             [RewrittenSource(source, first)],
             new,
             _demo_metadata(source.metadata),

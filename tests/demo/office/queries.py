@@ -13,7 +13,7 @@ from pathlib import Path
 
 from nasclustergui.cluster.restore.program import playback_command, program_text
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import NasError
+from nasclustergui.core.errors import CommandTimeout, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import Profile
@@ -28,6 +28,7 @@ CLOSE_TIMEOUT = 120.0
 Queries = Mapping[tuple[str, Command], None]  # Nodes and commands, in the order of their first use
 # Debian's smb.conf has this line. It looks like a secret, and masking it would break the JSON text around it.
 _PASSWORD_CHAT = re.compile(r"\\tpasswd chat = .*? \.\\n")
+_BUSY = re.compile("Another transaction|Locking failed|Request timed out")
 _rename = word_replacer(names.table())
 
 
@@ -36,17 +37,23 @@ class QueryRecorder(Recorder):
 
     Attributes:
         queries: The commands that can be repeated.
+        disturbed_queries: Those whose last answer only shows that the lab was busy.
     """
 
     def __init__(self, file: RecordingFile) -> None:
         super().__init__(lambda _now: file)
         self.queries: dict[tuple[str, Command], None] = {}
+        self.disturbed_queries: set[tuple[str, Command]] = set()
 
     def record_result(self, node: str, command: Command, answer: Result | NasError) -> None:
         if program_text() in command.argv:
             command = playback_command(command)
         elif not command.has_declared_secret and (command.read_only or not command.stdin):
             self.queries[node, command] = None
+            if isinstance(answer, CommandTimeout) or _BUSY.search(str(answer)):
+                self.disturbed_queries.add((node, command))
+            else:
+                self.disturbed_queries.discard((node, command))
         if isinstance(answer, Result):
             answer = replace(answer, stdout=_PASSWORD_CHAT.sub("", answer.stdout))
         super().record_result(node, _with_office_names(command), answer)

@@ -6,24 +6,25 @@ import subprocess
 import time
 import traceback
 from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from nasclustergui.cluster.drift.report import read_drift
 from nasclustergui.cluster.rebuild.dialog import RebuildDialog
 from nasclustergui.cluster.rebuild.recording import record_rebuild_plan
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.moments import StoryMoment
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.gluster.model import TaskState, Volume
 from nasclustergui.subsystems.scaling.subsystem import SCALING
 from tests.demo.office.commands import change_command, visit_command
 from tests.demo.office.containers import THUMBNAILS, WIKI, docker, start_label_printer
+from tests.demo.office.logs import add_node_logs
 from tests.demo.office.meter import show_own_usage
 from tests.demo.office.monitoring import plan_scaling_policy, run_queries
 from tests.demo.office.names import FAILING_DISK_NODE, LOST_NODE, SPARE_DISK
 from tests.demo.office.queries import recording_queries
-from tests.demo.office.setup import ARCHIVE, LOST_FOLDER, PROJECTS, put, write
+from tests.demo.office.setup import ARCHIVE, LOST_FOLDER, MEDIA, PROJECTS, put, write
 from tests.demo.office.visit_files import visit_file
 from tests.demo.office.workload import run_workload
 from tests.lab import disks
@@ -32,6 +33,7 @@ from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
 
 TIMEOUT = 1800.0
+LOG_PERIOD = 90.0  # seconds
 FAILING_MOUNT = "/bricks/d1"
 # The pages and actions that are left out show only the state, or a recording replaces their checks.
 SERVICE_PAGES = "--pages=balancer|docker|config|services|drift|monitoring|protection"
@@ -41,7 +43,7 @@ BRICK_ACTIONS = r"--actions=gluster\.(replace|reset|restart|force)"
 
 
 class DemoScenario:
-    """The demo scenario. Each visit is recorded in a file of its own, next to `raw`.
+    """The demo scenario. Each visit is recorded in a file of its own, next to `file`.
 
     Attributes:
         marks: The Unix start time of each chapter.
@@ -49,10 +51,12 @@ class DemoScenario:
         failed: The chapters that failed.
     """
 
-    def __init__(self, app: App, lab: Lab, raw: Path) -> None:
+    def __init__(self, app: App, lab: Lab, file: RecordingFile) -> None:
         self.app = app
         self.lab = lab
-        self.raw = raw
+        self.raw = file.path
+        self._file = file
+        self._logs_until = 0.0
         assert app.session.file is not None
         self._profile = app.session.file
         self.marks: dict[str, float] = {}
@@ -60,6 +64,7 @@ class DemoScenario:
         self.failed: list[str] = []
 
     def run(self) -> None:
+        self.app.frame.setUpdatesEnabled(False)
         self.app.wait_ready()
         with run_workload(self.lab):
             for chapter in (
@@ -86,7 +91,6 @@ class DemoScenario:
         try:
             chapter()
             run_queries(self.app.session)
-            read_drift(self.app.session, self.app.controller.state, Job("compare"))
         except Exception:
             traceback.print_exc()
             self.failed.append(name)
@@ -94,6 +98,20 @@ class DemoScenario:
     def idle(self, seconds: float) -> None:
         self.app.page("overview")
         pause(int(seconds * 1000))
+
+    def _keep_logs(self) -> None:
+        """Record the latest log entries. All of them would be too many."""
+        now = time.time()
+        since = max(self._logs_until, now - LOG_PERIOD)
+        self._logs_until = now
+        with ThreadPoolExecutor() as pool:
+            fetching = pool.submit(add_node_logs, self.app.session, self._file, since, now)
+            self.app.wait(fetching.done, "the logs", TIMEOUT)
+        fetching.result()
+
+    def _mark_moment(self, moment: StoryMoment) -> None:
+        self.moments[moment] = time.time()
+        self._keep_logs()
 
     def _containers(self, service: str) -> list[tuple[int, str]]:
         """Return the node number and the ID of each running container of the service."""
@@ -125,16 +143,16 @@ class DemoScenario:
 
     def _revisit(self, name: str, *options: str, valid_from: float) -> None:
         morning = visit_file(self.raw, "morning")
-        self._visit(name, f"--repeat={morning}", "--machines=disks", *options, valid_from=valid_from)
+        self._visit(name, f"--repeat={morning}", "--machines=disks", "--activity", *options, valid_from=valid_from)
 
     # ---- Chapters
 
     def morning(self) -> None:
         self._visit("backups", "--browse", f"{PROJECTS}:", f"{ARCHIVE}:", valid_from=0.0)
         self._visit("morning", STORAGE_PAGES, "--actions=gluster", valid_from=0.0)
-        self._visit("volumes", "--volumes", valid_from=0.0)
+        self._visit("volumes", "--volumes", "--destinations", valid_from=0.0)
         self._visit("services", SERVICE_PAGES, SERVICE_ACTIONS, valid_from=0.0)
-        self._visit("machines", "--machines=all", valid_from=0.0)
+        self._visit("machines", "--machines=all", "--activity", valid_from=0.0)
         self._visit("commands", "--commands=(?!ceph|consul|drbd|k3s|scaling|share)", valid_from=0.0)
 
     def busy_thumbnails(self) -> None:
@@ -148,7 +166,7 @@ class DemoScenario:
             docker(self.lab, "exec", "--detach", container, "timeout", "45", "sha256sum", "/dev/zero", n=node)
         self.app.wait(lambda: self.app.controller.state.state_of(SCALING).decisions, "a scaling decision", 120)
         self._visit("scaling", "--actions=scaling", "--commands=scaling", valid_from=0.0)
-        self.idle(10)
+        self._keep_logs()
 
     def failed_disk(self) -> None:
         """Make a brick's disk fail during writes."""
@@ -156,8 +174,8 @@ class DemoScenario:
         self.lab.exec(FAILING_DISK_NODE, "xfs_io", "-x", "-c", "shutdown", FAILING_MOUNT)
         write(self.lab, PROJECTS, 80, 8_000, "offer")
         self.app.wait_volume(PROJECTS, lambda v: not v.bricks[1].pid and (v.heal_pending or 0) > 50, "a backlog", 240)
-        self.idle(10)
-        self.moments[StoryMoment.FAILED_DISK] = time.time()
+        self.idle(20)
+        self._mark_moment(StoryMoment.FAILED_DISK)
         self._revisit("failed-disk", STORAGE_PAGES, f"--actions=gluster.*:{PROJECTS}", valid_from=failed_at)
 
     def new_disk(self) -> None:
@@ -168,7 +186,14 @@ class DemoScenario:
         self.lab.exec(FAILING_DISK_NODE, "umount", "--lazy", FAILING_MOUNT)
         disks.pull_out(self.lab.spec, FAILING_DISK_NODE, Path(device).name)
         self._change(
-            "node", "disk", "prepare", node, f"/dev/{SPARE_DISK}", f"--mount-point={FAILING_MOUNT}", "--replace"
+            "node",
+            "disk",
+            "prepare",
+            node,
+            f"/dev/{SPARE_DISK}",
+            f"--mount-point={FAILING_MOUNT}",
+            "--replace",
+            "--no-thin",
         )
         # The lab's mounts do not propagate into the namespaces of running services.
         self.lab.exec(FAILING_DISK_NODE, "systemctl", "restart", "nascluster-exporter")
@@ -180,14 +205,15 @@ class DemoScenario:
         """Lose a node's system disk, and install the system again."""
         lost_at = time.time()
         self.lab.poweroff(LOST_NODE)
-        self.idle(30)
+        self.idle(20)
+        write(self.lab, MEDIA, 5, 60_000, "photo")
         self.lab.reinstall(LOST_NODE)
         show_own_usage(self.lab, LOST_NODE)
         nodes = self.app.controller
         self.app.wait(lambda: any(node.host_key_untrusted for node in nodes.state.nodes.nodes), "the host key", 240)
-        self.idle(10)
-        self.moments[StoryMoment.LOST_NODE] = time.time()
-        self._revisit("lost-node", STORAGE_PAGES, BRICK_ACTIONS, valid_from=lost_at)
+        self.idle(30)
+        self._mark_moment(StoryMoment.LOST_NODE)
+        self._revisit("lost-node", BRICK_ACTIONS, valid_from=lost_at)
 
     def rebuilt_node(self) -> None:
         app = self.app
@@ -214,7 +240,7 @@ class DemoScenario:
     def lost_folder(self) -> None:
         """Restore the folder that was deleted after the last backup."""
         self.idle(10)
-        self.moments[StoryMoment.LOST_FOLDER] = time.time()
+        self._mark_moment(StoryMoment.LOST_FOLDER)
         self.idle(10)
         self._change("restore", "files", LOST_FOLDER, f"--volume={PROJECTS}", "--from=office")
         self._visit("restored", "--browse", f"{PROJECTS}:town-hall", valid_from=time.time())
@@ -271,8 +297,9 @@ class DemoScenario:
         self.idle(10)
 
     def evening(self) -> None:
-        self._revisit("evening", STORAGE_PAGES, f"--actions=gluster.*:{ARCHIVE}", valid_from=time.time())
+        self._revisit("evening", "--destinations", f"--actions=gluster.*:{ARCHIVE}", valid_from=time.time())
         self.idle(10)
+        self._keep_logs()
 
 
 def _rebalancing(volume: Volume | None) -> bool:

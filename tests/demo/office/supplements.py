@@ -13,6 +13,9 @@ from unittest.mock import patch
 from nasclustergui.core.job import Job
 from nasclustergui.local.authority import PASSPHRASE_VARIABLE
 from nasclustergui.local.profiles import load_profile
+from nasclustergui.recording.answers import dump_masked
+from nasclustergui.recording.states import STATE_REQUEST
+from nasclustergui.session.probes.prober import PROBES_ID
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.gateways.model import DEFAULT_GATEWAY_PORT
 from nasclustergui.subsystems.ceph.subsystem import CEPH
@@ -153,6 +156,7 @@ def _fill_shares(lab: Lab) -> None:
     """Share directories of a volume that has the name of the office's."""
     bricks = [f"node{n}:/bricks/d1/{PROJECTS}" for n in lab.spec.numbers]
     lab.exec(1, "gluster", "volume", "create", PROJECTS, "replica", "3", *bricks)
+    lab.exec(1, "gluster", "volume", "set", PROJECTS, "auth.allow", ",".join(map(lab.address, lab.spec.numbers)))
     lab.exec(1, "gluster", "volume", "start", PROJECTS)
     for action in ("stop", "delete"):
         lab.exec(1, "gluster", "--mode=script", "volume", action, VOLUME)
@@ -162,6 +166,7 @@ def _fill_shares(lab: Lab) -> None:
         f"setup --volume {PROJECTS} --address {','.join(FLOATING_ADDRESSES)} --netbios-name NAS --workgroup OFFICE",
         f"user add anna --password-file {password_file}",
         f"user add ben --password-file {password_file}",
+        "group create planners --member anna --member ben",
         f"create town-hall {PROJECTS} --user anna --reader ben --recycle-bin",
         f"create templates {PROJECTS}",
         "nfs setup",
@@ -173,10 +178,11 @@ def _fill_shares(lab: Lab) -> None:
 
 
 def _stay_connected(lab: Lab, user: str, address: str) -> None:
-    """Keep an SMB session open until the lab is removed, with a client that waits for its next command."""
+    """Keep a file open until the lab is removed, with a client that waits for its next command."""
     client = ("smbclient", f"//{address}/town-hall", f"--user={user}%{SMB_PASSWORD}")
     assert wait_until(lambda: not lab.hub(*client, "--command=ls", check=False).returncode, CONNECT_TIMEOUT, pause=2)
-    waiting_client = ("sh", "-c", 'sleep infinity | "$@"', "sh", *client)
+    lab.hub(*client, "--command=put /etc/os-release budget.ods", check=False)  # Not everyone may write.
+    waiting_client = ("sh", "-c", '(echo open budget.ods; sleep infinity) | "$@"', "sh", *client)
     start_on_hub(lab.paths, waiting_client, lab.paths.root / f"{user}.log")
 
 
@@ -207,13 +213,24 @@ def record_supplement(subsystem: str, target: Path) -> None:
     supplement = SUPPLEMENTS[subsystem]
     with Lab.up(name=process_lab_name(subsystem), **(NO_OTHER_SERVICES | supplement.lab_options)) as lab:
         supplement.fill(lab)
-        profile = load_profile(lab.profile_path)
         with on_hub(lab.name):
             _visit(lab, subsystem, visit_file(target, "pages"))
-            with recording_queries(target, profile) as recorder, closing(Session(profile)) as session:
-                session.start_recording(recorder)
-                session.nodes.connect_all(CONNECT_TIMEOUT)
-                supplement.read(session, Job("record"))
+            _record_state(lab, subsystem, target)
+
+
+def _record_state(lab: Lab, subsystem: str, target: Path) -> None:
+    profile = load_profile(lab.profile_path)
+    job = Job("record")
+    with recording_queries(target, profile) as recorder, closing(Session(profile)) as session:
+        session.nodes.connect_all(CONNECT_TIMEOUT)
+        probes = session.prober.probe_once(
+            session.read_all(job), job, select=lambda endpoint: endpoint.subsystem_id == subsystem
+        )
+        assert not probes.failed_results, probes.failed_results
+        recorder.record_answer(PROBES_ID, STATE_REQUEST, fingerprint=0, serialize=lambda: dump_masked(probes))
+        session.start_recording(recorder)
+        session.invalidate_cache()
+        SUPPLEMENTS[subsystem].read(session, job)
 
 
 def _visit(lab: Lab, subsystem: str, target: Path) -> None:

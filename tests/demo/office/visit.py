@@ -13,6 +13,7 @@ from functools import partial
 from pathlib import Path
 from unittest.mock import patch
 
+from nasclustergui.cluster.activity.read import measure_activity
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import Profile
@@ -23,14 +24,11 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.recording import record_logs
 from nasclustergui.subsystems.docker.subsystem import DOCKER
-from nasclustergui.subsystems.gluster.boot.read import read_obstacles
-from nasclustergui.subsystems.gluster.heal.read import read_crawl_statistics
-from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES
-from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.window.live_actions import needs_live_cluster
 from tests.demo.office import names
 from tests.demo.office.backups import browse_backups
 from tests.demo.office.queries import QueryRecorder, load_queries, recording_queries, repeat_queries, save_queries
+from tests.demo.office.volumes import inspect_destinations, read_volumes
 from tests.demo.walk.commands import read_commands, run_command
 from tests.demo.walk.forms import sample_texts
 from tests.demo.walk.walker import Visit, Walker
@@ -68,7 +66,9 @@ def _parse_arguments(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--actions", default="", help="run the actions whose IDs match this pattern")
     parser.add_argument("--commands", default="", help="run the read commands that match this pattern")
     parser.add_argument("--machines", choices=("disks", "all"), help="read the nodes' details")
-    parser.add_argument("--volumes", action="store_true", help="read the volumes' crawls and the bricks' mounts")
+    parser.add_argument("--volumes", action="store_true", help="read what the volumes' tabs show on request")
+    parser.add_argument("--destinations", action="store_true", help="inspect each disk as the place for a new brick")
+    parser.add_argument("--activity", action="store_true", help="measure the nodes' activity")
     parser.add_argument("--repeat", type=Path, help="repeat the commands of this earlier visit")
     parser.add_argument("--browse", nargs="*", default=[], metavar="VOLUME:FOLDER", help="browse these backups")
     return parser.parse_args(words)
@@ -83,7 +83,7 @@ def _walk(options: argparse.Namespace, recorder: QueryRecorder) -> None:
         wait_for(lambda: controller.disks or "gluster" not in controller.pollers, CONNECT_TIMEOUT)
         walker = Walker(
             app.workspace,
-            texts=sample_texts("example", UNUSED_ADDRESS),
+            texts=sample_texts("zinnia", UNUSED_ADDRESS),  # If a form takes it as a secret, it is masked everywhere.
             count_queries=recorder.count_queries,
             patience=1,
             on_visit=_print_visit,
@@ -124,22 +124,17 @@ def _read(session: Session, options: argparse.Namespace, recorder: QueryRecorder
     if options.machines:
         _read_machines(session, job, with_updates=options.machines == "all")
     if options.volumes:
-        _read_volumes(session, job)
+        read_volumes(session, recorder, job)
+    if options.destinations:
+        inspect_destinations(session, job)
     for place in options.browse:
         volume, _colon, folder = place.partition(":")
         browse_backups(session, volume, job, top=folder)
+    repeat_queries(session, dict.fromkeys(recorder.disturbed_queries), job)
+    if options.activity:
+        measure_activity(session.nodes, job)
     if (docker := session.manager(DOCKER)) is not None:
         record_logs(recorder, docker.read(job), docker.stream_logs, job)
-
-
-def _read_volumes(session: Session, job: Job) -> None:
-    """Read what a walk does not reach: it presses no plain buttons, and mounts are read only for some bricks."""
-    manager = session.require_manager(GLUSTER)
-    for volume in manager.read_once(job).volumes:
-        if volume.type in REPLICATED_TYPES:
-            read_crawl_statistics(manager.pool, volume, job)
-        for brick in volume.bricks:
-            read_obstacles(manager.pool, brick.node, [brick.path], job, expects_snapshots=True)
 
 
 def _read_machines(session: Session, job: Job, *, with_updates: bool) -> None:

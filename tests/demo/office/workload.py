@@ -15,7 +15,7 @@ import glob, os, random, sys, time
 top, writes, *folders = sys.argv[1:]
 dice, number = random.Random(top), 0
 while os.getppid() != 1:
-    time.sleep(dice.expovariate(1.5))
+    time.sleep(dice.expovariate(0.4))
     busy = 3 if int(time.time() / 50) % 3 == 0 else 1  # now and then somebody copies a lot
     for _ in range(dice.randint(1, 3 * busy)):
         number = (number + 1) % 80
@@ -32,7 +32,7 @@ while os.getppid() != 1:
 BROWSER = """
 import http.client, os, random, sys, time
 while os.getppid() != 1:
-    time.sleep(random.expovariate(12))
+    time.sleep(random.expovariate(6))
     try:
         server = http.client.HTTPConnection(sys.argv[1], random.choice((80, 80, 8081)), timeout=3)
         server.request("GET", "/")
@@ -50,7 +50,7 @@ def run_workload(lab: Lab) -> Iterator[None]:
     commands = []
     for name, n in MOUNTS.items():
         write(lab, name, count=60, size=60_000)
-        writes = "0.01" if name == MEDIA else "0.7"  # media files are mostly read
+        writes = "0" if name == MEDIA else "0.7"  # On a dispersed volume, each write looks like a pending heal.
         client = [*python, CLIENT, f"/mnt/{name}", writes, *WORK_FOLDERS[name]]
         commands.append(node_command(lab.spec, n, client))
     commands.append(hub_command(lab.paths, [*python, BROWSER, ADDRESS]))

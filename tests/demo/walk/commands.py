@@ -33,6 +33,8 @@ ARGUMENTS = {
     "docker volume": "nas1/intranet_tables",
     "drbd": "mail",
     "etcd": "/cluster/config/smb/workgroup",
+    "etcd role": "intranet",
+    "etcd user": "wiki",
     "gluster peer": "nas2",
     "gluster snapshot": "weekly",
     "gluster volume": "projects",
@@ -44,9 +46,11 @@ ARGUMENTS = {
     "restore versions": "town-hall/budget.ods --volume projects",
     "scaling": "thumbnails",
     "share": "town-hall",
+    "share group": "planners",
     "share nfs": "website",
     "share permissions explain": "town-hall --user ben",
     "share user": "anna",
+    "usage": "town-hall --last",
 }
 _ALWAYS_WITH_ARGUMENTS = ("docker logs", "restore")
 # Commands that can also change something
@@ -54,6 +58,8 @@ _READING_FORMS = (
     "drift",
     "gluster volume heal projects info",
     "gluster volume quota projects list",
+    "gluster volume profile projects info",
+    "gluster volume verify projects status",
 )
 # They work on this workstation's files, open connections, or wait.
 _NOT_FOR_RECORDINGS = (
@@ -79,14 +85,12 @@ _NOT_FOR_RECORDINGS = (
     "monitoring dashboards",
     "monitoring grafana",
     "monitoring query",
-    "node activity",
     "node add",
     "node preflight",
     "node program",
     "profile",
     "scaling preview",
     "store",
-    "usage",
 )
 _WAITING_OR_CONNECTING_VERBS = ("connect", "disconnect", "elect", "lock", "observe", "test-connection", "watch")
 # The demo has no such object.
@@ -94,12 +98,9 @@ _WITHOUT_EXAMPLE = (
     "docker config show",
     "drbd split-brain",
     "etcd compare",
-    "etcd role show",
-    "etcd user show",
     "monitoring receiver show",
     "monitoring silence show",
     "share domain search",
-    "share group show",
     "share import",
 )
 

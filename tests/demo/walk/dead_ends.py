@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from PySide6.QtWidgets import QLabel, QWidget
+from PySide6.QtWidgets import QLabel, QTableView, QTreeView, QWidget
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.widgets.banner import Banner
 from nasclustergui.ui.widgets.content_stack import ContentStack
 from nasclustergui.ui.widgets.parts import Button, ElidedLabel, Tree
-from nasclustergui.ui.widgets.placeholders import ErrorPlaceholder
+from nasclustergui.ui.widgets.placeholders import EmptyPlaceholder, ErrorPlaceholder
 from nasclustergui.ui.widgets.toast import Toast
 from tests.gui.walk import visible_widgets
 
@@ -30,6 +30,13 @@ def dead_ends_in(window: QWidget) -> Iterator[str]:
             yield " ".join(filter(None, (label.text() for label in visible_widgets(widget, QLabel))))
         else:
             yield from filter(MISSING_DATA.search, _texts_of(widget))
+
+
+def is_empty(page: QWidget) -> bool:
+    """Return whether the page shows tables or their placeholders, but no row."""
+    tables = list(visible_widgets(page, QTreeView | QTableView))
+    has_rows = any(table.model().rowCount() for table in tables)
+    return not has_rows and (bool(tables) or any(visible_widgets(page, EmptyPlaceholder)))
 
 
 def is_refusal(dialog: ErrorDialog) -> bool:

@@ -104,6 +104,20 @@ class Walker:
                 self._visit_view(page_id, route, selectors=())
                 self._show_list(page_id)
 
+    def show_each_view(self, path: str, selectors: tuple[QWidget, ...] = ()) -> Iterator[str]:
+        """Show each tab and view of the current page in turn, and yield its path. No row is opened."""
+        self._inspect(path)
+        selector = self._next_selector(selectors)
+        if selector is None:
+            yield path
+            return
+        for title, choose in _choices(selector):
+            choose()
+            yield from self.show_each_view(f"{path} › {title}", (*selectors, selector))
+
+    def _next_selector(self, visited: tuple[QWidget, ...]) -> Selector | None:
+        return next((widget for widget in _selectors_in(self._window.current_page()) if widget not in visited), None)
+
     def _show_list(self, page_id: str) -> None:
         self._window.show_page(page_id)
         if layout := getattr(self._window.pages[page_id], "page_layout", None):
@@ -125,7 +139,7 @@ class Walker:
         """Visit what is shown. `route` leads back to it, and `selectors` are the tab bars that are being visited."""
         self._inspect(path)
         page = self._window.current_page()
-        selector = next((widget for widget in _selectors_in(page) if widget not in selectors), None)
+        selector = self._next_selector(selectors)
         if selector is None:
             for tree in list(visible_widgets(page, Tree)):
                 if not isinstance(tree, LinkTree):  # Its rows lead to pages that are visited anyway.

@@ -9,7 +9,15 @@ from tests.demo.walk.commands import read_commands, run_command
 from tests.demo.walk.dead_ends import MISSING_DATA
 
 # With these, the command has worked and found a fault.
-REPORTING_COMMANDS = ("alerts", "backup protection", "drift", "gluster peer diagnose", "node may-reboot", "status")
+REPORTING_COMMANDS = (
+    "alerts",
+    "backup protection",
+    "drift",
+    "gluster peer diagnose",
+    "node disk status",
+    "node may-reboot",
+    "status",
+)
 
 
 @pytest.mark.long

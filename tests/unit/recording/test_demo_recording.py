@@ -13,13 +13,17 @@ import pytest
 from nasclustergui.cluster.drift.report import read_drift
 from nasclustergui.cluster.restore.model import CurrentState, RestoreLocation
 from nasclustergui.cluster.restore.read import RestoreReader
+from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core import clock
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.job import Job
+from nasclustergui.core.probes import ProbeOutcome
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.machines.details.smart import DiskHealth
 from nasclustergui.recording.audit_stream import AUDIT_STREAM
+from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.file import RecordingFile
+from nasclustergui.recording.moments import StoryMoment, story_moments
 from nasclustergui.recording.playback import Playback
 from nasclustergui.remote.etcd.rpc import grpc_module
 from nasclustergui.session.playback import playback_session
@@ -31,11 +35,15 @@ from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.etcd.access.read import read_access, read_tls_state
 from nasclustergui.subsystems.etcd.subsystem import ETCD
+from nasclustergui.subsystems.gluster.guard import model as guard_model
+from nasclustergui.subsystems.gluster.replicas.model import VerifyStatus
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.k3s.subsystem import K3S
+from nasclustergui.subsystems.logs.read.recorded import recorded_logs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.scaling.subsystem import SCALING
 from nasclustergui.subsystems.share.subsystem import SHARE
+from tests.demo.office.backups import browse_backups
 from tests.demo.office.scale_up import multiply
 from tests.unit.recording.test_secrets import all_contents
 
@@ -156,6 +164,26 @@ def test_opens_at_a_brick_failure(session: Session) -> None:
     assert [brick.online for brick in bricks].count(False) == 1
 
 
+def test_has_only_the_problems_of_its_story(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
+    """This also holds in a later release, whose node programs are newer than the recorded ones."""
+    monkeypatch.setattr(guard_model, "GUARD_VERSION", guard_model.GUARD_VERSION + 1)
+    playback = session.playback
+    assert playback is not None
+
+    def problems_at(at: float) -> set[str]:
+        state = session.add_probe_results(state_at(session, at), Job("probe"))
+        assert state.state_of(MONITORING).pending_probes is None
+        return {problem.key for problem in find_problems(state)}
+
+    moments = story_moments(playback)
+    assert problems_at(moments[StoryMoment.FAILED_DISK]) == {"gluster/projects/set/1", "gluster/projects/heal"}
+    assert not problems_at(moments[StoryMoment.LOST_FOLDER])
+    assert not problems_at(playback.clock.end_time)
+    assert not any(
+        b"/dev/loop" in entry.data for entry in playback.read_stream(EVENT_STREAM, 0.0, playback.clock.now())
+    )
+
+
 def test_can_be_multiplied_into_large_cluster(tmp_path: Path) -> None:
     target = tmp_path / "large.nasrec"
     multiply(OFFICE, target, 5, seconds=20.0)
@@ -185,10 +213,14 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     assert state.state_of(MONITORING).rules
     assert state.state_of(SCALING).decisions
     assert {each.user for each in state.state_of(SHARE).sessions} == {"anna", "ben"}
+    probes = session.prober.probe_once(state, Job("probe"))
+    assert {each.endpoint.key: each.outcome for each in probes.endpoints}["share/smb/town-hall"] is ProbeOutcome.OK
+    assert all(recorded_logs(playback, node).entries for node in session.nodes)
+    assert state.state_of(GLUSTER).volume("projects").verification.status is VerifyStatus.EQUAL
     query = session.require_manager(MONITORING).recorded_queries()[0]
     assert session.require_manager(MONITORING).run_query(query, 900, Job("query")).series
     drifts = read_drift(session, state, Job("compare")).drifts
-    assert {drift.setting for drift in drifts} == {"Prometheus", "Time zone"}
+    assert {drift.setting for drift in drifts} == {"Time zone"}
     assert all(drift.enforce_plan_factory for drift in drifts)
     assert list(playback.read_stream(AUDIT_STREAM, 0.0, playback.clock.now()))
     session.nodes_manager.inspector.read_all(["nas1"], Job("read"))
@@ -204,3 +236,7 @@ def test_backups_can_be_browsed(session: Session) -> None:
     entries = {entry.path: entry for entry in reader.listing(points[0], "town-hall", job).entries}
     assert entries["town-hall/tender"].current is CurrentState.DELETED
     assert len(reader.versions(points, "town-hall/budget.ods", job).versions) == len(points) == 2
+    assert session.playback is not None
+    session.playback.clock.seek(story_moments(session.playback)[StoryMoment.LOST_FOLDER])
+    for volume in ("projects", "archive"):
+        browse_backups(session, volume, job)  # Raises NotRecorded if any folder or restore is missing.
