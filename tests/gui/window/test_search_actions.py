@@ -41,6 +41,7 @@ SEARCH_TITLES |= {f"{value}…": "Change server quorum…" for value in SERVER_Q
 # Buttons that work on what a view shows or on what was typed into it
 VIEW_CONTROLS = {"gluster": {"Review plan…"}, "config": {"Change…"}, "docker": {"Save…"}, "k3s": {"Save…"}}
 NOT_IN_RECORDINGS = {"Copy keys between etcd and Consul…"}
+ONLY_FOUND_WHEN_NEEDED = {"Unblock heals…"}  # No volume of the demo needs them.
 
 
 @pytest.fixture
@@ -131,6 +132,7 @@ def test_search_finds_every_action_of_every_subsystem(demo: DrivenWindow) -> Non
     missing = []
     for page_id, items in items_by_page(demo).items():
         labels = offered_actions(demo, page_id, items) - VIEW_CONTROLS.get(page_id, set()) - NOT_IN_RECORDINGS
+        labels -= ONLY_FOUND_WHEN_NEEDED
         if page_id == "alerts":
             labels -= alert_remedies(demo)
         assert labels, page_id
