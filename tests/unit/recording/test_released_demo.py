@@ -25,6 +25,7 @@ UNRECORDED_COMMANDS = (
     "node activity",
     "etcd role show",
     "etcd user show",
+    "share permissions",  # Its script has changed, and only a demo has its answers.
 )
 
 
@@ -58,8 +59,11 @@ def test_states_and_machine_details_are_read(recording: Path) -> None:
 
 @pytest.mark.long
 def test_read_commands_find_their_answers(recording: Path) -> None:
+    missing = []
     for line in read_commands():
         if not line.startswith(UNRECORDED_COMMANDS):
             _status, output = run_command(f"--recording {shlex.quote(str(recording))} --at failed-disk {line}")
             assert "Recording at" in output, line
-            assert not MISSING_DATA.search(output), line
+            if MISSING_DATA.search(output):
+                missing.append(line)
+    assert not missing
