@@ -10,6 +10,7 @@ from unittest.mock import Mock
 
 import pytest
 from PySide6.QtWidgets import QApplication, QCheckBox
+from pytestqt.exceptions import TimeoutError as WaitTimeout
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser
@@ -170,11 +171,16 @@ def test_restore_browser_offers_only_what_is_recorded(walk: DemoWalk) -> None:
 @pytest.mark.long
 def test_every_view_has_data(walk: DemoWalk) -> None:
     window = walk.demo.window
-    empty = set()
+    shown = set()
     for action in (*(f"page:{page_id}" for page_id in window.pages), VOLUME, "node.open:nas1"):
         walk.demo.workspace.run_action(action)
-        empty |= {path for path in walk.walker.show_each_view(action) if is_empty(window.current_page())}
-    assert empty == EMPTY_VIEWS
+        for path in walk.walker.show_each_view(action):
+            shown.add(path)
+            if path not in EMPTY_VIEWS:
+                with suppress(WaitTimeout):  # The walker does not wait for polled queries.
+                    walk.demo.wait(lambda: not is_empty(window.current_page()))
+                assert not is_empty(window.current_page()), path
+    assert shown > EMPTY_VIEWS
     walk.assert_no_dead_ends()
 
 
