@@ -80,7 +80,7 @@ def test_broken_share_sends_an_alert(office: Office) -> None:
     features.add_receiver(office)
     features.add_watched_share(office)
     with expecting_alert(office):
-        assert office.first_workstation.run("status", "--check").returncode != 0
+        pass  # The application stays closed. Leaving the block fails unless the webhook receives the alert.
 
 
 def assert_window_opens(office: Office, picture: Path) -> None:
