@@ -134,7 +134,7 @@ def find_topic(topic: str, language: str) -> ManualLocation | None:
 
     The anchor is always the English one. Translations have the same headings in the same order.
     """
-    name, _hash, anchor = MERGED_TOPICS.get(topic, topic).partition("#")
+    name, _hash, anchor = MERGED_TOPICS.get(topic.partition("#")[0], topic).partition("#")
     english, translated = (_page_of_topic(name, code) for code in ("en", language))
     if english is None or translated is None:
         return None

@@ -18,3 +18,4 @@ def test_topic_of_a_merged_page_leads_to_its_section(topic: str, language: str) 
     location = find_topic(topic, language)
     assert location is not None
     assert topic_of(location) == MERGED_TOPICS[topic]
+    assert find_topic(f"{topic}#reference", language) == location
