@@ -61,7 +61,7 @@ def test_office_moves_in_over_ssh(cluster: Lab, run: CommandLine, old: Standalon
     run("share import set office --map user:4242=bob --yes")
     output = run("share import copy office --delete --yes --confirm office", Exit.FAILED)
     assert "do not match" in output
-    assert "Among them: edited." in output
+    assert "Files that do not match include edited." in output
     findings = run.data("share import report office")["findings"]
     assert {item["detail"] for item in findings if item["kind"] == "renamed"} == {
         f"names/{n}" for n in RENAMED.values()

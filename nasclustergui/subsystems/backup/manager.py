@@ -54,7 +54,9 @@ class BackupManager(Manager[BackupState]):
             # Old copies on the other nodes would look like a difference between them.
             fresh |= self._read_nodes([name for name in self.nodes if name not in fresh], job)
         if fresh and not self._has_response:
-            raise ServiceDown(_("No node is responding."), details="\n".join(node.error for node in fresh.values()))
+            is_connected = bool(self.nodes.online_names())
+            message = _("No node has reported its backup jobs.") if is_connected else _("No node is responding.")
+            raise ServiceDown(message, details="\n".join(node.error for node in fresh.values()))
         self._readings = self._readings | fresh
         due_at |= {name: now + _interval(node) for name, node in fresh.items()}
         return BackupState(tuple(fresh.get(name) or self._last_reading(name) for name in self.nodes), wall_time())

@@ -68,4 +68,4 @@ def _example_text(node: Node, item: FileImport, run: ImportRun, job: Job) -> str
     except NasError:
         return ""
     paths = [printable(finding.path) for finding in findings if finding.kind in run.open_findings]
-    return _("Among them: {paths}.").format(paths=", ".join(paths[:_EXAMPLES])) if paths else ""
+    return _("Files that do not match include {paths}.").format(paths=", ".join(paths[:_EXAMPLES])) if paths else ""

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from unittest.mock import Mock
+from unittest.mock import MagicMock, Mock
 
 import pytest
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import Unreachable
+from nasclustergui.core.errors import Cancelled, ServiceDown, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.backup.health import problems
 from nasclustergui.subsystems.backup.manager import BackupManager
@@ -121,3 +121,12 @@ def test_node_is_read_again_only_if_its_listing_has_no_summary(is_runner_current
     assert manager.refresh_repositories(Job("read")) == ""
     assert (manager.read(Job("read")).nodes[0].reports[0].repository == summary) is is_runner_current
     assert node.run.call_count == (2 if is_runner_current else 3)
+
+
+@pytest.mark.parametrize(("online", "message"), [(["node1"], "reported its backup jobs"), ([], "is responding")])
+def test_slow_nodes_are_told_apart_from_unreachable_ones(online, message):
+    nodes = MagicMock(online_names=lambda: online)
+    nodes.__iter__.return_value = ["node1"]
+    nodes["node1"].run.side_effect = Cancelled()
+    with pytest.raises(ServiceDown, match=message):
+        BackupManager(Mock(nodes=nodes)).read(Job("read"))
