@@ -48,6 +48,7 @@ def set_up(office: Office) -> None:
     office.change("monitoring rule change probe-failed --for 0s")
     office.change("logs collect node1")
     office.change("gluster guard install")
+    office.change("gluster peer boot-guard")
     office.change("gluster snapshot schedule files weekly --keep 2")
     office.change(f"share setup --volume files --address {FLOATING_ADDRESSES[0]}")
     create_user(lab, "anna")
