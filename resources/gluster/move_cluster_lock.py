@@ -70,7 +70,9 @@ def move_lock(lock: str) -> str:
         was_locked = is_locked(lock)
     except FileNotFoundError:
         return "The volume has no cluster lock."
-    os.setxattr(directory, "distribute.fix.layout", b"yes")
+    # The migration fixes the layout again. If two sets stay, a second pass can swap their ranges, but no later one.
+    for _pass in range(2):
+        os.setxattr(directory, "distribute.fix.layout", b"yes")
     descriptor, replacement = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
     os.close(descriptor)
     try:
