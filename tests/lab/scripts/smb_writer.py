@@ -15,6 +15,7 @@ from samba.samba3 import libsmb_samba_internal, param
 
 WRITE_DATA = 2
 CREATE = 2
+SHARE_ALL = 7  # An exclusive open would come and go as a warning in plans, which then count as changed.
 TIMEOUT_MS = 60_000
 FILES_PER_FOLDER = 50  # Samba lists the folder for each new name, which must not get slower over time.
 
@@ -32,7 +33,9 @@ def write_file(connection, number):
     if not connection.chkpath(subfolder):
         connection.mkdir(subfolder)
     name = f"{folder}-{number}"
-    handle = connection.create(f"{subfolder}\\{name}", DesiredAccess=WRITE_DATA, CreateDisposition=CREATE)
+    handle = connection.create(
+        f"{subfolder}\\{name}", DesiredAccess=WRITE_DATA, ShareAccess=SHARE_ALL, CreateDisposition=CREATE
+    )
     connection.write(handle, name.encode() * 4096, 0)
     print(name, flush=True)
     connection.close(handle)
