@@ -23,7 +23,8 @@ from nasclustergui.console.terminal import (
     print_stderr,
 )
 from nasclustergui.core.errors import Cancelled, LockHeld, NasError, NotConfirmed
-from nasclustergui.core.i18n import _
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan, is_confirmed, location_label, required_confirmation
@@ -86,9 +87,10 @@ def _confirm(executor: Executor, plan: Plan, options: Namespace) -> str:
     if name and plan.accepts_cluster_name and typed.strip() == executor.profile.name.strip():
         typed = name
     if options.yes and is_confirmed(plan, executor.profile, typed):
-        if plan.access_changes and not options.json:
+        if not options.json:
             for line in consequence_lines(replace(plan, consequences=plan.access_changes)):
                 print_line(line)
+            print_warnings(plan)
         return typed
     if not is_interactive():
         raise _not_confirmed_error(plan, name, options)
@@ -101,6 +103,13 @@ def _confirm(executor: Executor, plan: Plan, options: Namespace) -> str:
     if not is_confirmed(plan, executor.profile, typed):
         raise _not_confirmed_error(plan, name, options)
     return typed
+
+
+def print_warnings(plan: Plan) -> None:
+    """Print the warnings of a plan that is not shown. Changes of access are printed separately."""
+    for consequence in plan.consequences:
+        if consequence.severity >= Severity.WARN and consequence not in plan.access_changes:
+            print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
 
 
 def _not_confirmed_error(plan: Plan, name: str, options: Namespace) -> NotConfirmed:

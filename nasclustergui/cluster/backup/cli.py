@@ -21,14 +21,11 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.terminal import ask_secret, ask_yes_no, is_interactive, print_stderr, read_password_file
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
-from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.plan import Plan
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.local import profiles
 from nasclustergui.local.new_files import check_new_path, timestamped_path
 from nasclustergui.local.secret_store import SecretStore, StoreOrPromptCredentials
-from nasclustergui.session.session import Session
 
 
 def back_up(options: Namespace) -> Exit:
@@ -40,7 +37,9 @@ def back_up(options: Namespace) -> Exit:
     check_new_path(file)
     passphrase = Secret() if options.dry_run or options.script else _new_passphrase(options)
     with closing(BackupSession(profile, StoreOrPromptCredentials(SecretStore(), ask_secret))) as session:
-        return _run(session, run_without_progress("backup", partial(session.read_and_plan, file, passphrase)), options)
+        return run_plan_command(
+            session, run_without_progress("backup", partial(session.read_and_plan, file, passphrase)), options
+        )
 
 
 def restore(options: Namespace) -> Exit:
@@ -57,8 +56,8 @@ def restore(options: Namespace) -> Exit:
             return _restore_nodes(backup, file, options)
         with closing(LocalRestoreSession(backup, file)) as session:
             if options.extract:
-                return _run(session, session.prepare_extraction(_absolute(options.extract)), options)
-            return _run(session, session.prepare_restore(may_replace=options.replace), options)
+                return run_plan_command(session, session.prepare_extraction(_absolute(options.extract)), options)
+            return run_plan_command(session, session.prepare_restore(may_replace=options.replace), options)
     except AlreadyInEffect as unchanged:
         return print_unchanged(options, str(unchanged))
 
@@ -69,7 +68,7 @@ def _restore_nodes(backup: ClusterBackup, file: Path, options: Namespace) -> Exi
         _log_in(session, options)
         if not (options.dry_run or options.script):
             run_without_progress("restore", partial(session.lock_machines, wait_seconds=options.wait_lock))
-        return _run(session, run_without_progress("restore", session.read_and_plan), options)
+        return run_plan_command(session, run_without_progress("restore", session.read_and_plan), options)
 
 
 def _log_in(session: NodeRestoreSession, options: Namespace) -> None:
@@ -84,14 +83,6 @@ def _log_in(session: NodeRestoreSession, options: Namespace) -> None:
             if not ask_yes_no(_("Do the fingerprints match? [y/N] ")):
                 raise error
             fingerprints.append(presented_fingerprint(error))
-
-
-def _run(session: Session, plan: Plan, options: Namespace) -> Exit:
-    if options.yes and not options.json:  # The plan is not shown.
-        for consequence in plan.consequences:
-            if consequence.severity >= Severity.WARN:
-                print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
-    return run_plan_command(session, plan, options)
 
 
 def _reject_recording(options: Namespace) -> None:

@@ -14,10 +14,9 @@ from nasclustergui.cluster.setup.cli import password_file_handler
 from nasclustergui.console.ensure import print_unchanged
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
-from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.plan_command import print_warnings, run_plan_command
 from nasclustergui.console.terminal import ask_yes_no, is_interactive, print_stderr
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NasError, NodeError, ReadOnly
-from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Plan
 from nasclustergui.local import profiles
@@ -47,10 +46,8 @@ def rebuild(options: Namespace) -> Exit:
         except AlreadyInEffect as unchanged:
             return print_unchanged(options, str(unchanged))
         status = run_plan_command(session, plan, options)
-    if status.is_applied and options.yes:  # The plan was not shown.
-        for consequence in plan.consequences:
-            if consequence.severity >= Severity.WARN:
-                print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
+    if status.is_applied and options.yes:  # The steps have pushed the warnings off the screen.
+        print_warnings(plan)
     return status
 
 

@@ -25,6 +25,7 @@ from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput, NasError, NotFound
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
@@ -97,8 +98,8 @@ def restore_files(session: Session, options: Namespace) -> Exit:
 
 
 def run_restore(session: Session, plan: Plan, options: Namespace) -> Exit:
-    if options.yes and not options.json:  # The plan is not shown.
-        for consequence in plan.consequences:
+    if options.yes and not options.json:  # The plan is not shown, and its notes matter as much as its warnings.
+        for consequence in (item for item in plan.consequences if item.severity < Severity.WARN):
             print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
     register_restore_driver(session)
     return run_plan_command(session, plan, options)

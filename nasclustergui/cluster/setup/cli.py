@@ -31,7 +31,7 @@ from nasclustergui.console.ensure import print_unchanged
 from nasclustergui.console.exit_codes import Exit, exit_code
 from nasclustergui.console.host_keys import confirm_host_key
 from nasclustergui.console.job_runner import run_without_progress
-from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.plan_command import print_warnings, run_plan_command
 from nasclustergui.console.table import print_message
 from nasclustergui.console.terminal import (
     ask_secret,
@@ -148,10 +148,8 @@ def _run(session: SetupSession, plan: Plan, options: Namespace) -> Exit:
     if status is not Exit.OK:
         print_stderr(plan.cancel_effect_text)
         return status
-    if options.yes:  # The plan was not shown, and it tells the user to back up the CA key.
-        for consequence in plan.consequences:
-            if consequence.severity >= Severity.WARN:
-                print_stderr(f"- {join_sentences(consequence.title, consequence.text)}")
+    if options.yes:  # The steps have pushed the warnings off the screen, such as the one about the CA key.
+        print_warnings(plan)
     _print_status_hint(plan.cluster)
     return status
 

@@ -1,4 +1,4 @@
-"""Which names `--confirm` accepts."""
+"""Which names `--confirm` accepts, and what `--yes` prints."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ import pytest
 from nasclustergui.console import plan_command
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NotConfirmed
-from nasclustergui.core.plan import Plan, Risk, Step
+from nasclustergui.core.events import Severity
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
 
 PROFILE = Profile("Office", (NodeProfile("node3", "10.0.0.3"),), environment=Environment.PROD)
@@ -20,7 +21,7 @@ REBOOT = Plan("Reboot node3", "Office", (STEP,), confirmation_name="node3", acce
 
 
 def confirm(plan: Plan, name: str) -> str:
-    return plan_command._confirm(Mock(profile=PROFILE), plan, Namespace(yes=True, confirm=name))
+    return plan_command._confirm(Mock(profile=PROFILE), plan, Namespace(yes=True, confirm=name, json=False))
 
 
 @pytest.mark.parametrize("name", ["node3", "Office"])
@@ -36,3 +37,9 @@ def test_other_names_are_refused(monkeypatch: pytest.MonkeyPatch, plan: Plan, na
     with pytest.raises(NotConfirmed) as refusal:
         confirm(plan, name)
     assert "--confirm node3" in refusal.value.hint
+
+
+def test_warnings_of_a_plan_that_is_not_shown_are_printed(capsys: pytest.CaptureFixture[str]) -> None:
+    consequences = (Consequence(Severity.WARN, "Clients pause", "For a minute."), Consequence(Severity.INFO, "A note"))
+    confirm(replace(REBOOT, consequences=consequences), "node3")
+    assert capsys.readouterr() == ("", "- Clients pause. For a minute.\n")

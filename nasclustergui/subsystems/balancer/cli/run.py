@@ -185,7 +185,7 @@ def read_certificates(session: Session, options: Namespace, paths: Iterable[str 
     certificates = run_query(
         session, _("Read certificates"), partial(session.require_manager(BALANCER).read_certificates, named)
     )
-    if options.yes:
+    if options.yes and options.json:  # Otherwise they are printed with the plan.
         for warning in expiry_warnings(certificates):
             print_stderr(join_sentences(warning.title, warning.text))
     return certificates

@@ -15,7 +15,6 @@ from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_stderr
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step, location_label
 from nasclustergui.core.profile import Profile
@@ -76,10 +75,6 @@ def _file_row(file: CertificateFile) -> tuple[str, ...]:
 
 def renew(session: Session, options: Namespace) -> Exit:
     plan = plan_renew(_read_inventory(session), session.profile, options.nodes, include_ca=options.ca)
-    if options.yes and not options.json:  # Nobody has seen the plan, which may leave out some certificates.
-        for consequence in plan.consequences:
-            if consequence.severity >= Severity.WARN:
-                print_stderr(f"{consequence.title}. {consequence.text}")
     return run_plan_command(session, plan, options)
 
 
