@@ -254,7 +254,9 @@ def test_get_mail_about_a_failed_disk(live: DrivenWindow) -> None:
     form.server.setText("mail.example.org:587")
     form.sender_address.setText("nas@example.org")
     live.click_button("Review plan…", form)
-    assert "Start smartd" in [step.title for step in run_plan(live).steps]
+    titles = [step.title for step in run_plan(live).steps]
+    assert "Start smartd" in titles
+    assert titles.count("Send a test notification") == 2  # The standby node sends one too.
 
 
 def test_see_what_fills_a_volume(live: DrivenWindow) -> None:

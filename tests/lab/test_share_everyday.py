@@ -111,15 +111,17 @@ def test_connection_to_etcd_is_finished_only_with_files_that_work(cluster: Lab) 
             cluster.hub("etcdctl", f"--endpoints={etcd.endpoints[0]}", *files, "member", "list")
 
 
-def test_one_plan_makes_a_warning_of_smartd_arrive_by_mail(cluster: Lab) -> None:
-    start_notification_servers(cluster, 1)
+def test_one_plan_makes_a_warning_of_smartd_arrive_by_mail_from_the_standby(cluster: Lab) -> None:
+    for n in (1, 2):
+        start_notification_servers(cluster, n)
     line = f"monitoring notify --mail admin@lab.test --sender nas@lab.test --server {SMTP_SERVER} --no-tls --yes"
-    cluster.hub(*command_line(cluster.profile_path, *line.split()), timeout=900)
+    cluster.hub(*command_line(cluster.profile_path, *line.split(), "--standby=node2"), timeout=900)
     assert "This is a test" in cluster.exec(1, "cat", "/run/mail").stdout
+    cluster.exec(1, "systemctl", "stop", "prometheus", "prometheus-alertmanager")
     # The lab's disks have no SMART, so the script is called as smartd would.
     warning = ("SMARTD_DEVICESTRING=/dev/sdb", 'SMARTD_DEVICEINFO=3.5" disk, S/N:Z1X9', "SMARTD_FAILTYPE=Health")
     cluster.exec(2, "env", *warning, SMARTD.main_file)
-    assert wait_until(lambda: "Z1X9" in cluster.exec(1, "cat", "/run/mail").stdout, 400, pause=5)
+    assert wait_until(lambda: "Z1X9" in cluster.exec(2, "cat", "/run/mail").stdout, 400, pause=5)
 
 
 def test_removing_prometheus_removes_smartd(cluster: Lab) -> None:

@@ -9,6 +9,7 @@ Steps with the driver "nodes" are plain commands that run on a node.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
@@ -141,18 +142,32 @@ def plan_setup(
     )
 
 
-def state_after_setup(state: MonitoringState, central_node: str) -> MonitoringState:
+def suggested_standby_node(state: MonitoringState) -> str:
+    """Return the current standby of the default central node, or else a node that can become it, or ""."""
+    for candidate in (None, *(node_state.node for node_state in state.nodes)):
+        with suppress(InvalidInput):
+            alerting_nodes = standby.choose_alerting_nodes(state, default_central_node(state), candidate)
+            _require_managed_pair(state, alerting_nodes)
+            if len(alerting_nodes) > 1:
+                return alerting_nodes[1]
+    return ""
+
+
+def state_after_setup(state: MonitoringState, alerting_nodes: Sequence[str]) -> MonitoringState:
     """Predict which components are managed and running after `plan_setup`, for the steps that follow it."""
-    alerting_nodes = standby.choose_alerting_nodes(state, central_node, None)
+    pair = tuple(alerting_nodes) if len(alerting_nodes) > 1 else ()
+
+    def predict_component(component: MonitoringComponent, node: str) -> MonitoringComponent:
+        if _is_unmanaged(component):
+            return component
+        is_paired = component.name == PROMETHEUS_SERVER and node in pair
+        return component._replace(running=True, is_managed_by_app=True, central_and_standby=pair if is_paired else ())
 
     def predict(node_state: MonitoringNode) -> MonitoringNode:
         if node_state.unreachable or _is_unmanaged(node_state.component(PROMETHEUS_SERVER)):
             return node_state
         names = (name for name in PACKAGES if name != ALERTMANAGER or node_state.node in alerting_nodes)
-        components = tuple(
-            component if _is_unmanaged(component) else component._replace(running=True, is_managed_by_app=True)
-            for component in map(node_state.component, names)
-        )
+        components = tuple(predict_component(node_state.component(name), node_state.node) for name in names)
         secret_files = node_state.webhook_files if node_state.component(ALERTMANAGER).is_managed_by_app else ()
         return replace(node_state, components=components, rule_digests=None, webhook_files=secret_files)
 

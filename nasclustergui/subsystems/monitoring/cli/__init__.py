@@ -149,7 +149,9 @@ def _add_receiver_commands(commands: CommandGroup) -> None:
     # Earlier name
     _add_receiver_options(commands.add_command("tell", text, "run:set_receivers", runs_plan=True, hidden=True))
     text = _("set up all that notifications need: Prometheus, smartd and the receivers; then send a test")
-    _add_receiver_options(commands.add_command("notify", text, "run:set_up_notifications", runs_plan=True))
+    notify = commands.add_command("notify", text, "run:set_up_notifications", runs_plan=True)
+    _add_receiver_options(notify)
+    _add_standby_options(notify)
     commands.add_command(
         "test", _("send a test notification to all receivers"), "run:send_test_notification", runs_plan=True
     )
@@ -178,6 +180,13 @@ def _add_named_receiver_commands(commands: CommandGroup) -> None:
     copy = subcommand("copy-secrets", text, "receivers:copy_secrets", nodes)
     text = _("the node that holds the spare copy instead of running Alertmanager")
     copy.add_argument("--spare", choices=("source", "target"), help=text)
+
+
+def _add_standby_options(parser: argparse.ArgumentParser) -> None:
+    standby = parser.add_mutually_exclusive_group()
+    text = _("a second node that evaluates the rules and sends notifications (default: unchanged)")
+    standby.add_argument("--standby", metavar="NODE", help=text)
+    standby.add_argument("--no-standby", dest="standby", action="store_const", const="", help=_("use no standby node"))
 
 
 def _add_receiver_options(parser: argparse.ArgumentParser) -> None:
@@ -213,10 +222,7 @@ def _add_setup_commands(commands: CommandGroup) -> None:
         metavar="NODE",
         help=_("the node that runs the central Prometheus server"),
     )
-    standby = setup.add_mutually_exclusive_group()
-    text = _("a second node that evaluates the rules and sends notifications (default: unchanged)")
-    standby.add_argument("--standby", metavar="NODE", help=text)
-    standby.add_argument("--no-standby", dest="standby", action="store_const", const="", help=_("use no standby node"))
+    _add_standby_options(setup)
     setup.add_argument("--days", type=non_negative_int, metavar="N", help=_("retention time in days (default: 15)"))
     text = _("retention size per node, such as 20G; 0 for no limit")
     setup.add_argument("--retention-size", metavar="SIZE", help=text)

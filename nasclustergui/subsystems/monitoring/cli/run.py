@@ -6,6 +6,7 @@ import math
 from argparse import Namespace
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import partial
 from operator import attrgetter
 from pathlib import Path
 from typing import Any
@@ -225,7 +226,7 @@ def set_receivers(session: Session, options: Namespace) -> Exit:
 
 def set_up_notifications(session: Session, options: Namespace) -> Exit:
     _read_endpoints(session)
-    return _run_with_receivers(session, options, plan_notifications)
+    return _run_with_receivers(session, options, partial(plan_notifications, standby_node=options.standby))
 
 
 def _run_with_receivers(session: Session, options: Namespace, planner: Callable[..., Plan]) -> Exit:
@@ -272,7 +273,7 @@ def setup(session: Session, options: Namespace) -> Exit:
     if options.retention_size is not None:
         retention_size = setup_plans.parse_retention_size(options.retention_size)
     sources = None if options.allow is None else parse_allowed_sources(options.allow)
-    return _run(
+    return run_plan_command(
         session,
         setup_plans.plan_setup(
             state,
@@ -296,13 +297,4 @@ def remove(session: Session, options: Namespace) -> Exit:
 
 
 def plan_and_run(session: Session, options: Namespace, planner: Callable[..., Plan], *arguments: object) -> Exit:
-    return _run(session, planner(*arguments, session.profile.name), options)
-
-
-def _run(session: Session, plan: Plan, options: Namespace) -> Exit:
-    """Run the plan. With --yes the plan is not shown, so its warnings about missed notifications are printed."""
-    if options.yes and not (options.dry_run or options.script):
-        for consequence in plan.consequences:
-            if consequence.severity >= Severity.WARN:
-                print_stderr(f"{consequence.title}. {consequence.text}".strip())
-    return run_plan_command(session, plan, options)
+    return run_plan_command(session, planner(*arguments, session.profile.name), options)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from PySide6.QtCore import QDateTime, QSize
-from PySide6.QtWidgets import QCheckBox, QDateTimeEdit, QLineEdit
+from PySide6.QtWidgets import QCheckBox, QDateTimeEdit, QLineEdit, QWidget
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Secret
@@ -17,6 +17,7 @@ from nasclustergui.subsystems.monitoring.alerts.webhooks import with_secret_refe
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext, parse_node_names
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Receivers, Silence
 from nasclustergui.subsystems.monitoring.notify_plans import plan_notifications
+from nasclustergui.subsystems.monitoring.plans import suggested_standby_node
 from nasclustergui.ui.plans.state_form import StateForm
 from nasclustergui.ui.widgets.list_fields import LinesEdit
 from nasclustergui.ui.widgets.parts import combo, side_by_side
@@ -82,7 +83,6 @@ class ReceiversDialog(StateForm[MonitoringState]):
 
     form_title = N_("Email and webhooks")
     form_description = N_("Alertmanager sends notifications for the alert rules, even while the application is closed.")
-    plan_function = staticmethod(plan_set_unnamed_receivers)
 
     def __init__(self, context: MonitoringDialogContext) -> None:
         super().__init__(context, _(self.form_title), _(self.form_description), QSize(680, 0))
@@ -114,7 +114,14 @@ class ReceiversDialog(StateForm[MonitoringState]):
             self.add_field(
                 "hooks", _("Webhook URLs, one per line"), self.webhook_urls, _("Lines with *** keep their stored URL")
             ),
+            *self._further_fields(),
         )
+
+    def _further_fields(self) -> list[QWidget]:
+        return []
+
+    def _plan_for(self, receivers: Receivers, password: Secret | None) -> Plan:
+        return plan_set_unnamed_receivers(self._state, receivers, password, self._cluster_name)
 
     def make_plan(self) -> Plan:
         server, sender, user = (editor.text().strip() for editor in (self.server, self.sender_address, self.user))
@@ -127,12 +134,20 @@ class ReceiversDialog(StateForm[MonitoringState]):
             webhooks=self.webhook_urls.lines(),
         )
         password = Secret(self.password.text()) if self.password.text() else None
-        return self.plan_function(self._state, receivers, password, self._cluster_name)
+        return self._plan_for(receivers, password)
 
 
 class NotifyMeDialog(ReceiversDialog):
-    """Asks only for the receivers, and plans everything that they need."""
+    """Asks only for the receivers and a standby node, and plans everything that they need."""
 
     form_title = N_("Tell me when something breaks")
     form_description = N_("Installs what is missing, and sends a test. Works while the application is closed.")
-    plan_function = staticmethod(plan_notifications)
+
+    def _further_fields(self) -> list[QWidget]:
+        self.standby_node = combo([(_("None"), ""), *((item.node, item.node) for item in self._state.nodes)])
+        self.standby_node.setCurrentIndex(self.standby_node.findData(suggested_standby_node(self._state)))
+        return [self.add_field("standby_node", _("Standby node for alerts"), self.standby_node)]
+
+    def _plan_for(self, receivers: Receivers, password: Secret | None) -> Plan:
+        standby_node = self.standby_node.currentData()
+        return plan_notifications(self._state, receivers, password, self._cluster_name, standby_node=standby_node)

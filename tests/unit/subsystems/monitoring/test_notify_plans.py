@@ -5,8 +5,10 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.monitoring.model import Receivers, ScrapingFacts
 from nasclustergui.subsystems.monitoring.notify_plans import plan_notifications
+from nasclustergui.subsystems.monitoring.plans import suggested_standby_node
 from tests.support.monitoring_states import healthy_monitoring, no_monitoring
 
 MAIL = Receivers(("a@example.org",), "mx:25", "nas@example.org")
@@ -33,3 +35,20 @@ def test_running_smartd_is_kept_and_a_skipped_node_is_named() -> None:
 def test_nothing_is_installed_if_nobody_could_be_told(receivers: Receivers) -> None:
     with pytest.raises(InvalidInput):
         plan_notifications(no_monitoring(), receivers, None, "lab")
+
+
+@pytest.mark.parametrize("make_state", [no_monitoring, healthy_monitoring])
+@pytest.mark.parametrize(("standby", "senders"), [(None, ["node1"]), ("node2", ["node1", "node2"])])
+def test_standby_sends_a_test_too_and_its_absence_is_a_warning(make_state, standby, senders) -> None:
+    plan = plan_notifications(make_state(), MAIL, None, "lab", standby_node=standby)
+    assert [step.node for step in plan.steps if step.title == "Send a test notification"] == senders
+    gaps = [item.severity for item in plan.consequences if item.title.startswith("No notifications are sent")]
+    assert gaps == ([] if standby else [Severity.WARN])
+
+
+def test_suggested_standby_is_another_node_that_responds() -> None:
+    state = no_monitoring()
+    first, second, third, *_others = state.nodes
+    nodes = (first, replace(second, unreachable=True), third)
+    assert suggested_standby_node(replace(state, nodes=nodes)) == third.node
+    assert suggested_standby_node(replace(state, nodes=nodes[:2])) == ""
