@@ -3,7 +3,12 @@
 # Arguments: the folder of the jobs, the folder of the noted jobs, the runner, and all files of the runner.
 folder=$1 notes=$2 runner=$3
 shift 3
-sed -n 's/^UUID=/@uuid /p' /var/lib/glusterd/glusterd.info 2>/dev/null
+uuid=$(sed -n 's/^UUID=//p' /var/lib/glusterd/glusterd.info 2>/dev/null)
+if [ -n "$uuid" ]; then
+  echo "@uuid $uuid"
+  sed -n "/^uuid=$uuid/,/^path=/s/^path=/@brick /p" /var/lib/glusterd/vols/*/bricks/* 2>/dev/null
+  timeout 3 lsblk --raw --noheadings --output UUID,MOUNTPOINT 2>/dev/null | sed -n '/^[^ ].* [/]/s/^/@mount /p'
+fi
 for info in /var/lib/glusterd/vols/*/info; do
   volume=${info%/info}
   [ ! -e "$info" ] || echo "@volume ${volume##*/}"

@@ -21,7 +21,7 @@ from nasclustergui.subsystems.backup.model import (
     RunOutcome,
 )
 from nasclustergui.subsystems.backup.texts import result_text
-from nasclustergui.subsystems.backup.validation import no_ready_node_text
+from nasclustergui.subsystems.backup.validation import brick_disk_warnings, no_ready_node_text
 
 SHOW_JOB_ACTION = "backup.show"
 INSTALL_ACTION = "backup.install"
@@ -95,6 +95,8 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         title = _("The restore drill of {name} is overdue")
         text = _("It is not known whether the recent backups can be restored.")
         yield _("Drill overdue"), problem("drill-overdue", title, text, _("Run a drill."))
+    for warning in brick_disk_warnings(state, status.job):
+        yield _("Unsafe target"), problem("brick-disk", warning.title, warning.text, _("Select another disk."))
     if differing := [node.name for node in state.readable_nodes if not matches_job(node, status.job)]:
         title = _("Backup job {name} needs repair")
         text = _("Its settings, timers or programs are missing or outdated on {nodes}.")

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
+from pathlib import PurePosixPath
 from typing import Any, TypeVar
 
 from nasclustergui.core.codec import from_json_data
@@ -80,6 +81,7 @@ def parse_node(name: str, result: Result) -> BackupNode:
         is_runner_current=first.get("digest") == files_checksum(runner_files()),
         active_timers=tuple(tags.get("timer", ())),
         noted_jobs=tuple(_parse_notes(tags.get("note", []))),
+        brick_file_systems=_brick_file_systems(tags.get("brick", []), tags.get("mount", [])),
     )
     if "status" not in first:
         return node
@@ -92,6 +94,16 @@ def parse_node(name: str, result: Result) -> BackupNode:
     except _PARSE_ERRORS:
         error = f"nascluster-backup: {printable(first['status'][:300])}"
     return replace(node, error=error, has_runner_failed=True)
+
+
+def _brick_file_systems(bricks: list[str], mounts: list[str]) -> tuple[str, ...]:
+    """Return the UUID of each brick's innermost mount. A mount is given as "UUID PATH"."""
+    uuids = {PurePosixPath(path): uuid for uuid, _space, path in (mount.partition(" ") for mount in mounts)}
+    found = {
+        next((uuids[folder] for folder in (brick, *brick.parents) if folder in uuids), "")
+        for brick in map(PurePosixPath, bricks)
+    }
+    return tuple(sorted(found - {""}))
 
 
 def _parse_notes(texts: list[str]) -> Iterator[BackupJob]:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from nasclustergui.core.errors import InvalidInput, NameTaken, ServiceDown, raise_first_invalid
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.model import (
     BackupJob,
@@ -75,6 +77,14 @@ def no_ready_node_text(status: JobStatus) -> str:
     return text.format(nodes=", ".join(status.job.node_names))
 
 
+def brick_disk_warnings(state: BackupState, job: BackupJob) -> Iterator[Consequence]:
+    nodes = (node for node in state.nodes if node.name in job.node_names)
+    if job.sources and any(job.target.uuid in node.brick_file_systems for node in nodes):
+        title = _("Backup job {name} writes to a disk that holds a brick").format(name=job.name)
+        text = _("The backups would be lost with the cluster's own storage, and can fill the volume.")
+        yield Consequence(Severity.WARN, title, text)
+
+
 def require_idle(status: JobStatus) -> None:
     if status.running:
         text = _("Backup job {name} is running.").format(name=status.name)
@@ -89,11 +99,12 @@ def require_valid_name(name: str) -> None:
 def validated_job(state: BackupState, job: BackupJob, credentials: JobCredentials) -> BackupJob:
     """Return the job with its nodes' UUIDs, and without sources that others contain. Raises InvalidInput."""
     require_valid_name(job.name)
-    is_disk = job.target.kind is TargetKind.DISK
+    if job.target.kind is TargetKind.DISK and len(job.nodes) != 1:
+        text = _("Select the one node to which the disk is connected.")
+        raise InvalidInput(text, hint=_("On the command line, use --node."), field="node")
     raise_first_invalid(
         {
             "sources": (bool(job.schedule.calendar) and not job.sources, _("Select a volume or share.")),
-            "node": (is_disk and len(job.nodes) != 1, _("Select the one node to which the disk is connected.")),
             "nodes": (not job.nodes, _("Select at least one node.")),
             "exclude": (
                 not all(map(_is_valid_pattern, job.excludes)),

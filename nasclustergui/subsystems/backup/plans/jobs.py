@@ -18,7 +18,7 @@ from nasclustergui.subsystems.backup.exclusions import ExclusionSample
 from nasclustergui.subsystems.backup.model import BackupJob, BackupState, Retention
 from nasclustergui.subsystems.backup.plans.consequences import drill_cost_consequences, exclusion_consequences
 from nasclustergui.subsystems.backup.texts import retention_text, sources_text
-from nasclustergui.subsystems.backup.validation import require_idle, validated_job
+from nasclustergui.subsystems.backup.validation import brick_disk_warnings, require_idle, validated_job
 
 
 @rebuildable_from_fresh_state
@@ -46,6 +46,7 @@ def plan_create_job(
             _("It also applies to backups that a job of this name has left on the target."),
         ),
         _secrets_notice(),
+        *brick_disk_warnings(state, job),
         *_limitations(job),
         *exclusion_consequences(job, sample),
         *drill_cost_consequences(job, last_good=None),
@@ -116,6 +117,7 @@ def plan_edit_job(
     consequences = [
         *_edit_consequences(before, job),
         *_unreachable_node_warning(state, before),
+        *brick_disk_warnings(state, job),
         *_limitations(job),
         *exclusion_consequences(job, sample),
         *drill_cost_consequences(job, state.require_job(job.name).repository.last_good),

@@ -64,7 +64,8 @@ def plan_create_import(
     if earlier and earlier.finished_at is None:
         raise NameTaken(unfinished_text(earlier) + ".", hint=_("Finish that import first."))
     if not node and spec.source.kind is ImportSourceKind.PATH:
-        raise InvalidInput(_("Choose the node that has this path."), field="node")
+        hint = _("On the command line, use --node.")
+        raise InvalidInput(_("Choose the node that has this path."), hint=hint, field="node")
     node = node or import_nodes(state, share)[0]
     spec = _validated(state, replace(spec, share=share.name), node)
     validate_credentials(spec.source.kind, credentials, has_stored=False)

@@ -16,6 +16,7 @@ from nasclustergui.subsystems.backup.health import problems
 from nasclustergui.subsystems.backup.manager import BackupManager
 from nasclustergui.subsystems.backup.model import BackupState, JobReport, RunKind, RunOutcome
 from nasclustergui.subsystems.backup.read import parse_node, parse_target_disks
+from nasclustergui.subsystems.backup.targets import parse_target
 from tests.support.backup_jobs import (
     HOUR,
     JOB,
@@ -130,3 +131,11 @@ def test_slow_nodes_are_told_apart_from_unreachable_ones(online, message):
     nodes["node1"].run.side_effect = Cancelled()
     with pytest.raises(ServiceDown, match=message):
         BackupManager(Mock(nodes=nodes)).read(Job("read"))
+
+
+@pytest.mark.parametrize(("uuid", "is_unsafe"), [("AAAA-0001", False), ("AAAA-0002", True), ("AAAA-0003", False)])
+def test_target_on_the_file_system_of_a_brick_is_a_problem(uuid, is_unsafe):
+    mounts = "@mount AAAA-0001 /srv\n@mount AAAA-0002 /srv/d10\n@mount AAAA-0003 /srv/d1\n"
+    node = parse_node("node1", Result(0, f"@brick /srv/d10/data\n{mounts}@end\n"))
+    backups = state(replace(JOB, target=parse_target(f"disk:{uuid}/office")))
+    assert ("brick-disk" in keys(with_node(backups, "node1", brick_file_systems=node.brick_file_systems))) is is_unsafe
