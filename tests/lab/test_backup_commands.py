@@ -36,12 +36,15 @@ def create(lab: Lab, name: str, options: str) -> None:
 
 
 def test_disk_of_a_brick_is_an_unsafe_target(cluster: Lab) -> None:
-    uuid = cluster.sh(1, "blkid -p -o value -s UUID $(findmnt -no SOURCE /bricks/d1)").stdout.strip()
-    options = f"--target=disk:{uuid}/backups --node=node1 {password_option(cluster)}"
+    disk = disk_target(cluster)
+    cluster.exec(1, "mount", "--mkdir", disk["device"], "/bricks/shared")
+    cluster.sh(1, "gluster volume create inside node1:/bricks/shared/inside")
+    options = f"--target=disk:{disk['uuid']}/backups --node=node1 {password_option(cluster)}"
     assert "holds a brick" in str(run_json(cluster, f"backup create inside --volume=data {options} --dry-run"))
     create(cluster, "inside", options)
     assert job_problems(cluster, "inside") == ["brick-disk"]
     run_json(cluster, "backup delete inside --yes --confirm inside")
+    cluster.sh(1, "gluster --mode=script volume delete inside")
 
 
 def test_edit_repair_delete_and_attach(cluster: Lab) -> None:

@@ -37,9 +37,8 @@ def back_up(options: Namespace) -> Exit:
     check_new_path(file)
     passphrase = Secret() if options.dry_run or options.script else _new_passphrase(options)
     with closing(BackupSession(profile, StoreOrPromptCredentials(SecretStore(), ask_secret))) as session:
-        return run_plan_command(
-            session, run_without_progress("backup", partial(session.read_and_plan, file, passphrase)), options
-        )
+        plan = run_without_progress("backup", partial(session.read_and_plan, file, passphrase))
+        return run_plan_command(session, plan, options)
 
 
 def restore(options: Namespace) -> Exit:
