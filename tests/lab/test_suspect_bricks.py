@@ -66,6 +66,8 @@ def test_clean_reboot_marks_nothing(cluster: Lab) -> None:
 
     assert not marked_nodes(cluster)
     assert not change(cluster, "gluster", "guard", "install", "--ensure")["changed"]
+    connections = "cat /mnt/.meta/graphs/active/data-client-*/private"
+    assert wait_until(lambda: cluster.sh(2, connections).stdout.count("connected = 1") == len(NODES), 60, pause=1)
 
 
 def test_merged_directories_get_possible_times_and_stay_open(cluster: Lab) -> None:
@@ -83,6 +85,7 @@ def test_merged_directories_get_possible_times_and_stay_open(cluster: Lab) -> No
 
     assert wait_until(is_repaired, 120, pause=3)
     cluster.sh(3, f"{MOUNT} -o acl && setpriv --reuid=nobody ls /mnt/merged && umount /mnt")
+    cluster.sh(2, "rmdir /mnt/merged")
 
 
 def test_symbolic_links_that_were_unpacked_while_a_brick_was_down_are_healed(cluster: Lab) -> None:
@@ -98,6 +101,7 @@ def test_symbolic_links_that_were_unpacked_while_a_brick_was_down_are_healed(clu
 
     assert wait_until(is_healed, 180, pause=3)
     assert any("unblocked" in cluster.exec(node, "journalctl", "-u", GUARD_UNIT).stdout for node in NODES)
+    cluster.sh(2, "rm -r /mnt/links")
 
 
 def test_heal_daemon_that_glusterd_has_lost_is_started_again(cluster: Lab) -> None:

@@ -89,7 +89,7 @@ CONSUL_HEARTBEAT = NodeProgram(
 BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
-    version=3,
+    version=4,
     files=lambda: {
         **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),

@@ -69,6 +69,7 @@ def main() -> None:
             notify_systemd(b"READY=1\nWATCHDOG=1")
             recovery.join(INTERVAL)
     except SystemExit:
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)  # systemd also signals new children, which inherit this.
         kernel_log.mark_failed_bricks(read_brick_mounts())
         record_clean_shutdown()
     else:
