@@ -91,6 +91,7 @@ def test_stops_on_failure_and_can_be_resumed(cluster: Lab) -> None:
 
     with start_maintenance(cluster, "node2", "node3", "--reboot") as program:
         assert wait_until(lambda: booted() or program.poll() is not None, 300, pause=0.5)
+        assert program.poll() is None, program.communicate()[0]
         (first,) = booted()  # The leader goes last.
         cluster.unplug(4)  # Another node loses its network in the meantime.
         output = program.communicate(timeout=300)[0]
