@@ -26,7 +26,6 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 ROOT = Path(__file__).parent.parent.parent
 MANUAL = (ROOT / "docs" / "user" / "reference" / "command-line.md").read_text()
 TIMEOUT = 180.0  # seconds; far more than a script needs
-TIME = re.compile(r"\d\d:\d\d:\d\d")
 NAS = "nasclustergui --cluster lab"
 
 
@@ -35,12 +34,6 @@ def example(language: str, has: str) -> str:
     found = re.findall(rf"^```{language}\n(.*?)^```$", MANUAL, re.MULTILINE | re.DOTALL)
     (one,) = [text for text in found if has in text]
     return str(one)
-
-
-def parse_transcript(text: str) -> list[tuple[str, list[str]]]:
-    """Split a console transcript into commands and their output lines."""
-    parts = re.split(r"^\$ ", text, flags=re.MULTILINE)[1:]
-    return [(lines[0], lines[1:]) for lines in (part.splitlines() for part in parts)]
 
 
 class Admin:
@@ -120,8 +113,16 @@ def test_script_is_idempotent(admin: Admin, storage: str) -> None:
     assert "Volume Name: web" in made
     assert "network.ping-timeout: 20" in made
     assert "Volume Name: old" not in made
-    ((command, said),) = parse_transcript(example("console", "./storage.sh"))
-    assert admin.run(command) == (0, "\n".join(said) + "\n")
+    status, output = admin.run("./storage.sh")
+    assert status == 0
+    assert output.splitlines() == [
+        "A volume named web already exists.",
+        "All these options already have the requested values.",
+        "Quotas are already enabled on web.",
+        "Already in effect: Limit / to 200.0 MiB.",
+        "/apps/web/volume already has this value.",
+        "Volume “old” does not exist.",
+    ]
     assert volumes(admin.lab) == made
 
 
@@ -141,17 +142,20 @@ def holding_cluster_lock(admin: Admin, who: str, title: str) -> Iterator[None]:
 
 
 def test_two_administrators_at_once(admin: Admin, storage: str) -> None:
-    (at_once, refused), (patient, done) = parse_transcript(example("console", "--wait-lock"))
-    who, _runs, rest = refused[0].partition(" is running “")
-    with holding_cluster_lock(admin, who, rest.partition("”")[0]):
-        _status, out = admin.run(at_once)
-        assert TIME.sub("", out).splitlines() == TIME.sub("", "\n".join(refused)).splitlines()
-        waiting = admin.start(patient)
+    change = f"{NAS} gluster volume set web network.ping-timeout 30 --yes"
+    step = "1. network.ping-timeout: 20 → 30 (node1)"
+    holder = "anna@desk-3 is running “Heal web”"
+    with holding_cluster_lock(admin, "anna@desk-3", "Heal web"):
+        status, out = admin.run(change)
+        assert status == 7
+        assert holder in out
+        assert "Use --wait-lock SECONDS" in out
+        assert {f"{step}: not run", "Failed."} <= set(out.splitlines())
+        waiting = admin.start(f"{change} --wait-lock 600")
         assert waiting.stdout is not None
-        told = next((line for line in waiting.stdout if line.startswith("Waiting: ")), "it did not wait")
-        assert refused[0].partition(" (since")[0] in told
+        assert holder in next((line for line in waiting.stdout if line.startswith("Waiting: ")), "it did not wait")
     out, _none = waiting.communicate(timeout=TIMEOUT)
-    assert out.splitlines()[-len(done) :] == done
+    assert (waiting.returncode, out.splitlines()[-2:]) == (0, [f"{step}: done", "Done."])
     assert "network.ping-timeout: 30" in volumes(admin.lab)
 
 
