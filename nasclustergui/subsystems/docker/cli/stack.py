@@ -71,7 +71,7 @@ def redeploy(session: Session, options: Namespace) -> Exit:
 
 
 def _deploy(session: Session, state: DockerState, stack: ComposeStack, options: Namespace) -> Exit:
-    if options.yes:  # without --yes, the plan shows these warnings
+    if options.yes and options.json:  # Otherwise, they are printed as warnings of the plan.
         for remark in stack.warnings:
             print_stderr(str(remark))
     try:

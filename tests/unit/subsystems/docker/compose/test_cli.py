@@ -72,6 +72,15 @@ def test_redeploy_uses_saved_files_and_variables(
     assert (sent["image"], sent["environment"]) == ("wiki:5", {"DB_PASSWORD": "hunter2", "SIZE": "large"})
 
 
+@pytest.mark.parametrize("options", ["--yes", "--yes --json"])
+def test_unattended_deployment_prints_each_warning_once(session, folder, capsys, options):
+    compose = one_service("container_name: wiki")
+    (folder / "c.yml").write_text(compose)
+    (warning,) = read_stack(compose).warnings
+    run(session, f"stack deploy c.yml wiki {options}")
+    assert capsys.readouterr().err.count(str(warning)) == 1
+
+
 def test_source_is_saved_only_if_deployment_ran_or_was_unneeded(session: FakeSession, folder: Path) -> None:
     (folder / "c.yml").write_text(one_service())
     assert run(session, "stack deploy c.yml wiki --dry-run") is Exit.OK
