@@ -7,7 +7,7 @@ uuid=$(sed -n 's/^UUID=//p' /var/lib/glusterd/glusterd.info 2>/dev/null)
 if [ -n "$uuid" ]; then
   echo "@uuid $uuid"
   sed -n "/^uuid=$uuid/,/^path=/s/^path=/@brick /p" /var/lib/glusterd/vols/*/bricks/* 2>/dev/null
-  timeout 3 lsblk --raw --noheadings --output UUID,MOUNTPOINT 2>/dev/null | sed -n '/^[^ ].* [/]/s/^/@mount /p'
+  timeout 3 lsblk --raw --noheadings --output KNAME,PKNAME,UUID,MOUNTPOINT 2>/dev/null | sed 's/^/@device /'
 fi
 for info in /var/lib/glusterd/vols/*/info; do
   volume=${info%/info}

@@ -307,7 +307,7 @@ class BackupNode:
         has_runner_failed: Whether that is the fault of the runner, not of the connection.
         uuid: Its UUID in the GlusterFS pool, or "".
         noted_jobs: Jobs that only a few other nodes run. They are noted here so that they cannot vanish with those.
-        brick_file_systems: The UUIDs of the file systems that hold its bricks.
+        brick_file_systems: The UUIDs of the file systems on the disks that hold its bricks.
     """
 
     name: str

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
-from pathlib import PurePosixPath
 from typing import Any, TypeVar
 
 from nasclustergui.core.codec import from_json_data
@@ -21,6 +20,7 @@ from nasclustergui.machines.config_copy import read_config_files
 from nasclustergui.machines.files import files_checksum
 from nasclustergui.machines.scripts import require_tagged_lines, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
+from nasclustergui.subsystems.backup.brick_disks import file_systems_on_brick_disks
 from nasclustergui.subsystems.backup.causes import cause_advice, cause_text
 from nasclustergui.subsystems.backup.commands import (
     CredentialFile,
@@ -81,7 +81,7 @@ def parse_node(name: str, result: Result) -> BackupNode:
         is_runner_current=first.get("digest") == files_checksum(runner_files()),
         active_timers=tuple(tags.get("timer", ())),
         noted_jobs=tuple(_parse_notes(tags.get("note", []))),
-        brick_file_systems=_brick_file_systems(tags.get("brick", []), tags.get("mount", [])),
+        brick_file_systems=file_systems_on_brick_disks(tags.get("brick", []), tags.get("device", [])),
     )
     if "status" not in first:
         return node
@@ -94,16 +94,6 @@ def parse_node(name: str, result: Result) -> BackupNode:
     except _PARSE_ERRORS:
         error = f"nascluster-backup: {printable(first['status'][:300])}"
     return replace(node, error=error, has_runner_failed=True)
-
-
-def _brick_file_systems(bricks: list[str], mounts: list[str]) -> tuple[str, ...]:
-    """Return the UUID of each brick's innermost mount. A mount is given as "UUID PATH"."""
-    uuids = {PurePosixPath(path): uuid for uuid, _space, path in (mount.partition(" ") for mount in mounts)}
-    found = {
-        next((uuids[folder] for folder in (brick, *brick.parents) if folder in uuids), "")
-        for brick in map(PurePosixPath, bricks)
-    }
-    return tuple(sorted(found - {""}))
 
 
 def _parse_notes(texts: list[str]) -> Iterator[BackupJob]:

@@ -133,9 +133,23 @@ def test_slow_nodes_are_told_apart_from_unreachable_ones(online, message):
         BackupManager(Mock(nodes=nodes)).read(Job("read"))
 
 
-@pytest.mark.parametrize(("uuid", "is_unsafe"), [("AAAA-0001", False), ("AAAA-0002", True), ("AAAA-0003", False)])
-def test_target_on_the_file_system_of_a_brick_is_a_problem(uuid, is_unsafe):
-    mounts = "@mount AAAA-0001 /srv\n@mount AAAA-0002 /srv/d10\n@mount AAAA-0003 /srv/d1\n"
-    node = parse_node("node1", Result(0, f"@brick /srv/d10/data\n{mounts}@end\n"))
+DEVICES = (
+    "sda  AAAA-0001 /srv",
+    "sdb   ",
+    "sdb1 sdb BBBB-0001 ",
+    "md0 sdb1 AAAA-0002 /srv/d10",
+    "sdb2 sdb AAAA-0004 ",
+    "sdc  BBBB-0001 ",
+    "md0 sdc AAAA-0002 /srv/d10",
+    "sdd  AAAA-0003 /srv/d1",
+)
+
+
+@pytest.mark.parametrize(
+    ("uuid", "is_unsafe"), [("AAAA-0001", False), ("AAAA-0002", True), ("AAAA-0003", False), ("AAAA-0004", True)]
+)
+def test_target_on_the_disk_of_a_brick_is_a_problem(uuid, is_unsafe):
+    devices = "".join(f"@device {device}\n" for device in DEVICES)
+    node = parse_node("node1", Result(0, f"@brick /srv/d10/data\n{devices}@end\n"))
     backups = state(replace(JOB, target=parse_target(f"disk:{uuid}/office")))
     assert ("brick-disk" in keys(with_node(backups, "node1", brick_file_systems=node.brick_file_systems))) is is_unsafe
