@@ -43,7 +43,9 @@ def snapshot_steps(facts: SetupFacts) -> LifecycleSteps:
 def _plain_disk_consequences(facts: SetupFacts) -> Iterator[Consequence]:
     has_new_disks = any(machine.pending_disks for machine in facts.machines)
     if has_new_disks and facts.description.storage.thin_lvm is None and (reason := thin_lvm_obstacle(facts)):
-        yield Consequence(Severity.INFO, _("Volumes on the new disks cannot have snapshots"), reason)
+        is_schedule_left_out = facts.description.storage.snapshots and not facts.cluster_exists
+        severity = Severity.WARN if is_schedule_left_out else Severity.INFO
+        yield Consequence(severity, _("Volumes on the new disks cannot have snapshots"), reason)
 
 
 def _mount_by_name_steps(facts: SetupFacts) -> Iterator[Step]:

@@ -9,6 +9,7 @@ from nasclustergui.cluster.setup.description_file import format_description, par
 from nasclustergui.cluster.setup.model import SetupFacts
 from nasclustergui.cluster.setup.plans import plan_setup
 from nasclustergui.core.errors import AlreadyInEffect
+from nasclustergui.core.events import Severity
 from nasclustergui.machines.block_devices.model import DiskPreparation
 from tests.support.setup_facts import completed_facts, fresh_facts, with_thin_support
 
@@ -47,6 +48,14 @@ def test_description_overrides_the_default(storage: StorageDescription, expected
 def test_plan_says_why_the_disks_stay_plain(facts: SetupFacts, reason: str) -> None:
     assert thin_disks_and_schedules(facts) == (0, 0)
     assert any(reason in consequence.text for consequence in plan_setup(facts).consequences)
+
+
+@pytest.mark.parametrize(("snapshots", "severity"), [(True, Severity.WARN), (False, Severity.INFO)])
+def test_new_cluster_is_warned_if_it_lacks_the_snapshots_that_it_asks_for(snapshots, severity):
+    facts = fresh_facts()
+    description = replace(facts.description, storage=StorageDescription(snapshots=snapshots))
+    consequences = plan_setup(replace(facts, description=description)).consequences
+    assert [each.severity for each in consequences if "cannot have snapshots" in each.title] == [severity]
 
 
 def test_interrupted_and_extended_setups_stay_thin() -> None:
