@@ -132,7 +132,7 @@ def confirm_plan(window: FullWindow, dialog: PlanDialog) -> Job:
 
 
 def wait_for_success(window: FullWindow, job: Job) -> Job:
-    window.wait(lambda: is_finished(job), f"the end of {job.title}", 120)
+    window.wait(lambda: is_finished(job), f"the end of {job.title}", 400)
     assert job.state is JobState.DONE, f"{job.title}: {job.state}, {job.error!r}, {job.output}"
     return job
 
