@@ -66,10 +66,12 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 4, "disks": 1, "disk_mb": 300, "etcd": False}
 JOB = Job("test", unlisted=True)
 ALL = {"node1", "node2", "node3", "node4"}
-# Names, types, owners and contents, excluding what dpkg or a unit restart rewrites anyway.
+# Names, types, owners and contents, excluding what dpkg or a unit restart rewrites anyway,
+# and the boot guard, which a node gets when it joins.
 TRACES = r"""cd / && { find etc var/lib/prometheus lib/systemd run/systemd/system -printf '%p %y %m %u %l\n'
 find etc -type f -exec md5sum {} +
-dpkg-query -W -f='${Package} ${db:Status-Status}\n' 'prometheus*'; } | sort"""
+dpkg-query -W -f='${Package} ${db:Status-Status}\n' 'prometheus*'; } |
+  grep -v -e nascluster-late-disks -e system/glusterd.service.d | sort"""
 # Like a normally installed machine, but without waiting for disk syncs and man pages.
 WITHOUT_EXPORTER = """rm -f /usr/sbin/policy-rc.d /var/lib/man-db/auto-update
 echo force-unsafe-io > /etc/dpkg/dpkg.cfg.d/lab
