@@ -12,6 +12,7 @@ from functools import partial
 from pathlib import Path
 from random import Random
 
+from nasclustergui.console.exit_codes import Exit
 from tests.faults.clients import ClientFailure
 from tests.faults.life.documents import Documents
 from tests.faults.life.events import EVENTS, draw_events, is_possible
@@ -126,7 +127,7 @@ def _ask_application(office: Office, result: EventResult) -> None:
     with result.recording("status"):
         _wait_until_healthy(office.run)
     with result.recording("drift"):
-        report = office.run("drift")
+        report = _repeat_until_settled(office.run, "drift", only_status=Exit.UNREACHABLE)
         if "No drift" not in report:
             raise CommandFailure(report)
     with result.recording("second-administrator"):
@@ -136,16 +137,19 @@ def _ask_application(office: Office, result: EventResult) -> None:
 
 
 def _wait_until_healthy(run: Callable[[str], str]) -> None:
+    _repeat_until_settled(run, f"status --check --timeout={SETTLE_SECONDS}")
+
+
+def _repeat_until_settled(run: Callable[[str], str], line: str, *, only_status: Exit | None = None) -> str:
+    """Repeat a command while it fails, with `only_status` if that is given, and return its output."""
     deadline = time.monotonic() + SETTLE_SECONDS
     while True:
         try:
-            run(f"status --check --timeout={SETTLE_SECONDS}")
-        except CommandFailure:
-            if time.monotonic() > deadline:
+            return run(line)
+        except CommandFailure as failure:
+            if only_status not in (None, failure.status) or time.monotonic() > deadline:
                 raise
             time.sleep(15)
-        else:
-            return
 
 
 def _ask_judges(office: Office, result: EventResult) -> None:

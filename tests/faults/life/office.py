@@ -34,6 +34,10 @@ SIZE_LIMIT_MIB = 100
 class CommandFailure(Exception):
     """A command of the application did not end with the status 0."""
 
+    def __init__(self, message: str, status: int | None = None) -> None:
+        super().__init__(message)
+        self.status = status
+
 
 @dataclass
 class Member:
@@ -112,7 +116,7 @@ class Office:
             log.seek(start)
             output = log.read()
         if result.returncode:
-            raise CommandFailure(f"{line}: exit status {result.returncode}\n{output[-1500:]}")
+            raise CommandFailure(f"{line}: exit status {result.returncode}\n{output[-1500:]}", result.returncode)
         return output
 
     def secret_file(self, secret: str) -> Path:
