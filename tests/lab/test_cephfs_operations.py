@@ -61,6 +61,10 @@ def test_hung_server_is_critical_and_mounts_do_not_pile_up(foreign: Lab) -> None
     def own_processes() -> int:
         return int(foreign.exec(1, "pgrep", "--count", "--full", "[-]-operation=", check=False).stdout)
 
+    def blocklisted() -> set[str]:
+        return {entry["address"] for entry in read_json(foreign, "ceph fs client list --blocklisted")}
+
+    evicted_by_earlier_tests = blocklisted()
     node = active_node(foreign)
     ceph.run_commands(foreign.spec, "config set global mds_beacon_grace 3600")
     foreign.exec(node, "systemctl", "kill", "--signal=STOP", f"ceph-mds@node{node}")
@@ -73,7 +77,7 @@ def test_hung_server_is_critical_and_mounts_do_not_pile_up(foreign: Lab) -> None
         ceph.run_commands(foreign.spec, "config rm global mds_beacon_grace")
     assert wait_until(lambda: not own_processes(), WAIT_SECONDS, pause=1)
     assert "nascluster" not in str(ceph.query(foreign.spec, "tell", "mds.files:0", "session", "ls"))
-    assert not read_json(foreign, "ceph fs client list --blocklisted")
+    assert blocklisted() <= evicted_by_earlier_tests
 
 
 def test_failed_file_system_is_critical(foreign: Lab) -> None:
