@@ -21,6 +21,7 @@ from tests.faults.life.judges import JUDGES, expecting_alert
 from tests.faults.life.office import LAB, CommandFailure, Office
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
+from tests.lab.node_logs import keep_for_test
 from tests.lab.paths import LabError, LabPaths
 from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.lab.program import PROGRAM
@@ -120,6 +121,9 @@ class LifeCampaign:
         with self.output.open("a") as file:
             print(json.dumps(asdict(result)), file=file)
         print(result, flush=True)
+        if result.failures:
+            name = f"{len(office.state.past_events)}-{event}"
+            print(keep_for_test(self.lab_name, name, self.output.parent / "lab-logs"), flush=True)
         return result
 
 
