@@ -18,6 +18,7 @@ from tests.lab.domain_controller import (
     create_group_share,
     install,
 )
+from tests.lab.paths import SCRIPTS
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.services.shares import FLOATING_ADDRESSES, wait_for_ctdb
@@ -96,16 +97,20 @@ def test_status_and_dns_update(cluster: Lab, controller: DomainController) -> No
 
 
 def test_timer_renews_the_records(cluster: Lab, controller: DomainController) -> None:
-    def record_version() -> str:
-        return controller.samba_tool("dns", "query", controller.address, "lab.test", "nas", "A", "--machine-pass")
+    def ages_in_hours(*, older_by: int = 0) -> list[int]:
+        script = (SCRIPTS / "dns_record_age.py").read_text()
+        result = cluster.exec(controller.n, "/usr/bin/python3", "-c", script, "nas", str(older_by))
+        return [int(age) for age in result.stdout.split()]
 
     cluster.sh(2, "systemctl is-active nascluster-dns.timer")
     controller.samba_tool("dns", "zoneoptions", controller.address, "lab.test", "--aging=1", "--machine-pass")
-    before = record_version()
+    ten_days = 240  # past the zone's no-refresh interval, but not yet scavenged
+    ages_in_hours(older_by=ten_days)
+    assert min(ages_in_hours()) >= ten_days
     cluster.sh(2, "systemctl start nascluster-dns", timeout=180)
-    after = record_version()
-    assert after != before, cluster.sh(2, "journalctl -u nascluster-dns").stdout
-    assert all(address in after for address in FLOATING_ADDRESSES)
+    assert max(ages_in_hours()) <= 1, cluster.sh(2, "journalctl -u nascluster-dns").stdout
+    records = controller.samba_tool("dns", "query", controller.address, "lab.test", "nas", "A", "--machine-pass")
+    assert all(address in records for address in FLOATING_ADDRESSES)
 
     cluster.sh(2, "systemctl disable nascluster-dns.timer")
     assert "nascluster-dns.timer" in run_app(cluster, "cluster", "upgrade", "--dry-run")
