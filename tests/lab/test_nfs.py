@@ -89,15 +89,19 @@ def test_directory_that_only_root_can_write_to_is_reported_and_opened(cluster: L
     def is_reported() -> bool:
         return any("share nfs set-owner old everyone" in str(problem) for problem in run.data("status")["problems"])
 
+    def write_as_user() -> None:
+        """Connect each time, since an idle libnfs client does not renew its lease."""
+        with closing(NfsClient(ADDRESS, "/old", uid=3000)) as user:
+            after_grace(lambda: user.write("/letter", b"x"))
+
     cluster.exec(1, "install", "-d", "-m", "775", "-o", "65534", "-g", "65534", f"{MOUNT_POINT}/old")
     run("share nfs create old --volume files --directory old --rw 10.77.0.0/24 --yes")
-    with closing(NfsClient(ADDRESS, "/old", uid=3000)) as user:
-        with pytest.raises(OSError, match="ACCESS"):
-            after_grace(lambda: user.write("/letter", b"x"))
-        assert is_reported()
-        run("share nfs set-owner old everyone --yes")
-        assert not is_reported()
-        user.write("/letter", b"x")
+    with pytest.raises(OSError, match="ACCESS"):
+        write_as_user()
+    assert is_reported()
+    run("share nfs set-owner old everyone --yes")
+    assert not is_reported()
+    write_as_user()
     run("share nfs delete old --yes")
 
 
