@@ -3,7 +3,10 @@
 command -v getfattr >/dev/null || { echo "getfattr is not installed" >&2; exit 4; }
 export LC_ALL=C
 # glusterd restarts the quota daemon whenever a volume changes, so one look is not enough.
-lacks_quotad() { ps -ww -C glusterd,glusterfs -o args= | awk '/gluster\/quotad/ { found = 1 } END { exit found || !NR }'; }
+# It can run without a listening socket (flags 00010000), which is why its process proves nothing.
+lacks_quotad() {
+  ps -C glusterd,glusterfs >/dev/null && [ "$(grep -c ' 00010000 .*/quotad[.]socket$' /proc/net/unix)" = 0 ]
+}
 daemon_line=
 lacks_quotad && sleep 2 && lacks_quotad && sleep 2 && lacks_quotad && daemon_line=@no-quotad
 while [ $# -gt 0 ]; do

@@ -15,6 +15,7 @@ from tests.lab.cluster import Lab
 from tests.lab.monitored_app import MonitoredApp
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
+from tests.lab.smb_cluster import run_app
 
 pytestmark = [pytest.mark.lab, pytest.mark.extended]
 LAB = {"nodes": 3, "disks": 2, "etcd": False}
@@ -100,6 +101,28 @@ def test_stopped_quota_daemon(cluster: Lab) -> None:
         cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")
         (problem,) = wait_for_problems(cluster, "gluster/limited/writes/quotad")
         assert problem["title"].endswith("not running on node2")
+
+
+@pytest.mark.long
+def test_quota_daemon_without_its_socket(cluster: Lab) -> None:
+    """The old daemon still has the socket when glusterd starts the new one, as can happen on a busy node."""
+    with mounted_volume(cluster, "deaf"):
+        gluster(cluster, "set deaf cluster.use-anonymous-inode no", "quota deaf enable", "quota deaf limit-usage / 1GB")
+        wait_for_problems(cluster)
+        old_daemon = cluster.sh(2, "cat /var/run/gluster/quotad/quotad.pid").stdout.strip()
+        cluster.sh(2, f"kill -STOP {old_daemon}; : >/var/log/glusterfs/quotad.log")
+        # Its other socket, for glusterd, is already free in that race.
+        cluster.sh(2, f"grep -z '[.]socket$' /proc/{old_daemon}/cmdline | xargs -0 rm")
+        gluster(cluster, "start deaf force")
+        has_given_up = "grep -q 'quotad: creation of listener failed' /var/log/glusterfs/quotad.log"
+        assert wait_until(lambda: not cluster.sh(2, has_given_up, check=False).returncode, TIMEOUT, pause=1)
+        cluster.sh(2, f"kill -KILL {old_daemon}")
+        wait_for_problems(cluster, "gluster/deaf/writes/quotad")
+        assert "gluster/quotad" in cluster.sh(2, "ps -ww -C glusterfs -o args=").stdout
+        run_app(cluster, "gluster", "volume", "start", "deaf", "force", "--yes")
+        wait_for_problems(cluster)
+        cluster.sh(1, "echo text >/mnt/file && sync /mnt/file")
+        assert [cluster.sh(n, "cat /bricks/d1/deaf/file").stdout for n in NODES] == ["text\n"] * 3
 
 
 @pytest.mark.parametrize(

@@ -27,7 +27,10 @@ def quota_problems(volume: Volume) -> Iterator[Problem]:
             key="writes/quotad",
             severity=Severity.CRITICAL,
             title=_("Volume {volume}: the quota daemon is not running on {nodes}"),
-            text=_("The bricks there cannot check the limits, so writes to directories with a limit hang."),
+            text=_(
+                "It has stopped or could not open its socket. "
+                "Writes to directories with a limit hang, or do not reach the bricks there."
+            ),
             advice=(_("Start the volume with “force”, which starts the daemon."),),
             action=Action("gluster.start-quota-daemon", volume.name, _("Start quota daemon…")),
             urgency=Urgency.SERVICE_OUTAGE,

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from nasclustergui.core.clock import oldest_response_timestamp
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown
+from nasclustergui.core.errors import CommandFailed, NodeError, NotRecorded, ServiceDown
 from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -53,6 +53,8 @@ DEFAULT_SOFT_LIMIT_MARKER = 2**64 - 1  # a stored soft limit that stands for the
 # seconds; listing takes 0.2 s, but 10 s while a node of the volume is offline, and holds the lock throughout
 LIST_TIMEOUT = 30
 MAX_DIRECTORY_NAMES = 500
+_LIST_PROCESSES = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeout=5.0)
+_COUNT_LISTENING_SOCKETS = Command(("grep", "-c", " 00010000 .*/quotad[.]socket$", "/proc/net/unix"), timeout=5.0)
 # Arguments: the brick, a directory in it, the maximum number of names. A final "/" marks the output as complete.
 LIST_SCRIPT = """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d ! -name .glusterfs ! -name .trashcan -printf '%f\\0' |
 head -z -n "$3"
@@ -281,9 +283,17 @@ def _with_stored_values(limit: QuotaLimit, hard: int, percent: int | None, defau
 def read_daemons(pool: Pool, volume: Volume, job: Job) -> Mapping[str, QuotaDaemons]:
     """Read which quota processes run on the volume's nodes. Queries the nodes directly, without the lock."""
     nodes = dict.fromkeys(brick.node for brick in volume.bricks if brick.node in set(pool.nodes))
-    command = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeout=5.0)
-    daemons, _errors = query_in_parallel(nodes, lambda node: parse_processes(pool.run_on_node(node, command, job)))
+    daemons, _errors = query_in_parallel(nodes, lambda node: _read_node_daemons(pool, node, job))
     return {node: daemons.get(node) or QuotaDaemons() for node in nodes}
+
+
+def _read_node_daemons(pool: Pool, node: str, job: Job) -> QuotaDaemons:
+    """A quota daemon that could not open its socket serves nobody, and counts as not running."""
+    daemons = parse_processes(pool.run_on_node(node, _LIST_PROCESSES, job))
+    with suppress(NotRecorded):  # by earlier releases
+        if daemons.quotad_running and pool.run_on_node(node, _COUNT_LISTENING_SOCKETS, job).stdout.strip() == "0":
+            return replace(daemons, quotad_running=False)
+    return daemons
 
 
 def read_directories(pool: Pool, volume: Volume, path: str, job: Job) -> tuple[str, ...]:

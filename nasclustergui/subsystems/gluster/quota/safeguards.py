@@ -66,10 +66,14 @@ def restart_quota_daemon_steps(changed: Volume, state: GlusterState, node: str =
             [VolumeStarted(volume.name)],
             undo_text=_("Nothing to undo"),
         )
-        description = _("The quota daemon is running on the nodes of {volume}").format(volume=volume.name)
-        yield step.with_postconditions(
-            QuotaDaemonsRun(volume.name).as_postcondition(description, timeout=_DAEMON_START_TIMEOUT)
-        )
+        yield with_quota_daemon_check(step, volume)
+
+
+def with_quota_daemon_check(step: Step, volume: Volume) -> Step:
+    description = _("The quota daemon is running on the nodes of {volume}").format(volume=volume.name)
+    return step.with_postconditions(
+        QuotaDaemonsRun(volume.name).as_postcondition(description, timeout=_DAEMON_START_TIMEOUT)
+    )
 
 
 def quota_daemon_consequences(changed: Volume, state: GlusterState) -> Iterator[Consequence]:

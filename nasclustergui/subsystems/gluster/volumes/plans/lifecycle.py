@@ -43,6 +43,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.postconditions import volume_deleted
 from nasclustergui.subsystems.gluster.quota.safeguards import (
     unblock_heals_steps,
+    with_quota_daemon_check,
 )
 from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 
@@ -55,6 +56,8 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
         raise AlreadyInEffect(_("Volume {volume} is already started.").format(volume=name))
     if force:
         step = start_step(name, pick_command_node(state), preconditions=[VolumeExists(name)], force=True)
+        if volume.quota.nodes_without_daemon:
+            step = with_quota_daemon_check(step, volume)
         text = _(
             "GlusterFS reports success even if a brick directory is missing, so the bricks are checked afterwards."
         )

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import CommandFailed, InvalidInput, LockBusy, UnexpectedOutput, Unreachable
+from nasclustergui.core.errors import CommandFailed, InvalidInput, LockBusy, NotRecorded, UnexpectedOutput, Unreachable
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.subsystems.gluster.manager import GlusterManager
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import QuotaEnforcement, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.quota import read
 from nasclustergui.subsystems.gluster.quota.model import (
     DirectoryQuota,
@@ -33,6 +34,7 @@ from nasclustergui.subsystems.gluster.quota.plans import (
     plan_setting,
 )
 from nasclustergui.subsystems.gluster.quota.read import read_directories, read_quota
+from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_start
 from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, answer, make_response, ok, recorded, refused
 from tests.recorded.plan_text import to_json
 from tests.recorded.pools import state, volume
@@ -217,6 +219,22 @@ def test_reading_combines_sizes_objects_and_daemons() -> None:
     assert found.daemons["node1"].quotad_running is True
     assert found.daemons["node2"].quotad_running is None
     assert found.for_path("/dir01").status is LimitStatus.FULL  # type: ignore[union-attr]
+
+
+@pytest.mark.parametrize(
+    ("socket_count", "is_running"), [(Result(0, "1\n"), True), (Result(1, "0\n"), False), (NotRecorded("node1"), True)]
+)
+def test_daemon_without_its_socket_counts_as_not_running(socket_count, is_running):
+    pool = Mock(nodes=["node1"])
+    pool.run_on_node.side_effect = [Result(0, "glusterfs --volfile-id gluster/quotad\n"), socket_count]
+    assert read.read_daemons(pool, quota_volume(), Job("read"))["node1"].quotad_running is is_running
+
+
+def test_starting_a_missing_daemon_is_checked():
+    lacking = replace(quota_volume(), quota=QuotaEnforcement(nodes_without_daemon=("node1",)))
+    (step,) = plan_start(lacking, state(lacking), "lab", force=True).steps
+    *_others, daemons_run = step.postconditions
+    assert "quota daemon is running" in daemons_run.description
 
 
 def test_listing_falls_back_to_a_node_with_a_running_daemon() -> None:
