@@ -73,12 +73,28 @@ def _reached_limit_problem(volume: Volume, reached: ReachedQuota, action: Action
     if reached.path != "/":
         path = printable(reached.path)
         title = _("Volume {volume}: {path} has reached its quota")
-        return volume_problem(volume, f"quota{path}", Severity.WARN, title, text, advice, action, path=path)
+        return volume_problem(
+            volume,
+            key=f"quota{path}",
+            severity=Severity.WARN,
+            title=title,
+            text=text,
+            advice=advice,
+            action=action,
+            path=path,
+        )
     title = (
         _("Volume {volume} has reached its quota: clients cannot create files")
         if reached.is_object_limit
         else _("Volume {volume} has reached its quota: clients cannot write")
     )
     return volume_problem(
-        volume, "writes/quota", Severity.CRITICAL, title, text, advice, action, urgency=Urgency.SERVICE_OUTAGE
+        volume,
+        key="writes/quota",
+        severity=Severity.CRITICAL,
+        title=title,
+        text=text,
+        advice=advice,
+        action=action,
+        urgency=Urgency.SERVICE_OUTAGE,
     )
