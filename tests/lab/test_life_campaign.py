@@ -8,6 +8,7 @@ from tests.faults.life.campaign import EVENTS_PER_SEED, LifeCampaign
 from tests.lab.requirements import lab_name, require_lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
+PART_TIME_LIMIT = 10_800  # A seed cannot be split, and takes over an hour beside other parts.
 SUBPARTS = ("seed2", "seed3")  # Together with the first, they draw every event.
 
 

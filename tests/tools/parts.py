@@ -24,7 +24,6 @@ ETCD_TESTS = (  # the unit tests that start a real etcd
     "tests/unit/subsystems/etcd/members/test_real_membership.py",
     "tests/unit/subsystems/etcd/test_real_postconditions.py",
 )
-LIFE_CAMPAIGN_LIMIT = 10_800.0  # seconds; a seed cannot be split, and takes over an hour beside other parts
 GUESTS = "guests"  # each emulated machine can occupy a whole processor
 WINDOWS_BUILD = "the Windows build"  # its files in build/ and dist/
 
@@ -139,12 +138,11 @@ def _parts_by_file(folder: str, command: tuple[str, ...]) -> Iterator[Part]:
             (*command, "--subpart=") if marks.subparts else command,
             (f"tests/{folder}/{path.name}",),
             x11=name.startswith("window"),
+            limit=marks.time_limit or Part.limit,
             tier=marks.tier,
             exclusive_use=GUESTS if "guests" in marks.names else "",
             has_long_tests=marks.may_have_long_tests,
         )
-        if name == "life_campaign":
-            part = replace(part, limit=LIFE_CAMPAIGN_LIMIT)
         yield part
         for subpart in marks.subparts:
             subpart_command = (*command, f"--subpart={subpart}")
