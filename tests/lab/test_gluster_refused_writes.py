@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from typing import Any
 
@@ -103,20 +104,44 @@ def test_stopped_quota_daemon(cluster: Lab) -> None:
         assert problem["title"].endswith("not running on node2")
 
 
+@contextmanager
+def slow_quota_daemon(lab: Lab, name: str) -> Iterator[None]:
+    """On node2, the old daemon still has the socket when glusterd starts the next, as can happen on a busy node."""
+    gluster(lab, f"set {name} cluster.use-anonymous-inode no", f"quota {name} enable")
+    gluster(lab, f"quota {name} limit-usage / 1GB")
+    wait_for_problems(lab)
+    old_daemon = lab.sh(2, "cat /var/run/gluster/quotad/quotad.pid").stdout.strip()
+    lab.sh(2, f"kill -STOP {old_daemon}; : >/var/log/glusterfs/quotad.log")
+    # Its other socket, for glusterd, is already free in that race.
+    lab.sh(2, f"grep -z '[.]socket$' /proc/{old_daemon}/cmdline | xargs -0 rm")
+
+    def end_old_daemon() -> None:
+        has_given_up = "grep -q 'quotad: creation of listener failed' /var/log/glusterfs/quotad.log"
+        assert wait_until(lambda: not lab.sh(2, has_given_up, check=False).returncode, 3 * TIMEOUT, pause=1)
+        lab.sh(2, f"kill -KILL {old_daemon}")
+
+    with ThreadPoolExecutor() as executor:
+        ended = executor.submit(end_old_daemon)
+        yield
+        ended.result()
+
+
+@pytest.mark.long
+def test_expansion_repairs_a_quota_daemon_without_its_socket(cluster: Lab) -> None:
+    with mounted_volume(cluster, "grown"):
+        with slow_quota_daemon(cluster, "grown"):
+            bricks = [f"node{n}:/bricks/d2/grown" for n in NODES]
+            run_app(cluster, "gluster", "volume", "add-brick", "grown", *bricks, "--yes")
+        cluster.sh(1, "for n in $(seq 9); do echo $n >/mnt/file$n; done; sync /mnt/file*")
+        for node in NODES:
+            assert sorted(cluster.sh(node, "cat /bricks/d?/grown/file?").stdout.split()) == list("123456789")
+
+
 @pytest.mark.long
 def test_quota_daemon_without_its_socket(cluster: Lab) -> None:
-    """The old daemon still has the socket when glusterd starts the new one, as can happen on a busy node."""
     with mounted_volume(cluster, "deaf"):
-        gluster(cluster, "set deaf cluster.use-anonymous-inode no", "quota deaf enable", "quota deaf limit-usage / 1GB")
-        wait_for_problems(cluster)
-        old_daemon = cluster.sh(2, "cat /var/run/gluster/quotad/quotad.pid").stdout.strip()
-        cluster.sh(2, f"kill -STOP {old_daemon}; : >/var/log/glusterfs/quotad.log")
-        # Its other socket, for glusterd, is already free in that race.
-        cluster.sh(2, f"grep -z '[.]socket$' /proc/{old_daemon}/cmdline | xargs -0 rm")
-        gluster(cluster, "start deaf force")
-        has_given_up = "grep -q 'quotad: creation of listener failed' /var/log/glusterfs/quotad.log"
-        assert wait_until(lambda: not cluster.sh(2, has_given_up, check=False).returncode, TIMEOUT, pause=1)
-        cluster.sh(2, f"kill -KILL {old_daemon}")
+        with slow_quota_daemon(cluster, "deaf"):
+            gluster(cluster, "start deaf force")
         wait_for_problems(cluster, "gluster/deaf/writes/quotad")
         assert "gluster/quotad" in cluster.sh(2, "ps -ww -C glusterfs -o args=").stdout
         run_app(cluster, "gluster", "volume", "start", "deaf", "force", "--yes")

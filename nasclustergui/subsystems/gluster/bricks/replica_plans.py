@@ -37,6 +37,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.quota.safeguards import (
+    repair_quota_daemon_steps,
     unblock_heals_steps,
 )
 
@@ -163,6 +164,7 @@ def plan_increase_replicas(
             force=force,
         ),
         *unblock_heals_steps(after, state),
+        *repair_quota_daemon_steps(volume, bricks),
     ]
     if started:
         heal_title = _("Copy all files of {volume} to the new bricks").format(volume=name)

@@ -54,7 +54,8 @@ DEFAULT_SOFT_LIMIT_MARKER = 2**64 - 1  # a stored soft limit that stands for the
 LIST_TIMEOUT = 30
 MAX_DIRECTORY_NAMES = 500
 _LIST_PROCESSES = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeout=5.0)
-_COUNT_LISTENING_SOCKETS = Command(("grep", "-c", " 00010000 .*/quotad[.]socket$", "/proc/net/unix"), timeout=5.0)
+LISTENING_SOCKET_PATTERN = " 00010000 .*/quotad[.]socket$"
+COUNT_LISTENING_SOCKETS = Command(("grep", "-c", LISTENING_SOCKET_PATTERN, "/proc/net/unix"), timeout=5.0)
 # Arguments: the brick, a directory in it, the maximum number of names. A final "/" marks the output as complete.
 LIST_SCRIPT = """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d ! -name .glusterfs ! -name .trashcan -printf '%f\\0' |
 head -z -n "$3"
@@ -291,7 +292,7 @@ def _read_node_daemons(pool: Pool, node: str, job: Job) -> QuotaDaemons:
     """A quota daemon that could not open its socket serves nobody, and counts as not running."""
     daemons = parse_processes(pool.run_on_node(node, _LIST_PROCESSES, job))
     with suppress(NotRecorded):  # by earlier releases
-        if daemons.quotad_running and pool.run_on_node(node, _COUNT_LISTENING_SOCKETS, job).stdout.strip() == "0":
+        if daemons.quotad_running and pool.run_on_node(node, COUNT_LISTENING_SOCKETS, job).stdout.strip() == "0":
             return replace(daemons, quotad_running=False)
     return daemons
 

@@ -2,23 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Step
+from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.checks import VolumeExists, VolumeStarted
+from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node, volume_resources
 from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDaemonsRun
+from nasclustergui.subsystems.gluster.quota.read import COUNT_LISTENING_SOCKETS, LISTENING_SOCKET_PATTERN
 
 _DAEMON_START_TIMEOUT = 45.0  # seconds
+_DAEMON_REPAIR_TIMEOUT = 300.0
 
 
 @rebuildable_from_fresh_state
@@ -69,6 +75,29 @@ def restart_quota_daemon_steps(changed: Volume, state: GlusterState, node: str =
         yield with_quota_daemon_check(step, volume)
 
 
+def repair_quota_daemon_steps(volume: Volume, added: Sequence[BrickSpec]) -> Iterator[Step]:
+    """Yield the steps that must run between add-brick and the rebalance or heal that fills the new bricks.
+
+    glusterd starts a new quota daemon without waiting for the old one, which may still have the socket.
+    The repair would also start offline bricks, so with any of those it is left to the administrator.
+    """
+    if not _enforces_quotas(volume) or _count_offline_bricks(volume):
+        return
+    script = load_script("gluster", "repair_quota_daemon.sh")
+    command = shell(script, volume.name, LISTENING_SOCKET_PATTERN, timeout=_DAEMON_REPAIR_TIMEOUT)
+    nodes = [brick.node for brick in volume.bricks] + [brick.node for brick in added]
+    for node in dict.fromkeys(filter(None, nodes)):
+        step = gluster_step(
+            _("Restart the quota daemon if necessary"),
+            node,
+            command,
+            [VolumeStarted(volume.name)],
+            undo_text=_("Nothing to undo"),
+            export_success_marker="",
+        )
+        yield step.with_postconditions(command_succeeds(_("The quota daemon is listening"), COUNT_LISTENING_SOCKETS))
+
+
 def with_quota_daemon_check(step: Step, volume: Volume) -> Step:
     description = _("The quota daemon is running on the nodes of {volume}").format(volume=volume.name)
     return step.with_postconditions(
@@ -92,7 +121,11 @@ def _volume_to_start(changed: Volume, state: GlusterState) -> Volume | None:
 
 
 def _volumes_with_quota(state: GlusterState) -> list[Volume]:
-    return [each for each in state.volumes if each.status is VolumeStatus.STARTED and is_quota_enabled(each.options)]
+    return [each for each in state.volumes if _enforces_quotas(each)]
+
+
+def _enforces_quotas(volume: Volume) -> bool:
+    return volume.status is VolumeStatus.STARTED and is_quota_enabled(volume.options)
 
 
 def _count_offline_bricks(volume: Volume) -> int:

@@ -46,6 +46,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     volume_resources,
 )
 from nasclustergui.subsystems.gluster.postconditions import has_bricks, volume_deleted
+from nasclustergui.subsystems.gluster.quota.safeguards import repair_quota_daemon_steps
 from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 from nasclustergui.subsystems.gluster.tls.volume_steps import inherited_tls_steps
 from nasclustergui.subsystems.gluster.volumes.plans.first_expansion import (
@@ -225,6 +226,7 @@ def plan_add_brick(
             force=force,
         ),
         *new_set_steps(volume, node),
+        *repair_quota_daemon_steps(volume, bricks),
     ]
     if with_rebalance:
         require_trusted_bricks(volume)

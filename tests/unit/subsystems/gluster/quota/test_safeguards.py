@@ -2,8 +2,9 @@
 
 from dataclasses import replace
 
+from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
-from nasclustergui.subsystems.gluster.quota.safeguards import restart_quota_daemon_steps
+from nasclustergui.subsystems.gluster.quota.safeguards import repair_quota_daemon_steps, restart_quota_daemon_steps
 from tests.recorded.pools import state, volume, with_bricks
 
 LIMITED = replace(volume(), name="limited", options={"features.quota": "on"})
@@ -23,3 +24,10 @@ def test_daemon_is_started_through_a_volume_without_offline_bricks() -> None:
     assert step.command.argv[-3:] == ("start", "limited", "force")
     assert not list(restart_quota_daemon_steps(LIMITED, pool))
     assert not list(restart_quota_daemon_steps(volume(), state(volume())))
+
+
+def test_daemon_is_repaired_on_old_and_new_nodes_unless_a_brick_is_offline() -> None:
+    added = [BrickSpec(node, "/bricks/new", node) for node in ("node3", "node4", "")]
+    assert [step.node for step in repair_quota_daemon_steps(LIMITED, added)] == ["node1", "node2", "node3", "node4"]
+    assert not list(repair_quota_daemon_steps(volume(), added))
+    assert not list(repair_quota_daemon_steps(with_bricks(LIMITED, {"online": False}), added))
