@@ -105,15 +105,17 @@ def test_stopped_quota_daemon(cluster: Lab) -> None:
 
 
 @contextmanager
-def slow_quota_daemon(lab: Lab, name: str) -> Iterator[None]:
+def slow_quota_daemon(lab: Lab, name: str, operation: str) -> Iterator[None]:
     """On node2, the old daemon still has the socket when glusterd starts the next, as can happen on a busy node."""
     gluster(lab, f"set {name} cluster.use-anonymous-inode no", f"quota {name} enable")
     gluster(lab, f"quota {name} limit-usage / 1GB")
     wait_for_problems(lab)
     old_daemon = lab.sh(2, "cat /var/run/gluster/quotad/quotad.pid").stdout.strip()
-    lab.sh(2, f"kill -STOP {old_daemon}; : >/var/log/glusterfs/quotad.log")
+    lab.sh(2, ": >/var/log/glusterfs/quotad.log")
     # Its other socket, for glusterd, is already free in that race.
-    lab.sh(2, f"grep -z '[.]socket$' /proc/{old_daemon}/cmdline | xargs -0 rm")
+    hold = f"kill -STOP {old_daemon}; grep -z [.]socket$ /proc/{old_daemon}/cmdline | xargs -0 rm; rm $0"
+    hook = f"/var/lib/glusterd/hooks/1/{operation}/pre/S00hold.sh"
+    lab.sh(2, f"printf '%s\\n' '#!/bin/sh' '{hold}' >{hook} && chmod +x {hook}")
 
     def end_old_daemon() -> None:
         has_given_up = "grep -q 'quotad: creation of listener failed' /var/log/glusterfs/quotad.log"
@@ -129,7 +131,7 @@ def slow_quota_daemon(lab: Lab, name: str) -> Iterator[None]:
 @pytest.mark.long
 def test_expansion_repairs_a_quota_daemon_without_its_socket(cluster: Lab) -> None:
     with mounted_volume(cluster, "grown"):
-        with slow_quota_daemon(cluster, "grown"):
+        with slow_quota_daemon(cluster, "grown", "add-brick"):
             bricks = [f"node{n}:/bricks/d2/grown" for n in NODES]
             run_app(cluster, "gluster", "volume", "add-brick", "grown", *bricks, "--yes")
         cluster.sh(1, "for n in $(seq 9); do echo $n >/mnt/file$n; done; sync /mnt/file*")
@@ -140,7 +142,7 @@ def test_expansion_repairs_a_quota_daemon_without_its_socket(cluster: Lab) -> No
 @pytest.mark.long
 def test_quota_daemon_without_its_socket(cluster: Lab) -> None:
     with mounted_volume(cluster, "deaf"):
-        with slow_quota_daemon(cluster, "deaf"):
+        with slow_quota_daemon(cluster, "deaf", "start"):
             gluster(cluster, "start deaf force")
         wait_for_problems(cluster, "gluster/deaf/writes/quotad")
         assert "gluster/quotad" in cluster.sh(2, "ps -ww -C glusterfs -o args=").stdout

@@ -225,8 +225,8 @@ def plan_add_brick(
             undo_text=undo_text,
             force=force,
         ),
-        *new_set_steps(volume, node),
         *repair_quota_daemon_steps(volume, bricks),
+        *new_set_steps(volume, node),
     ]
     if with_rebalance:
         require_trusted_bricks(volume)
