@@ -166,9 +166,7 @@ def test_effective_access_agrees_with_a_client(cluster: Lab, session: Session, s
         decisions = {}
         for path in (user, f"{user}/file"):
             permissions = read_acls(node, share_storage(rules.node, rules.share), path, job)
-            access = effective_access(rules, login, permissions)
-            if not any("just after listing" in note for note in access.notes):  # That lasts for a second.
-                decisions |= access.decisions
+            decisions |= effective_access(rules, login, permissions).decisions
         errors = scene.client_errors(cluster, 2, share, user, user)
         for operation, decision in decisions.items():
             outcomes.add((operation, decision.is_allowed))

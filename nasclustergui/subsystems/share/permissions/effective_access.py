@@ -103,7 +103,7 @@ class _AccessEvaluation:
         if reason := self._root_reason():
             yield AccessDecision(is_allowed=True, reason=reason)
             return
-        yield from (self._posix(path, stat.S_IXOTH) for path in self._ancestors if not self._can_list(path))
+        yield from (self._posix(path, stat.S_IXOTH) for path in self._ancestors if not self._is_opened_by_listing(path))
         if operation is Operation.DELETE:
             yield self._deletion()
             return
@@ -111,22 +111,32 @@ class _AccessEvaluation:
         if is_windows:
             yield self._windows(self._permissions.acl, _WINDOWS_RIGHTS[operation], self._path)
         rights = _POSIX_RIGHTS[operation]
-        if not self._depth:  # Samba changes into the top folder before it serves any request.
+        # Samba changes into the top folder before it serves any request, and lists only what it can look up.
+        if not self._depth or (operation is Operation.LIST and not self._may_cache_names()):
             rights |= stat.S_IXOTH
         posix = self._posix(self._path, rights)
         if not is_windows or not posix.is_allowed:
             yield posix
 
-    def _can_list(self, folder: str) -> bool:
+    def _is_opened_by_listing(self, folder: str) -> bool:
         """GlusterFS checks x only when it looks up a name, and a listing puts all names into the kernel's cache."""
+        if not self._may_cache_names():
+            return False
         below_top_folder = self._ancestors[len(self._ancestors) - self._depth + 1 :]
         return folder in below_top_folder and self._posix(folder, stat.S_IROTH).is_allowed
+
+    def _may_cache_names(self) -> bool:
+        node = self._rules.node
+        share = self._rules.share
+        if mount := node.mount_of(share.path):
+            return "entry-timeout" in node.long_mount_caches.get(mount.path, "")
+        return share.uses_libgfapi
 
     def traversal_notes(self) -> Iterator[str]:
         for path in self._ancestors:
             if self._root_reason() or self._posix(path, stat.S_IXOTH).is_allowed:
                 continue
-            if self._can_list(path):
+            if self._is_opened_by_listing(path):
                 text = _("The user lacks x on {path}, but GlusterFS lets the user in just after listing that folder.")
             else:
                 text = _("GlusterFS may not check x on {path} while others use its contents. Restrict those too.")

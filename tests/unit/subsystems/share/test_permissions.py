@@ -15,7 +15,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.core.undo import undo_plan
-from nasclustergui.subsystems.share.model import PoolVolume
+from nasclustergui.subsystems.share.model import PoolVolume, ShareNode
 from nasclustergui.subsystems.share.permissions import editing
 from nasclustergui.subsystems.share.permissions.commands import acl_command
 from nasclustergui.subsystems.share.permissions.driver import run_propagation
@@ -36,6 +36,8 @@ from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 from nasclustergui.subsystems.share.permissions.storage import normalize_path
 from tests.plans.share_permissions import POSIX_ACL, POSIX_FOLDER, SALES_SID, WINDOWS_ACL, WINDOWS_FOLDER
 from tests.support.shares import NODE, OFFICE, share
+
+CACHING_NODE = replace(NODE, long_mount_caches={mount.path: "entry-timeout=1" for mount in NODE.mounts})
 
 
 def test_new_entry_does_not_lift_the_mask_for_others() -> None:
@@ -77,22 +79,26 @@ def test_file_system_can_refuse_what_the_windows_acl_allows() -> None:
     assert "other@ r-x, but wx is needed" in decisions[Operation.CREATE_FILES].reason
 
 
-@pytest.mark.parametrize(("mode", "can_read"), [("774", True), ("770", False)])
-def test_folder_that_can_be_listed_does_not_protect_its_files(mode: str, can_read: bool) -> None:
+@pytest.mark.parametrize(
+    ("node", "mode", "can_read"), [(CACHING_NODE, "774", True), (CACHING_NODE, "770", False), (NODE, "774", False)]
+)
+def test_listing_opens_a_folder_only_if_names_are_cached(node: ShareNode, mode: str, can_read: bool) -> None:
     login = ShareLogin(UserIdentity("alice", frozenset({SALES_SID})), share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
     acls = {"/s": POSIX_ACL, "/s/a": editing.with_mode(POSIX_ACL, mode), "/s/a/file": POSIX_ACL}
     file = replace(POSIX_FOLDER, path="a/file", posix_acls=acls, is_folder=False)
-    access = effective_access(ShareRules(share("sales", common_group=False), NODE, "alice"), login, file)
+    access = effective_access(ShareRules(share("sales", common_group=False), node, "alice"), login, file)
     assert access.decisions[Operation.READ].is_allowed is can_read
     assert "x on /s/a" in access.notes[0]
 
 
-@pytest.mark.parametrize(("path", "can_list"), [("", False), ("2027", True)])
-def test_listing_the_top_folder_needs_x(path: str, can_list: bool) -> None:
+@pytest.mark.parametrize(
+    ("node", "path", "can_list"), [(CACHING_NODE, "", False), (CACHING_NODE, "2027", True), (NODE, "2027", False)]
+)
+def test_listing_without_x(node: ShareNode, path: str, can_list: bool) -> None:
     acl = editing.with_mode(POSIX_ACL, "776")
     folder = replace(POSIX_FOLDER, path=path, acl=acl, posix_acls={"/": POSIX_ACL, "/folder": acl})
     login = ShareLogin(UserIdentity("alice", frozenset({SALES_SID})), share_acl=(AclEntry(SALES_SID, 0x1F01FF),))
-    access = effective_access(ShareRules(share("sales", common_group=False), NODE, "alice"), login, folder)
+    access = effective_access(ShareRules(share("sales", common_group=False), node, "alice"), login, folder)
     assert access.decisions[Operation.LIST].is_allowed is can_list
 
 
