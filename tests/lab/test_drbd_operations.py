@@ -419,7 +419,7 @@ def open_create_form(window: OperatorApp) -> Any:
     form = window.start("create")
     disks = ("node1:/dev/vdc", "node2:/dev/vdc")
     window.wait(lambda: all(map(form.disks.select_key, disks)), "the disks", WAIT_SECONDS)
-    assert drop_disk(form.disks, *disks)
+    assert drop_disk(form.disks, *disks), [form.disks._disks[disk].device.findings for disk in disks]
     window.type(form.name, "mail-store")
     return form
 
