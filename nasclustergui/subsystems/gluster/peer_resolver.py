@@ -53,6 +53,7 @@ class PeerResolver:
         self._nodes_by_uuid: dict[str, str] = {}  # by peer UUID
         self._cached_names: dict[str, _CachedNames] = {}  # by peer UUID
         self._identified_at = -IDENTIFY_INTERVAL
+        self._tried_while_connected: set[str] = set()  # peer UUIDs, as of the last attempt
         self._identify_lock = AdaptiveSemaphore(1)
 
     def resolve(self, peers: tuple[Peer, ...], queried_node: str, job: Job) -> tuple[Peer, ...]:
@@ -61,10 +62,14 @@ class PeerResolver:
         resolved = self._with_nodes(peers, queried_node)
         if any(not peer.node for peer in resolved):
             with self._identify_lock.hold_slot(job):  # a concurrent reading must not see a partial result
-                if time.monotonic() - self._identified_at >= IDENTIFY_INTERVAL:
+                # A node can tell its UUID only while glusterd runs, so a peer that has just connected does not wait.
+                connected = {peer.uuid for peer in resolved if peer.connected and not peer.node}
+                is_due = time.monotonic() - self._identified_at >= IDENTIFY_INTERVAL
+                if is_due or connected - self._tried_while_connected:
                     self._identify_by_uuid(set(self._nodes) - {peer.node for peer in resolved}, job)
                     self._identify_by_address(self._with_nodes(peers, queried_node), queried_node, job)
                     self._identified_at = time.monotonic()
+                    self._tried_while_connected = connected
             resolved = self._with_nodes(peers, queried_node)
         local_peer = next((peer for peer in resolved if LOCALHOST in peer.hostnames), None)
         if local_peer is not None:

@@ -6,6 +6,7 @@ import subprocess
 import threading
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor, wait
+from dataclasses import replace
 
 import pytest
 
@@ -200,3 +201,12 @@ def test_own_names_exclude_loopback_and_foreign_names() -> None:
     done = subprocess.run(command.argv, capture_output=True, text=True, check=True)
     assert "127.0.0.1" not in done.stdout
     assert "no-such-name" not in done.stdout
+
+
+def test_peer_is_identified_as_soon_as_it_connects() -> None:
+    """As in a rebuild, where the pool knows the node only by its address on the storage network."""
+    pool = FakePool(nas2=Unreachable("nas2"))
+    local, other = parse_peers(make_response("gluster --xml pool list", pool_list_on("nas1")))
+    assert pool.resolver.resolve((local, replace(other, connected=False)), "nas1", JOB)[1].node == ""
+    pool.replies.clear()
+    assert pool.read()[1].node == "nas2"
