@@ -55,8 +55,8 @@ class TabRow(QWidget):
             self._arrange()
 
     def event(self, event: QEvent) -> bool:
-        """Arrange again when a title, a tool or the text size changes."""
-        if event.type() == QEvent.Type.LayoutRequest:
+        """Arrange again when a title, a tool or the text size changes, or may have while the row was hidden."""
+        if event.type() in (QEvent.Type.LayoutRequest, QEvent.Type.Show):
             self._arrange()
         return super().event(event)
 
