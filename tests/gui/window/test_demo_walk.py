@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import NamedTuple
 from unittest.mock import Mock
+from weakref import WeakValueDictionary
 
 import pytest
 from PySide6.QtWidgets import QApplication, QCheckBox
@@ -85,6 +86,8 @@ def walk(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> Iterator[DemoWalk]:
     monkeypatch.setattr(socket.socket, "connect", connect)
     monkeypatch.setattr(socket.socket, "connect_ex", connect)
     monkeypatch.setattr(QApplication, "quit", lambda: None)
+    # Earlier tests leave secrets such as "web" behind, which would be masked in the queries.
+    monkeypatch.setattr("nasclustergui.core.secret._live_secrets", WeakValueDictionary())
     with demo_window(qtbot) as demo:
         demo.window.setUpdatesEnabled(False)
         playback = demo.workspace.session.playback
