@@ -27,7 +27,7 @@ NICENESS = -6
 SNAPSHOT = "saved"
 KERNEL_OPTIONS = (
     "console=ttyS0 quiet reboot=t net.ifnames=0 tsc=reliable no_timer_check mitigations=off nokaslr nowatchdog "
-    "cryptomgr.notests init_on_alloc=0 audit=0 apparmor=0 rcupdate.rcu_cpu_stall_suppress=1 "
+    "cryptomgr.notests audit=0 apparmor=0 rcupdate.rcu_cpu_stall_suppress=1 "
     "norandmaps"  # with libraries at fixed addresses, QEMU reuses its translations of them
 )
 
@@ -50,6 +50,12 @@ class Guest:
     @property
     def _initrd(self) -> Path:
         return self._paths.root / "initrd"
+
+    @property
+    def _memory_option(self) -> str:
+        """Clearing new memory is slow under emulation, but an NFS 3 client depends on it. See docs/design/nfs.md."""
+        is_client = self.spec.shares or self.spec.shares_installed
+        return f"init_on_alloc={int(is_client)}"
 
     @property
     def _monitor(self) -> Path:
@@ -157,7 +163,7 @@ class Guest:
             "-pidfile", str(self._pid_file),
             "-kernel", str(ensure_image() / "vmlinuz"),
             "-initrd", str(self._initrd),
-            "-append", f"{KERNEL_OPTIONS} {_clock_option()} LAB_ADDRESS={address}",
+            "-append", f"{KERNEL_OPTIONS} {self._memory_option} {_clock_option()} LAB_ADDRESS={address}",
             "-netdev", f"tap,id=net,ifname={link_name(self.n)},script=no,downscript=no",
             "-device", f"virtio-net-device,netdev=net,mac=52:54:00:77:00:{self.n:02x}",
         ]  # fmt: skip
