@@ -73,7 +73,9 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         locks = _("Two clients can also get the same lock. Locks between NFS and SMB are never reliable.")
         yield Consequence(Severity.WARN, title, join_sentences(text, locks if 4 in export.versions else ""))
     if 3 in export.versions:
-        yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock,noacl”"))
+        title = _("NFS 3 clients cannot lock files, and must mount with “nolock,noacl”")
+        text = _("With NFS 3, some Linux clients can overwrite a file that another has renamed. Prefer NFS 4.")
+        yield Consequence(Severity.INFO, title, text if export.read_write else "")
 
 
 def readdir_failure_note() -> Consequence:
