@@ -223,6 +223,7 @@ def test_each_heal_daemon_must_be_connected_to_all_bricks() -> None:
     ],
     ids=["renamed", "cloned"],
 )
+@needs_linux("the tools of a node")
 def test_setup_recognises_a_renamed_node_but_not_a_clone(tmp_path, hosts, names):
     (tmp_path / "marker").write_text("office\nnas2\n")
     (tmp_path / "hosts").write_text(hosts)

@@ -20,6 +20,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from tests.support.administrators import host_key, key_facts, user_key
+from tests.support.platforms import needs_linux
 from tests.support.rebuild_facts import REBUILD, rebuild_facts
 
 OWN = user_key("own")
@@ -97,6 +98,7 @@ def test_file_without_exactly_one_public_key_is_refused(text):
 
 
 @pytest.mark.parametrize("has_other_key", [False, True])
+@needs_linux("the tools of a node")
 def test_key_is_appended_as_a_line_of_its_own(tmp_path, has_other_key):
     file = tmp_path / ".ssh" / "authorized_keys"
     file.parent.mkdir()
@@ -112,6 +114,7 @@ def test_key_is_appended_as_a_line_of_its_own(tmp_path, has_other_key):
     assert file.read_text() == f"# no newline\n{ANNA.options} {host_key('anna')} anna\n"
 
 
+@needs_linux("the tools of a node")
 def test_revocations_add_up(tmp_path):
     file = tmp_path / "nascluster" / "revoked"
     for fingerprints in (["SHA256:b"], ["SHA256:b", "SHA256:a"]):

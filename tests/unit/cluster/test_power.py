@@ -39,6 +39,7 @@ from tests.recorded.power_states import (
     with_ups,
 )
 from tests.support import cluster_scenes, shares
+from tests.support.platforms import needs_linux
 
 
 def stages(plan: Plan) -> list[str]:
@@ -104,6 +105,7 @@ def test_the_start_does_not_wait_for_ctdb_where_it_is_absent():
     assert [each.args["node"] for each in conditions] == ["node1", "node3"]
 
 
+@needs_linux("the tools of a node")
 def test_a_shutdown_makes_alertmanager_forget_what_it_has_sent(tmp_path):
     (task,) = MONITORING.power_tasks(shares.PROFILE)
     assert task.arguments == ("/var/lib/prometheus/nascluster-prometheus-alertmanager/nflog",)
