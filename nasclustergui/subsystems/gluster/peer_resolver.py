@@ -17,6 +17,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.machines.addresses import NODE_ADDRESSES_SCRIPT
+from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
@@ -24,7 +25,6 @@ from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_pee
 from nasclustergui.subsystems.gluster.model import Peer, PeerState
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
 from nasclustergui.subsystems.gluster.peers.commands import RESOLVE_NAMES_SCRIPT, parse_resolved_names
-from nasclustergui.subsystems.gluster.pool import shell_command
 
 IDENTIFY_INTERVAL = 60.0  # seconds between attempts to identify a peer or its host names
 LOOKUP_TIMEOUT = 4.0  # seconds
@@ -99,7 +99,7 @@ class PeerResolver:
         names = (*hosts.values(), *(name for peer in unidentified for name in peer.hostnames))
         try:
             resolved = parse_resolved_names(
-                self._nodes[queried_node].run(shell_command(RESOLVE_NAMES_SCRIPT, *names, timeout=LOOKUP_TIMEOUT), job)
+                self._nodes[queried_node].run(shell(RESOLVE_NAMES_SCRIPT, *names, timeout=LOOKUP_TIMEOUT), job)
             )
         except NasError:
             return

@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import partial
 from typing import TypeVar
 
-from nasclustergui.core.command import DEFAULT_TIMEOUT, Command, Result
+from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -88,11 +88,6 @@ def parse_timestamp(text: str) -> float | None:
         return datetime.strptime(text, "%Y-%m-%d %H:%M:%S %z").timestamp()
     except ValueError:
         return None
-
-
-def shell_command(script: str, *args: str, timeout: float | None = DEFAULT_TIMEOUT, stdin: bytes = b"") -> Command:
-    """Build a command that runs a shell script with the given arguments as $1, $2 and so on."""
-    return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin)
 
 
 def checked_script_output(response: GlusterResponse) -> str:

@@ -12,11 +12,12 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.gluster.endpoints import ROUND_TRIP_DIRECTORY, can_have_round_trips, is_option_on
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.plans.steps import DRIVER
-from nasclustergui.subsystems.gluster.pool import query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import query_in_parallel
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
 
 if TYPE_CHECKING:
@@ -83,7 +84,7 @@ def _test_command(brick: Brick, *, exists: bool) -> Command:
 def directory_step(volume: str, brick: Brick, *, create: bool) -> Step:
     def command(verb: str) -> Command:
         script = load_compact_script("gluster", "round_trip_directory.sh")
-        return shell_command(script, verb, volume, ROUND_TRIP_DIRECTORY, timeout=MOUNT_TIMEOUT)
+        return shell(script, verb, volume, ROUND_TRIP_DIRECTORY, timeout=MOUNT_TIMEOUT)
 
     exists = command_succeeds(_("The directory exists"), _test_command(brick, exists=True))
     is_gone = command_succeeds(_("The directory is gone"), _test_command(brick, exists=False))

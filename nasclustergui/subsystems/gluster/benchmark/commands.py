@@ -8,8 +8,8 @@ from __future__ import annotations
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import with_replace_file
+from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
-from nasclustergui.subsystems.gluster.pool import shell_command
 
 FOLDER = "/run/nascluster-benchmark"
 TEST_UNIT = "nascluster-benchmark"
@@ -27,11 +27,11 @@ _REMOVE = 'systemctl stop "$2*" && rm -rf --one-file-system -- "$1"'
 def install() -> Command:
     script = with_replace_file(f'{_REMOVE} && mkdir -m 700 -- "$1" && replace_file --size "$3" "$1/benchmark.py"')
     program = resource_text("gluster", "benchmark.py").encode()
-    return shell_command(script, FOLDER, TEST_UNIT, str(len(program)), timeout=STOP_TEST_UNITS.timeout, stdin=program)
+    return shell(script, FOLDER, TEST_UNIT, str(len(program)), timeout=STOP_TEST_UNITS.timeout, stdin=program)
 
 
 def remove() -> Command:
-    return shell_command(_REMOVE, FOLDER, TEST_UNIT, timeout=STOP_TEST_UNITS.timeout)
+    return shell(_REMOVE, FOLDER, TEST_UNIT, timeout=STOP_TEST_UNITS.timeout)
 
 
 def run_test(*arguments: str | int, time_limit: int) -> Command:

@@ -10,6 +10,7 @@ from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.benchmark.commands import READ_RESULTS
 from nasclustergui.subsystems.gluster.benchmark.model import (
     BenchmarkRun,
@@ -19,11 +20,11 @@ from nasclustergui.subsystems.gluster.benchmark.model import (
     Measurement,
 )
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
 
 def read_fio_status(pool: Pool, nodes: tuple[str, ...], job: Job) -> FioStatus:
-    find_fio = shell_command("command -v fio")
+    find_fio = shell("command -v fio")
     return FioStatus(
         nodes, nodes_without_fio=tuple(node for node in nodes if pool.run_on_node(node, find_fio, job).status)
     )

@@ -9,9 +9,10 @@ from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, FileCopy
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 READ_TIMEOUT = 1800.0  # seconds; the entire file is read
 
@@ -51,7 +52,7 @@ def read_copies(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
     data_bricks = [other for other in volume.brick_set_of(brick) if not other.arbiter]
 
     def inspect_copy(member: Brick) -> FileCopy:
-        command = shell_command(INSPECT_SCRIPT, member.path, gfid, timeout=READ_TIMEOUT)
+        command = shell(INSPECT_SCRIPT, member.path, gfid, timeout=READ_TIMEOUT)
         return parse_copy(member.name, pool.run_on_node(member.node, command, job))
 
     copies, errors = query_in_parallel([brick for brick in data_bricks if brick.node], inspect_copy)

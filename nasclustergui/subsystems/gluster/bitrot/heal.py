@@ -13,6 +13,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bitrot.checks import GoodCopiesVerified
@@ -21,7 +22,6 @@ from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, Corrupt
 from nasclustergui.subsystems.gluster.checks import VolumeStarted, same_started_volume
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node, volume_resources
-from nasclustergui.subsystems.gluster.pool import shell_command
 
 MAX_LISTED_FILES = 6  # files that a plan describes individually
 
@@ -93,7 +93,7 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
         raise InvalidInput(text, hint=_("Nothing has been changed."))
     title = _("Remove the corrupted copy of {file} from {brick}").format(**placeholders)
     risk = Risk.DESTRUCTIVE
-    command = shell_command(REMOVE_SCRIPT, brick.path, file.gfid, file.path)
+    command = shell(REMOVE_SCRIPT, brick.path, file.gfid, file.path)
     preconditions = [*same_started_volume(volume), GoodCopiesVerified(volume.name, file.brick, file.gfid)]
     yield gluster_step(
         title,
@@ -108,7 +108,7 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
     good_copies = {copy.brick for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)}
     brick = next(brick for brick in volume.bricks if brick.name in good_copies and brick.node)
     title = _("Look up {file} through volume {volume}").format(**placeholders)
-    command = shell_command(LOOKUP_SCRIPT, volume.name, brick.path, file.gfid, file.path, timeout=600.0)
+    command = shell(LOOKUP_SCRIPT, volume.name, brick.path, file.gfid, file.path, timeout=600.0)
     yield gluster_step(
         title,
         brick.node,

@@ -18,9 +18,9 @@ from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem
-from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output_error
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 _VOLFILE_PATTERN = re.compile(r"volume \S+\n(?:(?:type \S+|option \S+ .+)\n)+end-volume\n")
 _DEFAULT_CERTIFICATE = "/etc/ssl/glusterfs.pem"
@@ -81,7 +81,7 @@ def _connected_nodes(state: GlusterState) -> list[str]:
 def _read_store(pool: Pool, state: GlusterState, node: str, job: Job, *, is_rebooting: bool) -> GlusterdStore:
     names = sorted({name for names in _needed_names(state, node) for name in names}) if is_rebooting else []
     paths = [brick.path for _volume, brick in _running_bricks(state, node)] if is_rebooting else []
-    command = shell_command(resource_text("reboot", "glusterd_store.sh"), *names, "--", *paths)
+    command = shell(resource_text("reboot", "glusterd_store.sh"), *names, "--", *paths)
     return parse_store(node, pool.run_on_node(node, replace(command, include_in_recording=False), job))
 
 

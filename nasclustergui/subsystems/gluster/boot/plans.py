@@ -9,12 +9,12 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.fstab import WRITE_FSTAB_SCRIPT
+from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
 from nasclustergui.subsystems.gluster.boot.checks import MountedAtBoot
 from nasclustergui.subsystems.gluster.boot.model import BootObstacle, MountFacts, ObstacleCause
 from nasclustergui.subsystems.gluster.boot.remedies import fstab_entry
 from nasclustergui.subsystems.gluster.plans.steps import DRIVER, timestamp_suffix
-from nasclustergui.subsystems.gluster.pool import shell_command
 
 
 def plan_mount_at_boot(obstacle: BootObstacle, node: str, cluster: str) -> Plan:
@@ -54,7 +54,7 @@ def fstab_step(node: str, obstacle: BootObstacle) -> Step:
     return Step(
         title=_("Write to /etc/fstab: {line}").format(line=line),
         node=node,
-        command=shell_command(WRITE_FSTAB_SCRIPT, target, line, backup),
+        command=shell(WRITE_FSTAB_SCRIPT, target, line, backup),
         driver=DRIVER,
         risk=Risk.CAUTION,
         undo_text=_("The previous file is kept as {name}").format(name=backup),

@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script, load_script
-from nasclustergui.machines.scripts import run_tagged_script
+from nasclustergui.machines.scripts import run_tagged_script, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.gluster.boot.model import (
     BootObstacle,
@@ -25,7 +25,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
     unexpected_output_error,
 )
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
 MAX_MOUNT_CHAIN = 8
 TAGS = ("UUID", "LABEL", "PARTUUID", "PARTLABEL")
@@ -46,7 +46,7 @@ def read_obstacles(
     for _link in range(MAX_MOUNT_CHAIN):
         if not pending:
             break
-        command = shell_command(SCRIPT, *pending.values(), timeout=15.0 + len(pending))
+        command = shell(SCRIPT, *pending.values(), timeout=15.0 + len(pending))
         mounts = pool.query_node(node, command, lambda answer: parse_mounts(answer, len(pending)), job)
         for path, mount in zip(list(pending), mounts, strict=True):
             obstacles_by_path[path] += _read_mount_obstacles(

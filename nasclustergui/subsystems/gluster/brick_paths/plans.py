@@ -13,10 +13,10 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.brick_paths.checks import DirectoryUnchanged
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, timestamp_suffix
-from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import path_is_free
 
 # Never overwrite anything. Without -T, mv would move into an existing directory of that name.
@@ -41,8 +41,8 @@ def _rename_step(brick_path: BrickPath, new_path: str) -> Step:
     path = brick_path.path
     title = _("Rename the old directory {path} on {node}").format(path=path, node=node)
     undo_text = _("Undo: restore its name")
-    command = shell_command(RENAME_SCRIPT, path, new_path)
-    undo = shell_command(RENAME_BACK_SCRIPT, path, new_path)
+    command = shell(RENAME_SCRIPT, path, new_path)
+    undo = shell(RENAME_BACK_SCRIPT, path, new_path)
     step = gluster_step(
         title,
         node,

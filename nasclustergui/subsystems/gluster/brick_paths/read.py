@@ -10,9 +10,10 @@ from nasclustergui.core.errors import NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath, BrickPathState
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
 INSPECT_SCRIPT = load_script("gluster", "brick_paths.sh", final_newline=False)
 
@@ -41,7 +42,7 @@ def inspect_brick_paths(
     """Inspect the paths of each node. Return the results, or the error, by node. Raises Cancelled."""
 
     def read_node(node: str) -> tuple[BrickPath, ...]:
-        command = shell_command(INSPECT_SCRIPT, *paths_by_node[node], timeout=15.0)
+        command = shell(INSPECT_SCRIPT, *paths_by_node[node], timeout=15.0)
         return pool.query_node(
             node,
             command,

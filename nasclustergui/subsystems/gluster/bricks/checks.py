@@ -14,6 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.stored import stored_as
 from nasclustergui.core.units import format_count
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPathState
 from nasclustergui.subsystems.gluster.brick_paths.read import inspect_brick_paths
 from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending_heals
@@ -27,7 +28,7 @@ from nasclustergui.subsystems.gluster.bricks.read import (
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
 
 @dataclass(frozen=True)
@@ -102,7 +103,7 @@ class FileNotOnBricks(BricksCheck, postcondition="file_not_on_bricks"):
     def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
         for brick in pool.read_volume(self.volume, job).bricks:
             if brick.node and brick.name in self.bricks:
-                command = shell_command('[ ! -e "$1" ] || [ -k "$1" ] || echo found', f"{brick.path}/{self.path}")
+                command = shell('[ ! -e "$1" ] || [ -k "$1" ] || echo found', f"{brick.path}/{self.path}")
                 if pool.query_node(brick.node, command, checked_script_output, job).strip():
                     return _("{path} is still on {brick}.").format(path=self.path, brick=brick.name)
         return ""

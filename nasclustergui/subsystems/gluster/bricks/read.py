@@ -12,6 +12,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import format_count
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks import removal
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
@@ -19,7 +20,7 @@ from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.commands.tasks import parse_remove_brick, reports_no_task
 from nasclustergui.subsystems.gluster.model import Brick, NodeProgress, Task, TaskState
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors, group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
 MAX_LISTED_FILES = 5  # file names listed per brick
 SEARCH_TIMEOUT = 600.0  # seconds allowed for searching a drained brick
@@ -39,7 +40,7 @@ class RemainingFiles:
 
 def remaining_files_command(paths: Sequence[str]) -> Command:
     """Return the command that counts the files on bricks of one node. See `parse_remaining_files`."""
-    return shell_command(COUNT_FILES_SCRIPT, str(MAX_LISTED_FILES), *paths, timeout=SEARCH_TIMEOUT)
+    return shell(COUNT_FILES_SCRIPT, str(MAX_LISTED_FILES), *paths, timeout=SEARCH_TIMEOUT)
 
 
 def parse_remaining_files(answer: GlusterResponse, count: int) -> tuple[RemainingFiles, ...]:

@@ -12,6 +12,7 @@ from nasclustergui.core.errors import Cancelled, NasError, UnexpectedOutput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.clients.model import (
     BrickConnection,
@@ -37,7 +38,7 @@ from nasclustergui.subsystems.gluster.commands.values import (
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 CLIENT_LIST_TIMEOUT = 5.0  # seconds to wait for the client list before a plan is shown without it
 PROCESS_SCRIPT = load_script("gluster", "client_processes.sh", final_newline=False)
@@ -167,7 +168,7 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
     if not volumes:
         return []
     statuses = [pool.query(gluster.volume_status(volume.name, "clients"), parse_clients, job) for volume in volumes]
-    command = shell_command(PROCESS_SCRIPT, timeout=6.0)
+    command = shell(PROCESS_SCRIPT, timeout=6.0)
     by_node, node_errors = query_in_parallel(
         pool.nodes, lambda node: pool.query_node(node, command, parse_processes, job)
     )

@@ -15,6 +15,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import format_count
 from nasclustergui.core.waiting import StallReporter, wait_for, wait_for_progress
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks.only_copy import count_pending_heals_on_disks
@@ -32,7 +33,7 @@ from nasclustergui.subsystems.gluster.follow import (
 )
 from nasclustergui.subsystems.gluster.heal.stall import find_stall_cause
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
-from nasclustergui.subsystems.gluster.pool import Pool, TaskWaiter, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, TaskWaiter, query_in_parallel
 
 START_POLL_INTERVAL = 1.0  # seconds between polls while waiting for the brick to start
 VERIFY_INTERVAL = 3.0  # seconds between two file counts
@@ -273,7 +274,7 @@ def _count_entries(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> Mappin
 
     def query_brick(brick: Brick) -> int:
         output = pool.run_on_node(
-            brick.node, shell_command(COUNT_ENTRIES_SCRIPT, brick.path.rstrip("/"), timeout=COUNT_TIMEOUT), job
+            brick.node, shell(COUNT_ENTRIES_SCRIPT, brick.path.rstrip("/"), timeout=COUNT_TIMEOUT), job
         ).stdout.strip()
         if not (output.isascii() and output.isdigit()):
             raise UnexpectedOutput(output[:500])

@@ -21,6 +21,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import format_size
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.attributes.plans import (
     new_set_consequence,
@@ -65,7 +66,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     verify_brick_step,
     volume_resources,
 )
-from nasclustergui.subsystems.gluster.pool import gluster_change_command, shell_command
+from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import brick_stopped, directory_exists, has_bricks, lacks_bricks
 from nasclustergui.subsystems.gluster.quorum_rules import brick_set_access
 from nasclustergui.subsystems.gluster.quota.safeguards import (
@@ -90,8 +91,8 @@ def create_directory_step(node: str, storage: BrickStorageState, backup_path: st
     mount = storage.mount
     path = storage.path
     title = _("Rename the old directory and prepare {path} on {node}") if backup_path else _("Prepare {path} on {node}")
-    command = shell_command(PREPARE_SCRIPT, path, mount.mount_point, backup_path)
-    undo = shell_command(UNDO_PREPARE_SCRIPT, path, backup_path)
+    command = shell(PREPARE_SCRIPT, path, mount.mount_point, backup_path)
+    undo = shell(UNDO_PREPARE_SCRIPT, path, backup_path)
     undo_text, risk = (_("Undo: rename it back"), Risk.CAUTION) if backup_path else (_("Undo: remove it"), Risk.SAFE)
     unchanged = DiskUnchanged(
         node=node,
@@ -405,13 +406,13 @@ def plan_unmount(
             path=mount.mount_point, disks=", ".join(diagnosis.physical_disks) or mount.device
         ),
         node,
-        shell_command(UNMOUNT_SCRIPT, mount.mount_point, timeout=120.0),
+        shell(UNMOUNT_SCRIPT, mount.mount_point, timeout=120.0),
         preconditions=[DiskMounted(node, own_brick.path, mount.mount_point, mount.device)],
         risk=Risk.CAUTION,
         export_success_marker="",
     )
     description = _("Nothing is mounted at {path}").format(path=mount.mount_point)
-    is_unmounted = command_succeeds(description, shell_command(NOT_MOUNTED_SCRIPT, mount.mount_point))
+    is_unmounted = command_succeeds(description, shell(NOT_MOUNTED_SCRIPT, mount.mount_point))
     return Plan(
         title=_("Unmount the failed disk of {brick}").format(brick=own_brick.name),
         cluster=cluster,

@@ -14,13 +14,14 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.fstab import unescape_mount_path
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
     SYSTEM_MOUNTS,
     BrickStorageState,
     DirectoryState,
     MountEntry,
 )
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 INSPECT_SCRIPT = load_script("gluster", "disk_inspect.sh", final_newline=False)
 MAX_KERNEL_MESSAGES = 3  # kernel messages kept per brick
@@ -50,7 +51,7 @@ def inspect_path(pool: Pool, node: str, path: str, job: Job) -> BrickStorageStat
 
 
 def _inspect_on_node(pool: Pool, node: str, paths: Sequence[str], job: Job) -> tuple[BrickStorageState, ...]:
-    return parse_storage(node, paths, pool.run_on_node(node, shell_command(INSPECT_SCRIPT, *paths, timeout=20.0), job))
+    return parse_storage(node, paths, pool.run_on_node(node, shell(INSPECT_SCRIPT, *paths, timeout=20.0), job))
 
 
 def parse_storage(node: str, paths: Sequence[str], result: Result) -> tuple[BrickStorageState, ...]:

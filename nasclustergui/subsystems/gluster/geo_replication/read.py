@@ -11,6 +11,7 @@ from nasclustergui.core.errors import InvalidInput, LockBusy, NasError, Unexpect
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
@@ -30,7 +31,7 @@ from nasclustergui.subsystems.gluster.geo_replication.model import (
     parse_target,
 )
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 CHANGE_TIMEOUT = 120  # seconds; creating a session was measured at 6 to 16 s
 MAX_ATTEMPTS = 4
@@ -187,7 +188,7 @@ def read_prerequisites(
 ) -> tuple[GeoPrerequisites, ...]:
     """Check the prerequisites on all connected nodes in parallel. A node that cannot be queried fails all of them."""
     nodes = [peer.node for peer in state.peers if peer.node and peer.state is PeerState.CONNECTED]
-    command = shell_command(PREREQUISITES_SCRIPT, f"{target.user}@{target.host}", timeout=20.0)
+    command = shell(PREREQUISITES_SCRIPT, f"{target.user}@{target.host}", timeout=20.0)
     results, errors = query_in_parallel(nodes, lambda node: pool.query_node(node, command, parse_prerequisites, job))
     return tuple(
         results.get(node)

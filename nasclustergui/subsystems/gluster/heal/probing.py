@@ -10,11 +10,12 @@ from datetime import datetime
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.heal.model import BrickHealFacts, HealDaemonError, HealDaemonFacts
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import checked_script_output
 
 SAMPLE_SIZE = 40  # entries per brick whose AFR attributes are read
 MAX_ERROR_AGE = 900.0  # seconds; older daemon errors are ignored
@@ -29,7 +30,7 @@ def probe_command(volume: Volume, node: str) -> Command:
     """Return the command that inspects the volume's bricks and the daemon on this node. See `parse_probe`."""
     hosts = tuple(dict.fromkeys(brick.host for brick in volume.bricks))
     paths = tuple(brick.path for brick in volume.bricks if brick.node == node)
-    return shell_command(PROBE_SCRIPT, volume.name, *hosts, "--", *paths, timeout=15.0)
+    return shell(PROBE_SCRIPT, volume.name, *hosts, "--", *paths, timeout=15.0)
 
 
 def parse_probe(volume: Volume, response: GlusterResponse) -> tuple[dict[str, BrickHealFacts], HealDaemonFacts]:

@@ -13,6 +13,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands.heal import HEALING_MARK, SPLIT_BRAIN_MARK, parse_heal_info
 from nasclustergui.subsystems.gluster.commands.response import (
@@ -33,7 +34,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
 from nasclustergui.subsystems.gluster.heal.probing import parse_probe, probe_command
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.split_brain.gfid_paths import resolve_gfids
 
 ListedEntry = tuple[str, EntryState]  # (name as reported by GlusterFS, state)
@@ -100,7 +101,7 @@ def _parse_entry(row: str) -> ListedEntry:
 def entry_kinds_command(brick: str, names: Sequence[str]) -> Command:
     """Return the command that reads the type of these entries, given relative to the brick ("./d/f")."""
     data = "".join(f"{name}\0" for name in names).encode("utf-8", "surrogateescape")
-    return shell_command(KIND_SCRIPT, brick, timeout=60.0, stdin=data)
+    return shell(KIND_SCRIPT, brick, timeout=60.0, stdin=data)
 
 
 def parse_kinds(response: GlusterResponse) -> dict[str, tuple[EntryKind, int]]:

@@ -8,11 +8,12 @@ from dataclasses import dataclass, replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.assemble import BrickKey
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 
 SCRIPT_TIMEOUT = 20.0  # seconds
 
@@ -48,7 +49,7 @@ def run_for_bricks(pool: Pool, script_name: str, volumes: Sequence[Volume], job:
     def run_on_node(node: str) -> dict[BrickKey, str]:
         bricks = bricks_by_node[node]
         arguments = [word for volume_name, brick in bricks for word in (volume_name, brick.path)]
-        command = replace(shell_command(script, *arguments, timeout=SCRIPT_TIMEOUT), include_in_recording=False)
+        command = replace(shell(script, *arguments, timeout=SCRIPT_TIMEOUT), include_in_recording=False)
         texts = pool.query_node(node, command, lambda response: split_by_brick(response, len(bricks)), job)
         return {(volume_name, brick.name): text for (volume_name, brick), text in zip(bricks, texts, strict=True)}
 

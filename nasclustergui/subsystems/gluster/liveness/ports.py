@@ -10,13 +10,14 @@ from functools import partial
 from nasclustergui.core.command import Command
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.liveness.probe import PingResult
 from nasclustergui.subsystems.gluster.liveness.read import listening_bricks, ping_from
 from nasclustergui.subsystems.gluster.model import BlockedPort, Brick, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.peers.commands import GLUSTERD_PORT
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 
 OPEN_PORT_INTERVAL = 300.0  # seconds until an open port is tested again
 RETRY_INTERVAL = 15.0  # the same for a port that is blocked or could not be tested
@@ -26,7 +27,7 @@ BrickAddress = tuple[str, int]  # host and port; multiplexed bricks share one
 
 def port_test_command(addresses: Iterable[BrickAddress], glusterd_port: str = GLUSTERD_PORT) -> Command:
     arguments = [str(word) for address in addresses for word in address]
-    command = shell_command(load_compact_script("gluster", "test_ports.sh"), glusterd_port, *arguments, timeout=15.0)
+    command = shell(load_compact_script("gluster", "test_ports.sh"), glusterd_port, *arguments, timeout=15.0)
     return replace(command, include_in_recording=False)
 
 

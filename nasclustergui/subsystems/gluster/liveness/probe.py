@@ -13,6 +13,7 @@ from enum import StrEnum
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.resources import load_compact_script, load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.clients.read import bare_address
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
@@ -20,7 +21,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
     unexpected_output_error,
 )
 from nasclustergui.subsystems.gluster.model import Brick
-from nasclustergui.subsystems.gluster.pool import checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import checked_script_output
 
 PING_TIMEOUT = 5  # seconds
 # The ONC RPC call that clients send as their own ping: program GF-DUMP (123451501), version 1, procedure 2.
@@ -74,7 +75,7 @@ def probe_command(bricks: Sequence[Brick], *, local: bool) -> Command:
     """
     ports = " or ".join(f"sport = :{brick.port}" for brick in bricks)
     arguments = [word for brick in bricks for word in (brick.host, str(brick.port), str(brick.pid), brick.path)]
-    command = shell_command(
+    command = shell(
         PROBE_SCRIPT,
         PING_SCRIPT,
         load_compact_script("gluster", "ping_bricks.pl"),

@@ -12,6 +12,7 @@ from nasclustergui.core.errors import NodeError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands import gluster, volume_set_help
 from nasclustergui.subsystems.gluster.commands.misc import OptionHelp, parse_option_help
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, translate_parse_errors, xml_or_raise
@@ -24,7 +25,7 @@ from nasclustergui.subsystems.gluster.options.model import (
     OptionSet,
     VolumeOption,
 )
-from nasclustergui.subsystems.gluster.pool import Pool, gluster_change_command, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, gluster_change_command
 
 DEFAULT_MARKER = "(DEFAULT)"
 GROUPS_SCRIPT = load_script("gluster", "option_groups.sh", final_newline=False)
@@ -139,7 +140,7 @@ def read_option_groups(pool: Pool, job: Job) -> tuple[OptionGroup, ...]:
     for node in pool.client.nodes_by_preference():
         try:
             return build_option_groups(
-                parse_groups(pool.run_on_node(node, shell_command(GROUPS_SCRIPT, GROUPS_DIRECTORY, timeout=10.0), job)),
+                parse_groups(pool.run_on_node(node, shell(GROUPS_SCRIPT, GROUPS_DIRECTORY, timeout=10.0), job)),
                 node,
             )
         except (NodeError, UnexpectedOutput):

@@ -8,10 +8,10 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, VolumeConfig
-from nasclustergui.subsystems.gluster.pool import shell_command
 
 GLUSTERD_PORT = "24007"  # glusterd's management port
 GLUSTERD_DIR = "/var/lib/glusterd"
@@ -47,9 +47,7 @@ find . -mindepth 1 -maxdepth 1 -exec rm -rf {} + && cp -a "$1/." .
 
 
 STOP_GLUSTERD = unit_command(UnitVerb.STOP, "glusterd", timeout=60.0)  # Debian's unit also stops the bricks
-START_GLUSTERD = shell_command(
-    START_GLUSTERD_SCRIPT, timeout=60.0
-)  # resets the start limit, and waits until glusterd responds
+START_GLUSTERD = shell(START_GLUSTERD_SCRIPT, timeout=60.0)  # resets the start limit, and waits until glusterd responds
 # glusterd's unit allows only six starts per hour. Beyond that, a restart would only stop it.
 RESET_START_LIMIT = unit_command(UnitVerb.RESET_FAILED, "glusterd", timeout=20.0)
 # systemd waits 90 seconds before it kills a hung glusterd.
@@ -60,7 +58,7 @@ def node_config_command() -> Command:
     """Return the command that reads the node's stored configuration, without a lock or glusterd. See
     `parse_node_config`.
     """
-    return shell_command(SURVEY_SCRIPT, timeout=10.0)
+    return shell(SURVEY_SCRIPT, timeout=10.0)
 
 
 def local_probe_command(host: str) -> Command:

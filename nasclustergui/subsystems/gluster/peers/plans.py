@@ -17,6 +17,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.units import DASH, format_count
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.checks import PeersConnected, Preconditions
@@ -38,7 +39,6 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     timestamp_suffix,
     volume_resources,
 )
-from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import peer_is_member, task_postcondition
 from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled, peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
@@ -291,9 +291,9 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
 
     start = commands.START_GLUSTERD
     stop = commands.STOP_GLUSTERD
-    copy = shell_command(commands.BACKUP_CONFIG_SCRIPT, backup, timeout=120.0)
-    clear = shell_command(commands.CLEAR_CONFIG_SCRIPT, backup, *commands.POOL_STATE_ENTRIES.split(), timeout=60.0)
-    restore = shell_command(commands.RESTORE_CONFIG_SCRIPT, backup, timeout=120.0)
+    copy = shell(commands.BACKUP_CONFIG_SCRIPT, backup, timeout=120.0)
+    clear = shell(commands.CLEAR_CONFIG_SCRIPT, backup, *commands.POOL_STATE_ENTRIES.split(), timeout=60.0)
+    restore = shell(commands.RESTORE_CONFIG_SCRIPT, backup, timeout=120.0)
     probe = commands.local_probe_command(source_peer.hostnames[0])
     stop_step = step(
         _("Stop glusterd on {node}"), stop, _("Undo: start it"), undo=start, preconditions=[PeerRejected(node)]

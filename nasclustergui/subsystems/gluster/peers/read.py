@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.job import Job
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_peers
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
@@ -15,7 +16,7 @@ from nasclustergui.subsystems.gluster.names import check_host
 from nasclustergui.subsystems.gluster.peers import commands
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PeerPreflight, PoolSurvey
 from nasclustergui.subsystems.gluster.peers.preflight import HostObservations, evaluate_host
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 
 def survey_pool(pool: Pool, job: Job) -> PoolSurvey:
@@ -67,7 +68,7 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
     if node not in members and isinstance(host_config, NodeConfig):
         # the bricks of a pool that began as one node may use another host name than its peer entry
         bricks = {brick.host for volume in state.volumes for brick in volume.bricks}
-        command = shell_command(
+        command = shell(
             commands.RESOLVE_NAMES_SCRIPT, *sorted({peer.hostnames[0] for peer in state.peers} | bricks), timeout=20.0
         )
         resolved_names, _errors = query_in_parallel(
@@ -93,7 +94,7 @@ Reachability = Mapping[str, tuple[tuple[str, ...], bool | None]]
 
 def _check_reachability(pool: Pool, host: str, members: Iterable[str], job: Job) -> Reachability:
     """Resolve the host and test its port from each member. See `parse_reachability`."""
-    command = shell_command(commands.REACHABILITY_SCRIPT, host, commands.GLUSTERD_PORT, timeout=12.0)
+    command = shell(commands.REACHABILITY_SCRIPT, host, commands.GLUSTERD_PORT, timeout=12.0)
     reachability, _errors = query_in_parallel(
         members, lambda node: commands.parse_reachability(pool.run_on_node(node, command, job))
     )

@@ -15,6 +15,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import parse_size
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
@@ -27,7 +28,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
 )
 from nasclustergui.subsystems.gluster.commands.values import required_integer, required_text
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, is_quota_enabled
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 from nasclustergui.subsystems.gluster.quota.model import (
     QUOTA_SETTINGS,
     UNCOUNTED_LIMIT,
@@ -262,7 +263,7 @@ def with_stored_limits(
     name = "limit-objects" if objects else "limit-set"
 
     def command_for(brick: Brick) -> Command:
-        return shell_command(LIMIT_SCRIPT, name, *(f"{brick.path}{path}" for path in paths), timeout=10.0)
+        return shell(LIMIT_SCRIPT, name, *(f"{brick.path}{path}" for path in paths), timeout=10.0)
 
     for result in _run_on_bricks(pool, volume, command_for, job) if paths else ():
         stored_limits = {
@@ -301,7 +302,7 @@ def read_directories(pool: Pool, volume: Volume, path: str, job: Job) -> tuple[s
     """List the subdirectories of `path` on the first brick that responds. Empty if none does."""
 
     def command_for(brick: Brick) -> Command:
-        return shell_command(LIST_SCRIPT, brick.path, path, str(MAX_DIRECTORY_NAMES), timeout=5.0)
+        return shell(LIST_SCRIPT, brick.path, path, str(MAX_DIRECTORY_NAMES), timeout=5.0)
 
     listings = (parse_directories(result) for result in _run_on_bricks(pool, volume, command_for, job))
     return next((names for names in listings if names is not None), ())

@@ -11,13 +11,13 @@ from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.checks import VolumeExists, VolumeStarted
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.options.read import set_option_command
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node, volume_resources
-from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDaemonsRun
@@ -84,7 +84,7 @@ def repair_quota_daemon_steps(volume: Volume, added: Sequence[BrickSpec]) -> Ite
     if not _enforces_quotas(volume) or _count_offline_bricks(volume):
         return
     script = load_script("gluster", "repair_quota_daemon.sh")
-    command = shell_command(script, volume.name, LISTENING_SOCKET_PATTERN, timeout=_DAEMON_REPAIR_TIMEOUT)
+    command = shell(script, volume.name, LISTENING_SOCKET_PATTERN, timeout=_DAEMON_REPAIR_TIMEOUT)
     nodes = [brick.node for brick in volume.bricks] + [brick.node for brick in added]
     for node in dict.fromkeys(filter(None, nodes)):
         step = gluster_step(

@@ -15,6 +15,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.checks import (
@@ -41,7 +42,6 @@ from nasclustergui.subsystems.gluster.plans.steps import (
     start_step,
     volume_resources,
 )
-from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import no_rebalance, volume_started, volume_stopped
 from nasclustergui.subsystems.gluster.rebalance.checks import (
     NoOrphanedRebalance,
@@ -298,7 +298,7 @@ def _terminate_step(volume: Volume, node: str) -> Step:
     title = _("Terminate the rebalance of {volume} on {node}").format(node=node, volume=volume.name)
     # The script first waits until the process is a few seconds old. Killing it before glusterd has connected to it
     # leaves glusterd reporting "already started" until it is restarted.
-    command = shell_command(TERMINATE_SCRIPT, volume.name, timeout=40.0)
+    command = shell(TERMINATE_SCRIPT, volume.name, timeout=40.0)
     preconditions = [same_volume(volume), NoTaskRunning(volume.name), OrphanedRebalanceRunning(volume.name, node)]
     text = _("The rebalance can be started again")
     risk = Risk.CAUTION

@@ -16,6 +16,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
@@ -26,7 +27,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
 )
 from nasclustergui.subsystems.gluster.commands.tasks import reports_no_task, task_state
 from nasclustergui.subsystems.gluster.model import NodeProgress, TaskKind, TaskState, Volume
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.rebalance.model import (
     NodeRebalance,
     NotMovedFile,
@@ -74,7 +75,7 @@ REASON_PATTERNS = (
 
 def node_state_command(volume: str) -> Command:
     """Return the command that reads a node's rebalance state. See `parse_node_rebalance`."""
-    return shell_command(NODE_STATE_SCRIPT, volume, timeout=10.0)
+    return shell(NODE_STATE_SCRIPT, volume, timeout=10.0)
 
 
 def parse_node_rebalance(response: GlusterResponse, peer_uuid: str = "") -> NodeRebalance | None:
@@ -205,7 +206,7 @@ def _has_stale_record(response: GlusterResponse) -> bool:
 
 def read_not_moved(pool: Pool, volume: Volume, job: Job) -> NotMovedList:
     """Read the first files that the last rebalance didn't migrate from every node's log. Raises Cancelled."""
-    command = shell_command(NOT_MOVED_SCRIPT, volume.name, str(MAX_FILES_PER_NODE * MAX_LINES_PER_FILE), timeout=30.0)
+    command = shell(NOT_MOVED_SCRIPT, volume.name, str(MAX_FILES_PER_NODE * MAX_LINES_PER_FILE), timeout=30.0)
     by_node, unreachable = query_in_parallel(
         volume_nodes(volume), lambda node: pool.query_node(node, command, parse_not_moved, job)
     )

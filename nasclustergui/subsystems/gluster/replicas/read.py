@@ -14,9 +14,10 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.replicas.model import (
     ReplicaFindings,
     ReplicaVerification,
@@ -34,7 +35,7 @@ NodeReports = Sequence[tuple[SetKey, SetReport]]
 def read_verifications(pool: Pool, volumes: Sequence[Volume], job: Job) -> dict[str, ReplicaVerification]:
     """Return the summaries by volume UUID. Raises Cancelled."""
     nodes = {brick.node for volume in volumes for brick in volume.bricks}.intersection(pool.nodes.online_names())
-    command = replace(shell_command(load_compact_script("verify", "read_reports.sh")), include_in_recording=False)
+    command = replace(shell(load_compact_script("verify", "read_reports.sh")), include_in_recording=False)
     reports, errors = query_in_parallel(sorted(nodes), lambda node: pool.query_node(node, command, parse_reports, job))
     return {volume.uuid: combine_reports(volume, reports, errors, now=wall_time()) for volume in volumes}
 

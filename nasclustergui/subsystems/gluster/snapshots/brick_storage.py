@@ -9,9 +9,10 @@ from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 from nasclustergui.subsystems.gluster.snapshots.model import BrickSnapshotSupport
 from nasclustergui.subsystems.gluster.thin_pools.model import AUTOMOUNT_DEVICE
 
@@ -63,7 +64,7 @@ def read_brick_storage(
     bricks_by_node = group_by_key((brick.node, brick) for volume in volumes for brick in volume.bricks)
 
     def read_node(node: str) -> tuple[BrickSnapshotSupport, ...]:
-        command = shell_command(SCRIPT, *(brick.path for brick in bricks_by_node[node]), timeout=15.0)
+        command = shell(SCRIPT, *(brick.path for brick in bricks_by_node[node]), timeout=15.0)
         return parse_brick_storage(node, bricks_by_node[node], pool.run_on_node(node, command, job))
 
     by_node, errors = query_in_parallel(filter(None, bricks_by_node), read_node)

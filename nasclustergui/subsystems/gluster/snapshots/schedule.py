@@ -12,9 +12,10 @@ from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.stored import stored_as
+from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.gluster.parallel import group_by_key
-from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel
 from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import LIST_SCRIPT, SCRIPT_PATH, UNIT_PREFIX
 
@@ -167,7 +168,7 @@ _ON_CALENDAR_VALUE = re.compile(
     r"(?:(?P<day>Mon|Tue|Wed|Thu|Fri|Sat|Sun) )?\*-\*-\* (?P<hour>\d{2}|\*):(?P<minute>\d{2}):00"
 )
 _UNIT_PATTERN = re.compile(rf"{UNIT_PREFIX}(?P<volume>[\w-]+)-(?P<period>hourly|daily|weekly)", re.ASCII)
-_LIST = shell_command(LIST_SCRIPT, timeout=15.0)
+_LIST = shell(LIST_SCRIPT, timeout=15.0)
 OUTCOMES = (RunOutcome.CREATED, RunOutcome.SKIPPED, RunOutcome.FAILED)
 
 

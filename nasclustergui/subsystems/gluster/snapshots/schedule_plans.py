@@ -12,10 +12,10 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.checks import VolumeExists
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, volume_resources
-from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import path_is_free
 from nasclustergui.subsystems.gluster.snapshots import schedule_script
 from nasclustergui.subsystems.gluster.snapshots.model import SnapshotInventory
@@ -88,9 +88,9 @@ def install_schedule_step(
     service = schedule_script.SERVICE_TEMPLATE.format(schedule=schedule, peers=" ".join(peer_uuids))
     timer = schedule_script.TIMER_TEMPLATE.format(schedule=schedule)
     title = _("Install the schedule on {node}").format(node=node)
-    command = shell_command(schedule_script.INSTALL_SCRIPT, schedule.unit_name, schedule_script.SCRIPT, service, timer)
+    command = shell(schedule_script.INSTALL_SCRIPT, schedule.unit_name, schedule_script.SCRIPT, service, timer)
     undo_text = _("Undo: remove it from the node") if is_new else _("The previous schedule can be set again")
-    undo = shell_command(schedule_script.REMOVE_SCRIPT, schedule.unit_name) if is_new else None
+    undo = shell(schedule_script.REMOVE_SCRIPT, schedule.unit_name) if is_new else None
     risk = Risk.CAUTION if keeps_fewer else Risk.SAFE
     step = gluster_step(
         title,
@@ -129,7 +129,7 @@ def remove_schedule_step(copy: NodeSchedule) -> Step:
     return gluster_step(
         title=_("Remove the schedule from {node}").format(node=copy.node),
         node=copy.node,
-        command=shell_command(schedule_script.REMOVE_SCRIPT, unit),
+        command=shell(schedule_script.REMOVE_SCRIPT, unit),
         driver_args={"volume": copy.volume},
         undo_text=_("Can be installed again"),
         export_success_marker="",
@@ -140,9 +140,7 @@ def install_for_all_peers_step(schedule: SnapshotSchedule, node: str) -> Step:
     """Return the step for a pool that the same plan creates. The node fills in the UUIDs, which do not exist yet."""
     step = install_schedule_step(schedule, node, peer_uuids=("@PEERS@",), is_new=True, keeps_fewer=False)
     _shell, _option, script, _name, *arguments = step.command.argv
-    return replace(
-        step, command=shell_command(load_script("gluster", "schedule_peers.sh") + script, *arguments, timeout=120.0)
-    )
+    return replace(step, command=shell(load_script("gluster", "schedule_peers.sh") + script, *arguments, timeout=120.0))
 
 
 @rebuildable_from_fresh_state

@@ -9,8 +9,9 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType
 
 BACKUP_DIR = "/var/lib/nasclustergui/split-brain"
@@ -44,7 +45,7 @@ def has_enough_space(space: BackupSpace | None, copies: Sequence[BrickCopy]) -> 
 
 def read_backup_space(pool: Pool, nodes: Sequence[str], job: Job) -> Mapping[str, BackupSpace | None]:
     """Return the backup space on each node, or None where it is unknown. Raises Cancelled."""
-    command = shell_command(FREE_SPACE_SCRIPT, BACKUP_DIR, timeout=10.0)
+    command = shell(FREE_SPACE_SCRIPT, BACKUP_DIR, timeout=10.0)
     results, _errors = query_in_parallel(nodes, lambda node: pool.query_node(node, command, parse_backup_space, job))
     return {node: results.get(node) for node in nodes}
 
@@ -65,4 +66,4 @@ def backup_command(brick_path: str, folder: str, copies: Sequence[BrickCopy]) ->
     Each file is stored as `folder`/GFID/NAME, and `folder`/LIST records the original paths.
     """
     args = [arg for copy in copies for arg in (copy.gfid, copy.path or f"/{copy.gfid}")]
-    return shell_command(BACKUP_SCRIPT, brick_path, folder, *args, timeout=None)
+    return shell(BACKUP_SCRIPT, brick_path, folder, *args, timeout=None)

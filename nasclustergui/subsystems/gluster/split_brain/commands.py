@@ -11,9 +11,10 @@ from collections.abc import Mapping, Sequence
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
-from nasclustergui.subsystems.gluster.pool import checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import checked_script_output
 from nasclustergui.subsystems.gluster.split_brain.gfid_paths import (
     GFID_PATH_SHELL_FUNCTIONS,
     GFID_PATTERN,
@@ -82,7 +83,7 @@ def parse_directory_listings(
 
 def brick_ids_command(volume: str) -> Command:
     """Return the command that reads the brick IDs used in AFR attributes. See `parse_brick_ids`."""
-    return shell_command(BRICK_IDS_SCRIPT, volume, timeout=10.0)
+    return shell(BRICK_IDS_SCRIPT, volume, timeout=10.0)
 
 
 def parse_brick_ids(response: GlusterResponse) -> Mapping[str, str]:
@@ -97,7 +98,7 @@ def parse_brick_ids(response: GlusterResponse) -> Mapping[str, str]:
 
 def index_command(brick: str) -> Command:
     """Return the command that reads the AFR attributes of the entries in the brick's heal index. See `parse_index`."""
-    return shell_command(INDEX_SCRIPT, brick, timeout=60.0)
+    return shell(INDEX_SCRIPT, brick, timeout=60.0)
 
 
 def parse_index(response: GlusterResponse) -> Mapping[str, Mapping[str, bytes]]:

@@ -14,10 +14,11 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 from nasclustergui.subsystems.gluster.split_brain.gfid_paths import GFID_PATH_SHELL_FUNCTIONS
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry
 
@@ -106,7 +107,7 @@ def _run_on_copies(
     paths = {brick.name: brick.path for brick in volume.bricks}
 
     def run_on_copy(copy: BrickCopy) -> str:
-        command = shell_command(script, paths[copy.brick], f"gfid:{copy.gfid}", timeout=timeout)
+        command = shell(script, paths[copy.brick], f"gfid:{copy.gfid}", timeout=timeout)
         return pool.query_node(copy.node, command, parse, job)
 
     return gather_results_or_errors({copy.brick: partial(run_on_copy, copy) for copy in readable_copies(entry)})

@@ -9,9 +9,10 @@ from functools import partial
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
 
 GFID_PATTERN = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 SEARCH_SECONDS = 20  # total time per command for searching files whose path isn't recorded
@@ -42,7 +43,7 @@ def resolve_gfids(pool: Pool, volume: Volume, brick: str, gfids: Sequence[str], 
         return paths
     for start in range(0, len(valid_gfids), BATCH_SIZE):
         batch = valid_gfids[start : start + BATCH_SIZE]
-        command = shell_command(RESOLVE_SCRIPT, brick_info.path, *batch, timeout=COMMAND_TIMEOUT)
+        command = shell(RESOLVE_SCRIPT, brick_info.path, *batch, timeout=COMMAND_TIMEOUT)
         paths.update(pool.query_node(brick_info.node, command, partial(parse_resolve, gfids=batch), job))
     return paths
 

@@ -13,11 +13,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.attributes.plans import new_set_steps
 from nasclustergui.subsystems.gluster.checks import VolumeStarted
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step
-from nasclustergui.subsystems.gluster.pool import shell_command
 
 _TIMEOUT = 24 * 3600.0  # seconds; it visits every directory
 
@@ -34,7 +34,7 @@ def mark_directories_steps(volume: Volume, node: str) -> Iterator[Step]:
         yield gluster_step(
             title,
             node,
-            shell_command(load_script("gluster", "mark_directories.sh"), volume.name, timeout=_TIMEOUT),
+            shell(load_script("gluster", "mark_directories.sh"), volume.name, timeout=_TIMEOUT),
             preconditions=[VolumeStarted(volume.name)],
             undo_text=_("Nothing to undo"),
             export_success_marker="",

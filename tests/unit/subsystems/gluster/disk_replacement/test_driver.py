@@ -15,6 +15,7 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, InvalidInput, NasError, OutcomeUnknown
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.heal import HealIndex
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.disk_replacement import driver
@@ -24,7 +25,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.plans import plan_reset
 from nasclustergui.subsystems.gluster.disk_replacement.read import inspect_destination
 from nasclustergui.subsystems.gluster.disk_replacement.storage import inspect_paths
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.pool import Pool, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool
 from tests.recorded.pools import GIB, state, with_bricks
 from tests.support.disk_states import BRICK, DATA, DOWN, LINE, diagnosis_of
 from tests.support.gluster_checks import precondition_difference
@@ -215,7 +216,7 @@ def test_count_excludes_glusterfs_internal_entries(tmp_path: Path) -> None:
     (tmp_path / "dir" / ".glusterfs").mkdir(parents=True)
     (tmp_path / "dir" / "new\nline").write_text("x")
     done = subprocess.run(
-        shell_command(driver.COUNT_ENTRIES_SCRIPT, str(tmp_path)).argv, capture_output=True, text=True, check=True
+        shell(driver.COUNT_ENTRIES_SCRIPT, str(tmp_path)).argv, capture_output=True, text=True, check=True
     )
     assert done.stdout.strip() == "3"
 

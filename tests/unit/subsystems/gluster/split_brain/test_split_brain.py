@@ -18,6 +18,7 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, Une
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.text import printable
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.heal import require_split_brain_resolved
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.model import (
@@ -29,7 +30,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.gluster.pool import Pool, shell_command
+from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.split_brain import backup, commands, contents, decode, driver, gfid_paths, read
 from nasclustergui.subsystems.gluster.split_brain.compare import blames_text, comparison_rows, differing_labels
 from nasclustergui.subsystems.gluster.split_brain.model import (
@@ -238,7 +239,7 @@ def test_gfid_is_resolved_by_search_without_attributes(tmp_path: Path) -> None:
     _handle(brick, gfids[4]).symlink_to(f"../../00/00/{gfids[3]}/deep")
     root = "00000000-0000-0000-0000-000000000001"
     wanted = [*gfids, root, "99999999-1111-2222-3333-444444444444"]
-    command = shell_command(gfid_paths.RESOLVE_SCRIPT, str(brick), *wanted)
+    command = shell(gfid_paths.RESOLVE_SCRIPT, str(brick), *wanted)
     done = subprocess.run(command.argv, capture_output=True, check=False)
     said = GlusterResponse(command, Result(done.returncode, done.stdout.decode("utf-8", "surrogateescape")))
     found = gfid_paths.parse_resolve(said, wanted)
