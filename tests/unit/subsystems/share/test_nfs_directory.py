@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.directory import directory_steps, plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from tests.support.nfs import BUILDS, SERVING
+from tests.support.platforms import needs_linux
 
 WHOLE_VOLUME = replace(BUILDS, volume="spare", directory="")
 
@@ -49,16 +50,19 @@ def prepare(volume: Path, export: NfsExport, owner: str = "") -> str:
         (replace(WHOLE_VOLUME, volume=SERVING.cluster_lock_volume), "", "0:0 755"),
     ],
 )
+@needs_linux("the tools of a node")
 def test_unused_directory_is_opened_to_the_writers(volume: Path, export: NfsExport, owner: str, expected: str) -> None:
     assert prepare(volume, export, owner) == expected
 
 
+@needs_linux("the tools of a node")
 def test_used_directory_changes_only_on_request(volume: Path) -> None:
     assert prepare(volume, BUILDS, "7:8") == prepare(volume, BUILDS) == "7:8 2775"
     assert prepare(volume, WHOLE_VOLUME) == "0:0 755"
     assert prepare(volume, BUILDS, "everyone") == "65534:65534 777"
 
 
+@needs_linux("the tools of a node")
 def test_symbolic_link_is_not_followed(volume: Path) -> None:
     (volume / "builds").symlink_to(volume)
     with pytest.raises(subprocess.CalledProcessError):

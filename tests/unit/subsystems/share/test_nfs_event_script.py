@@ -8,6 +8,9 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.resources import resource_text
+from tests.support.platforms import needs_linux
+
+pytestmark = needs_linux("the tools of a node")
 
 
 @pytest.fixture
