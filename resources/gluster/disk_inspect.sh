@@ -15,6 +15,15 @@ for path do
       *) state=unreadable error=${said##*: } ;;
     esac
   fi
+  # A file system that nothing writes to answers from its cache long after its disk has failed.
+  if [ "$state" = present ]; then
+    device=$(findmnt -n --nofsroot -o SOURCE -T "$path" 2>/dev/null | tail -n 1)
+    case $device in /dev/*)
+      case $(dd if="$device" of=/dev/null bs=4096 count=1 iflag=direct 2>&1) in
+        *'Input/output error'*) state=unreadable error='Input/output error' ;;
+      esac ;;
+    esac
+  fi
   if [ "$state" = present ]; then
     names=$(ls -f -- "$path" 2>&1 | head -n 1000)
     case $names in

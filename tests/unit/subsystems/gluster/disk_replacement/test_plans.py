@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from collections.abc import Mapping
 from dataclasses import replace
@@ -153,6 +154,26 @@ def test_inspection_script_runs_and_changes_nothing(tmp_path: Path) -> None:
     assert [g.has_old_content for g in grounds] == [True, False, True, False, False]
     assert all(g.size for g in grounds)
     assert sorted(tmp_path.rglob("*")) == before
+
+
+@needs_linux("the tools of a node")
+@pytest.mark.parametrize(
+    ("error", "expected"),
+    [
+        ("Input/output error", DirectoryState.UNREADABLE),
+        ("Permission denied", DirectoryState.PRESENT),
+        ("No such file or directory", DirectoryState.PRESENT),  # as in a container
+    ],
+)
+def test_cached_directory_does_not_hide_a_failed_disk(tmp_path: Path, error: str, expected: DirectoryState) -> None:
+    """Stubs stand in for the device. `lab/whole_machine/disk_replacement` pulls a disk from under a thin pool."""
+    for name, script in {"findmnt": "echo /dev/mapper/brick", "dd": f"echo 'dd: {error}' >&2; exit 1"}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}")
+        (tmp_path / name).chmod(0o755)
+    argv = ["sh", "-c", INSPECT_SCRIPT, "sh", tmp_path]
+    output = subprocess.check_output(argv, env={"PATH": f"{tmp_path}:{os.defpath}"}, text=True)
+    (storage,) = parse_storage("here", [str(tmp_path)], Result(0, output, ""))
+    assert storage.directory_state is expected
 
 
 # ---- Diagnosis
