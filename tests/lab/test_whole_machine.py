@@ -60,15 +60,16 @@ def missing_disk(nas: MixedCluster) -> None:
 def disk_replacement(nas: MixedCluster) -> None:
     brick = nas.brick_path(MACHINE)
     mount_point = brick.rpartition("/")[0]
+    repair_brick = (*FAILED_DISK, "--brick", f"{nas.lab.address(MACHINE)}:{brick}")
     nas.machine.pull_disk(nas.data_disk())
     nas.write_files()
     nas.wait_for_output("Disk errors", *FAILED_DISK)
 
-    nas.on_machine(f"umount {mount_point}")
+    nas.change(*repair_brick, "--unmount", f"--confirm={VOLUME}")
     nas.machine.plug_disk("DATA2")
     wait_for(lambda: nas.succeeds_on_machine("ls /dev/disk/by-id/*DATA2"), lambda: "udev has not found the disk")
     nas.change("node", "disk", "prepare", "nas4", "DATA2", "--replace", "--mount-point", mount_point, "--confirm=nas4")
-    nas.change(*FAILED_DISK, "--brick", f"{nas.lab.address(MACHINE)}:{brick}")
+    nas.change(*repair_brick)
     assert not nas.differing_bricks()
 
     nas.reboot()
