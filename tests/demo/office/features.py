@@ -6,7 +6,8 @@ import json
 from pathlib import Path
 
 from tests.demo.office.commands import change
-from tests.demo.office.setup import ARCHIVE, PROJECTS, gluster, put
+from tests.demo.office.names import ARCHIVE, PROJECTS
+from tests.demo.office.setup import gluster, put
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_address, node_name
 from tests.lab.services.etcd import etcdctl

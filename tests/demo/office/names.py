@@ -7,6 +7,9 @@ import platform
 from tests.lab.paths import node_address, node_name
 
 CLUSTER = "Office"
+PROJECTS = "projects"
+MEDIA = "media"
+ARCHIVE = "archive"
 NODES = 4
 RACKS = ("Rack A", "Rack B", "Rack C", "Rack C")
 KERNEL = "6.1.0-28-amd64"  # Debian 12's

@@ -22,9 +22,9 @@ from tests.demo.office.containers import THUMBNAILS, WIKI, docker, start_label_p
 from tests.demo.office.logs import add_node_logs
 from tests.demo.office.meter import show_own_usage
 from tests.demo.office.monitoring import plan_scaling_policy, run_queries
-from tests.demo.office.names import FAILING_DISK_NODE, LOST_NODE, SPARE_DISK
+from tests.demo.office.names import ARCHIVE, FAILING_DISK_NODE, LOST_NODE, MEDIA, PROJECTS, SPARE_DISK
 from tests.demo.office.queries import recording_queries
-from tests.demo.office.setup import ARCHIVE, LOST_FOLDER, MEDIA, PROJECTS, put, write
+from tests.demo.office.setup import LOST_FOLDER, put, write
 from tests.demo.office.visit_files import visit_file
 from tests.demo.office.workload import run_workload
 from tests.lab import disks

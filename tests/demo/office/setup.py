@@ -13,14 +13,12 @@ from nasclustergui.subsystems.balancer.plans import plan_confirm, plan_create
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, VirtualIpSpec
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip
 from tests.demo.office import containers, monitoring, names
+from tests.demo.office.names import ARCHIVE, MEDIA, PROJECTS
 from tests.lab.balancer_helpers import run_plan
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_address, node_name
 from tests.lab.services.etcd import etcdctl
 
-PROJECTS = "projects"
-MEDIA = "media"
-ARCHIVE = "archive"
 ADDRESS = "10.77.0.100"  # the virtual IP
 MOUNTS = {PROJECTS: 1, MEDIA: 2, ARCHIVE: 3}  # the node on which each volume's clients run
 FILLED_PERCENT = {1: 40, 2: 62, 3: 25}  # by disk; stands for data that would take too long to write

@@ -31,8 +31,8 @@ from nasclustergui.subsystems.k3s.workloads.read import read_history
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.demo.cluster import isolated_home, without_agent
 from tests.demo.office.commands import VISIT_ENVIRONMENT, visit_command
+from tests.demo.office.names import PROJECTS
 from tests.demo.office.queries import recording_queries
-from tests.demo.office.setup import PROJECTS
 from tests.demo.office.visit_files import visit_file
 from tests.lab.ceph_reading import read_json, run_cli
 from tests.lab.cluster import Lab

@@ -26,8 +26,8 @@ from nasclustergui.subsystems.docker.recording import record_logs
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.window.live_actions import needs_live_cluster
 from tests.demo.office import names
-from tests.demo.office.backups import browse_backups
 from tests.demo.office.queries import QueryRecorder, load_queries, recording_queries, repeat_queries, save_queries
+from tests.demo.office.visit_backups import browse_backups
 from tests.demo.office.volumes import inspect_destinations, read_volumes
 from tests.demo.walk.commands import read_commands, run_command
 from tests.demo.walk.forms import sample_texts

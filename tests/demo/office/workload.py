@@ -6,7 +6,8 @@ import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from tests.demo.office.setup import ADDRESS, MEDIA, MOUNTS, WORK_FOLDERS, write
+from tests.demo.office.names import MEDIA
+from tests.demo.office.setup import ADDRESS, MOUNTS, WORK_FOLDERS, write
 from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command, node_command
 

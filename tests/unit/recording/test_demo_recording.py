@@ -43,8 +43,8 @@ from nasclustergui.subsystems.logs.read.recorded import recorded_logs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.scaling.subsystem import SCALING
 from nasclustergui.subsystems.share.subsystem import SHARE
-from tests.demo.office.backups import browse_backups
 from tests.demo.office.scale_up import multiply
+from tests.demo.office.visit_backups import browse_backups
 from tests.unit.recording.test_secrets import all_contents
 
 pytestmark = pytest.mark.extended
