@@ -40,7 +40,7 @@ from nasclustergui.local.settings_store import load_settings
 from nasclustergui.recording import RECORDING_SUFFIX
 from nasclustergui.ui import qt_translations
 from nasclustergui.ui.dialogs.bugs import BugDialogs
-from nasclustergui.ui.pyside_types import create_all_types
+from nasclustergui.ui.pyside_types import prepare_for_background_imports
 from nasclustergui.ui.screen_size import set_initial_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
@@ -95,7 +95,7 @@ class BackgroundLoader(QObject):
 
     def start_loading(self) -> None:
         """Import the heavy modules in a thread, so that the window stays responsive."""
-        create_all_types()
+        prepare_for_background_imports()
         threading.Thread(target=self._load, name="import", daemon=True).start()
 
     def _load(self) -> None:

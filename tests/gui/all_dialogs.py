@@ -30,10 +30,14 @@ def dialog_classes(base: type[QDialog] = QDialog) -> Iterator[type[QDialog]]:
             yield from subclasses or [kind]
 
 
-def all_dialog_classes() -> list[type[QDialog]]:
-    """Import the whole application, and return its `dialog_classes`."""
+def import_application() -> None:
     for module in pkgutil.walk_packages(nasclustergui.__path__, "nasclustergui."):
         importlib.import_module(module.name)
+
+
+def all_dialog_classes() -> list[type[QDialog]]:
+    """Import the whole application, and return its `dialog_classes`."""
+    import_application()
     return list(dict.fromkeys(dialog_classes()))
 
 

@@ -19,7 +19,7 @@ from PySide6.QtWidgets import QDialog, QSizePolicy, QVBoxLayout, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_duration, short_time
 from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, draw_legend
-from nasclustergui.ui.pyside_types import create_all_types
+from nasclustergui.ui.pyside_types import prepare_for_background_imports
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.parts import Label, button, col, fixed_space, row, stretched
@@ -44,7 +44,7 @@ def preload() -> None:
     """
     global _import_thread
     if _import_thread is None:
-        create_all_types()
+        prepare_for_background_imports()
         _import_thread = threading.Thread(target=_import_plot_module, name="import pyqtgraph", daemon=True)
         _import_thread.start()
 
