@@ -10,7 +10,7 @@ import pytest
 
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.remote.ssh.script_loader import LOADER, READY_MARKER, loader_for, loader_input
-from tests.support.platforms import needs_login_shell
+from tests.support.platforms import needs_login_shell, needs_posix
 
 LONG_SCRIPT = "true\n" * 100
 EVERY_BYTE = bytes(range(1, 256))
@@ -50,6 +50,7 @@ def test_every_byte_arrives_and_the_input_is_left_to_the_command(shell: tuple[st
     assert (result.returncode, result.stderr.decode()) == (3, f"{READY_MARKER}\n")
 
 
+@needs_posix("a shell")
 @needs_login_shell()
 def test_incomplete_line_runs_nothing_and_fails(tmp_path: Path) -> None:
     line = loader_input(Command(("touch", str(tmp_path / "file"))))
