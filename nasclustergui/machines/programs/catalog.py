@@ -105,7 +105,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=2,
+    version=3,
     files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(f"{_VERIFY}/nascluster_backup", "backup/nascluster_backup", "__init__.py", "isolation.py"),

@@ -66,12 +66,12 @@ def _serve(_options: argparse.Namespace) -> None:
 
 
 def _start_due(_options: argparse.Namespace) -> None:
-    """Start the unit of each set that is suspect, scheduled or unfinished."""
+    """Start the unit of each set that is suspect, scheduled or unfinished, or whose last run failed."""
     for brick_set in (brick_set for volume in read_volume_names() for brick_set in read_sets(volume)):
         if not brick_set.is_started or _is_held(brick_set.name):
             continue
         for position, records in _local_records(brick_set).items():
-            if scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
+            if records.has_error() or scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
                 _start_unit(brick_set)
 
 

@@ -49,6 +49,9 @@ class BrickRecords:
         _replace_file(self._report, text)
         self._error.unlink(missing_ok=True)
 
+    def has_error(self) -> bool:
+        return self._error.exists()
+
     def write_error(self, message: str) -> None:
         record = {"volume_id": self._set.settings["volume-id"], "bricks": self._set.brick_ids, "error": message}
         _replace_file(self._error, json.dumps(record) + "\n")

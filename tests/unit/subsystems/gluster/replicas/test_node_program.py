@@ -364,3 +364,23 @@ def test_throttle_sleeps_for_what_exceeds_the_rate(monkeypatch: pytest.MonkeyPat
 def test_port_is_the_same_everywhere() -> None:
     assert node.channel.PORT == program.PORT
     assert f"ListenStream={program.PORT}\n" in "".join(program.program_files().values())
+
+
+def test_timer_repeats_a_failed_run_until_one_works(folders: FolderReplicas, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A reboot ends systemd's own attempts, and a replaced brick leaves nothing that is due."""
+    brick_set = node.brick_set_of(folders.bricks, status="1")
+    start_unit = Mock()
+    monkeypatch.setattr(sys, "argv", ["nascluster-verify", "start-due"])
+    monkeypatch.setattr(node.records, "STATE_DIRECTORY", folders.folder)
+    monkeypatch.setattr(node.main, "read_volume_names", lambda: ["data"])
+    monkeypatch.setattr(node.main, "read_sets", lambda _volume: [brick_set])
+    monkeypatch.setattr(node.main, "is_local", lambda _brick: True)
+    monkeypatch.setattr(node.main, "_start_unit", start_unit)
+    node.records.BrickRecords(brick_set, brick_set.bricks[0]).write_error("Input/output error")
+
+    assert node.main.main() == 0
+    assert start_unit.call_count == 1
+
+    folders.verify(content=None)
+    assert node.main.main() == 0
+    assert start_unit.call_count == 1
