@@ -21,5 +21,8 @@ for name in server/tls/server-ca server/tls/client-ca server/tls/serving-kube-ap
     [ ! -f "$1/$name.crt" ] || echo "@certificate $name $(sed '/^-----END/q' "$1/$name.crt" | encode)"
 done
 [ ! -d "$1/server/db/etcd/member" ] || echo "@etcd"
+[ ! -f "$1/server/db/state.db" ] || echo "@sqlite"
+# containerd creates this folder for the first pod, and keeps it.
+echo "@first-pod $(stat -c %W "$1/agent/containerd/io.containerd.grpc.v1.cri/sandboxes" 2>/dev/null)"
 echo "@hostname $(uname -n)"
 echo @end

@@ -1,4 +1,4 @@
-"""Three servers of upstream Kubernetes in the layout of K3s: rolling maintenance, fail-over and the loss of quorum."""
+"""Three servers of upstream Kubernetes in the layout of K3s: maintenance, fail-over, and a lost quorum or datastore."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ from tests.lab.services.k3s import api_get, kubectl
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 0, "etcd": False, "k3s": 3, "k3s_servers": 3}
 TIMEOUT = 300
+DATASTORE = "/var/lib/rancher/k3s/server/db"
 
 
 def hosts_of_web(lab: Lab) -> list[str]:
@@ -52,6 +53,38 @@ def test_reboot_is_refused_if_the_other_servers_cannot_reach_each_other(cluster:
     with dropped_packets(cluster, 2, "-s", cluster.address(3), "-p", "tcp", "--syn", "--dport", "2390"):
         output = CommandLine(cluster)("node may-reboot node1", Exit.FAILED)
     assert "Too few of these members are connected to each other to elect a leader: node2, node3" in output
+
+
+def datastore_problems(session: Session) -> list[str]:
+    state = session.require_manager(K3S).read_once(Job("test"))
+    return [problem.title for problem in K3S.problems(state, ()) if "datastore" in problem.key]
+
+
+def test_missing_datastore_is_reported_and_prevents_a_reboot(cluster: Lab, session: Session) -> None:
+    # Otherwise etcd would exit within 30 s, when it looks for old snapshots.
+    cluster.sh(3, f"pkill -STOP -x k3s-etcd && mv {DATASTORE} {DATASTORE}.kept")
+    try:
+        assert wait_until(lambda: api_get(cluster.spec, "/api/v1/nodes"), TIMEOUT, pause=1)
+        assert datastore_problems(session) == ["The K3s datastore on node3 is missing"]
+        assert "datastore on node3 is missing" in CommandLine(cluster)("node may-reboot node3", Exit.FAILED)
+    finally:
+        cluster.sh(3, f"mv -T {DATASTORE}.kept {DATASTORE} && pkill -CONT -x k3s-etcd")
+
+
+def test_empty_datastore_is_reported_until_the_old_one_is_back(cluster: Lab, session: Session) -> None:
+    def restart_servers(meanwhile: str) -> None:
+        for script in ("systemctl stop k3s", meanwhile, "systemctl start --no-block k3s", "systemctl start k3s"):
+            for n in cluster.spec.numbers:
+                cluster.sh(n, script, timeout=TIMEOUT)
+
+    assert datastore_problems(session) == []
+    restart_servers(f"mv {DATASTORE} {DATASTORE}.kept")
+    try:
+        assert api_get(cluster.spec, "/apis/apps/v1/namespaces/default/deployments")["items"] == []
+        assert datastore_problems(session) == ["K3s has started over with an empty datastore"]
+    finally:
+        restart_servers(f"rm -r {DATASTORE} && mv {DATASTORE}.kept {DATASTORE}")
+    assert datastore_problems(session) == []
 
 
 def test_watches_fail_over_and_a_lost_quorum_is_an_error(cluster: Lab, session: Session) -> None:

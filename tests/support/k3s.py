@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from base64 import b64encode
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -49,6 +50,14 @@ NAMESPACE = "shop"
 NOW = time.time()
 RUNNING = Container("app", "web:1", id="c1", state=ContainerState.RUNNING, ready=True)
 CRASHING = Container("app", "web:1", id="c1", reason="CrashLoopBackOff", exit_code=3, restarts=5)
+
+
+def encoded(text: str) -> str:
+    return b64encode(text.encode()).decode()
+
+
+def system_namespace(created_at: float) -> KubeObject:
+    return KubeObject(ObjectRef(Kind.NAMESPACE, "", "kube-system"), created_at=created_at)
 
 
 def selector(**labels: str) -> Selector:
@@ -168,6 +177,8 @@ def office() -> K3sState:
 HOST_PORT_8080 = cluster(pod("proxy", 2, redirected_ports=(HostPort(8080),)))
 TROUBLES = {
     "K3s certificates have expired": replace(cluster(), certificates=(CertificateExpiry("node1", expires_at=1.0),)),
+    "a K3s datastore is missing": replace(cluster(), servers_without_datastore=("node1",)),
+    "the K3s datastore was reset": replace(cluster(system_namespace(NOW)), first_pod_times=(1.0,)),
     "a K3s server is down": cluster(node(3, server=True, status=NodeStatus.UNKNOWN), servers=3),
     "a Kubernetes node is cordoned": cluster(node(2, cordoned=True)),
     "a service selects no pod": cluster(*service("web")),

@@ -6,18 +6,19 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
-from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.k3s.control_plane import control_plane
 from nasclustergui.subsystems.k3s.controllers import restart_advice
 from nasclustergui.subsystems.k3s.diagnosis import Diagnosis, diagnose, diagnose_node
+from nasclustergui.subsystems.k3s.hosts.datastore import datastore_problems
 from nasclustergui.subsystems.k3s.hosts.health import certificate_problems
 from nasclustergui.subsystems.k3s.model import K3sState, KubeNode, KubeObject, Pod
 from nasclustergui.subsystems.k3s.network_diagnosis import service_fault
 
 
 def problems(state: K3sState, _unreachable: Collection[str]) -> tuple[Problem, ...]:
-    return (*_cluster_problems(state), *certificate_problems(state))
+    return (*_cluster_problems(state), *datastore_problems(state), *certificate_problems(state))
 
 
 @cached_while_unchanged
@@ -118,14 +119,16 @@ def _unit_advice(*, is_server: bool) -> str:
 
 def _object_problem(state: K3sState, item: KubeObject, diagnosis: Diagnosis, pods: Sequence[Pod]) -> Problem:
     faulty = [pod for pod in pods if pod.node_name and not pod.is_finished and diagnose(state, pod).is_fault]
-    lost_nodes: tuple[str, ...] = ()
-    if all(pod.node_lost for pod in faulty):
-        lost_nodes = tuple(sorted({state.node_display_name(pod.node_name) for pod in faulty}))
+    nodes = tuple(sorted({state.node_display_name(pod.node_name) for pod in faulty}))
+    lost_nodes = nodes if all(pod.node_lost for pod in faulty) else ()
+    text = diagnosis.explanation or _("Not all of its pods are ready.")
+    if nodes and not lost_nodes:
+        text = join_sentences(text, _("Affected: {nodes}.").format(nodes=summarize_names(nodes)))
     return Problem(
         key=f"k3s/object/{item.ref.key}",
         severity=diagnosis.severity,
         title=f"{item.ref.kind_and_name}: {diagnosis.status_label}",
-        text=diagnosis.explanation or _("Not all of its pods are ready."),
+        text=text,
         advice=(_("Check its events and logs on the details page."),),
         action=Action("k3s.open", item.ref.key, _("Show details")),
         subject=item.ref.full_name,

@@ -24,7 +24,7 @@ from nasclustergui.remote.kubernetes.watch import CollectionWatch
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.k3s.controllers import read_expired_leases, stalled_controllers
-from nasclustergui.subsystems.k3s.hosts.expiry_cache import ExpiryCache
+from nasclustergui.subsystems.k3s.hosts.cache import HostCache
 from nasclustergui.subsystems.k3s.model import ApiServer, K3sState, Kind
 from nasclustergui.subsystems.k3s.node_matching import NodeMatcher
 from nasclustergui.subsystems.k3s.read import API_COLLECTIONS, ObjectsByKind, build_state
@@ -43,7 +43,7 @@ class K3sManager(Manager[K3sState]):
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
         self._matcher = NodeMatcher(cluster)
-        self._certificates = ExpiryCache(cluster.nodes)
+        self._hosts = HostCache(cluster.nodes)
         self._lock = threading.Lock()
         self._clients: dict[str, KubernetesClient] = {}
         self._watches: dict[str, CollectionWatch[Any]] = {}
@@ -118,14 +118,14 @@ class K3sManager(Manager[K3sState]):
             nodes = self._matcher.annotate(objects[Kind.NODE], self.client_for_node(name), job)
             now = server_time or wall_time()  # The objects have the cluster's times, which may differ from ours.
             state = build_state({**objects, Kind.NODE: nodes}, now)
-            return replace(
+            state = replace(
                 state,
                 read_at=wall_time(),
                 stalled_controllers=stalled_controllers(state, leaderless, now),
                 queried_server=name,
-                certificates=self._certificates.read(nodes, job),
                 api_servers=tuple(ApiServer(server, str(error or "")) for server, error in errors.items()),
             )
+            return self._hosts.annotate(state, job)
         raise _no_server_error([error for error in errors.values() if error is not None])
 
     def _watched_objects(self, client: KubernetesClient, job: Job) -> ObjectsByKind:
@@ -143,7 +143,7 @@ class K3sManager(Manager[K3sState]):
         return {kind: watch.snapshot(job) for kind, watch in watches.items()}
 
     def invalidate_cache(self) -> None:
-        self._certificates.expire()
+        self._hosts.expire()
 
     def close(self) -> None:
         with self._lock:

@@ -510,6 +510,8 @@ class K3sState:
     Attributes:
         queried_server: The profile node whose API server was read.
         workloads: Also the replica sets of deployments and the jobs of cron jobs; see `top_level_workloads`.
+        servers_without_datastore: The profile nodes on which K3s runs although its database has been removed.
+        first_pod_times: When each node first ran a pod, where that is known.
     """
 
     read_at: float = 0.0
@@ -529,6 +531,13 @@ class K3sState:
     certificates: tuple[CertificateExpiry, ...] = ()
     endpoint_slices: tuple[EndpointSlice, ...] = ()
     stalled_controllers: tuple[StalledController, ...] = ()
+    servers_without_datastore: tuple[str, ...] = ()
+    first_pod_times: tuple[float, ...] = ()
+
+    @property
+    def datastore_created_at(self) -> float | None:
+        """The API server creates the namespace kube-system at its first start, and never deletes it."""
+        return next((namespace.created_at for namespace in self.namespaces if namespace.name == "kube-system"), None)
 
     @cached_property
     def objects(self) -> Mapping[ObjectRef, KubeObject]:

@@ -12,6 +12,7 @@ from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.k3s.dependents import describe_dependents
 from nasclustergui.subsystems.k3s.diagnosis import diagnose_pod
 from nasclustergui.subsystems.k3s.drain.fates import WITHOUT_LOSS, DrainOutcome, forecast_drain
+from nasclustergui.subsystems.k3s.hosts.datastore import check_datastores
 from nasclustergui.subsystems.k3s.impact import kubernetes_names
 from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import DisruptionBudget, K3sState, KubeNode, Pod, Workload, group_by
@@ -25,6 +26,7 @@ def check_reboot(
     state: K3sState, manager: K3sManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[FailureEffect]:
     """Yield the pods that could not be created again, and the effects on disruption budgets and emptyDir volumes."""
+    yield from check_datastores(state, cluster.nodes, nodes, job)
     yield from check_remaining_servers(state, cluster, nodes, job)
     names = kubernetes_names(state, nodes)
     pods = movable_pods(state, names)

@@ -36,6 +36,8 @@ class K3sHost:
         disabled_components: The packaged components that are turned off, such as "traefik".
         cert_expires_at: When the first of its certificates expires, apart from the authorities.
         etcd_snapshot_dir: Where K3s keeps its own snapshots; absolute, or relative to `server` in `data_dir`.
+        lacks_datastore: Whether it is a running server whose database has been removed.
+        first_pod_at: When it first ran a pod. Unknown with Docker, or on a file system without creation times.
     """
 
     profile_node: str
@@ -53,6 +55,8 @@ class K3sHost:
     cert_expires_at: float | None = None
     ca_expires_at: float | None = None
     etcd_snapshot_dir: str = DEFAULT_ETCD_SNAPSHOT_DIR
+    lacks_datastore: bool = False
+    first_pod_at: float | None = None
 
     def cert_expires_before(self, moment: float) -> bool:
         return self.cert_expires_at is not None and self.cert_expires_at < moment

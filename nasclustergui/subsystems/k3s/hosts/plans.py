@@ -20,6 +20,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
 from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl_command
 from nasclustergui.subsystems.k3s.hosts.checks import CertificatesRenewed, KubeletResponds, OtherServersReady
+from nasclustergui.subsystems.k3s.hosts.datastore import missing_datastore_effect
 from nasclustergui.subsystems.k3s.hosts.model import (
     CERT_RENEWAL_WINDOW_SECONDS,
     DEFAULT_API_PORT,
@@ -56,6 +57,10 @@ def plan_renew_certificates(survey: HostSurvey, cluster: str) -> Plan:
         raise InvalidInput(f"{unknown_text}.", hint=join_sentences(*survey.errors.values()))
     if not due:
         raise AlreadyInEffect(_("No certificate is due. K3s renews them only in their last 90 days."))
+    for host in survey.servers:
+        if host.lacks_datastore:
+            effect = missing_datastore_effect(host.profile_node)
+            raise InvalidInput(join_sentences(effect.title, effect.text), hint=effect.advice)
     # Servers with expired certificates cannot form a quorum until enough of them have been restarted.
     expired_servers = [host for host in survey.servers if host.cert_expires_before(now)]
     steps = [_restart_step(host) for host in expired_servers]

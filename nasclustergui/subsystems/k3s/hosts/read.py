@@ -86,7 +86,7 @@ def parse_host(node: str, tags: _Tags) -> K3sHost:
     has_plain_name = not (
         _is_enabled(effective_settings, "disable-agent") or _is_enabled(effective_settings, "with-node-id")
     )
-    return K3sHost(
+    host = K3sHost(
         profile_node=node,
         unit=unit.name,
         is_server="server" in unit.start.argv,
@@ -104,7 +104,18 @@ def parse_host(node: str, tags: _Tags) -> K3sHost:
         cert_expires_at=_first_expiry(tags, of_authorities=False),
         ca_expires_at=_first_expiry(tags, of_authorities=True),
         etcd_snapshot_dir=effective_settings.get("etcd-snapshot-dir") or DEFAULT_ETCD_SNAPSHOT_DIR,
+        first_pod_at=_first_pod_time(tags),
     )
+    # The authorities confirm that this is the server's data directory.
+    is_established_server = host.is_server and host.is_running and host.ca_expires_at is not None
+    has_datastore = host.datastore is not Datastore.SQLITE or "sqlite" in tags
+    return replace(host, lacks_datastore=is_established_server and not has_datastore)
+
+
+def _first_pod_time(tags: _Tags) -> float | None:
+    """For an unknown creation time, stat prints 0 or something other than a number."""
+    seconds = "".join(tags.get("first-pod", ()))
+    return float(seconds) if seconds.isdecimal() and seconds != "0" else None
 
 
 def _parse_units(tags: _Tags, hostname: str) -> Iterator[_Unit]:

@@ -64,7 +64,7 @@ def test_pod_that_stays_unready_becomes_a_fault_with_its_latest_warning() -> Non
     (starting,) = K3S.problems(cluster(*objects, warning), ())
     (stalled,) = K3S.problems(cluster(*objects, warning, now=NOW + STALL_SECONDS + 1), ())
     assert starting.severity is Severity.BUSY
-    assert (stalled.severity, stalled.text) == (Severity.CRITICAL, "no mount")
+    assert (stalled.severity, stalled.text) == (Severity.CRITICAL, "no mount. Affected: node2.")
 
 
 @pytest.mark.parametrize(
@@ -122,3 +122,9 @@ def test_changes_become_events() -> None:
         "A container of pod shop/web-0 restarted",
     ]
     assert K3S.events(after, after) == ()
+
+
+def test_problem_names_the_nodes_of_the_faulty_pods() -> None:
+    *objects, last_pod = deployment("web", 2, 3)
+    (problem,) = K3S.problems(cluster(*objects, replace(last_pod, ready=False, containers=(CRASHING,))), ())
+    assert problem.text.endswith("Affected: node3.")

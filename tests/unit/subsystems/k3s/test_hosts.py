@@ -3,7 +3,6 @@
 import sqlite3
 import subprocess
 import tarfile
-from base64 import b64encode
 from contextlib import closing
 from dataclasses import replace
 
@@ -18,11 +17,8 @@ from nasclustergui.subsystems.k3s.hosts.read import parse_host
 from nasclustergui.subsystems.k3s.install.plans import install_steps
 from nasclustergui.subsystems.k3s.model import CertificateExpiry, K3sState
 from tests.plans.k3s import BINARY, new_installation, server_host
+from tests.support.k3s import encoded
 from tests.support.platforms import needs_posix
-
-
-def encoded(text: str) -> str:
-    return b64encode(text.encode()).decode()
 
 
 def test_settings_are_merged_from_environment_files_and_flags():
