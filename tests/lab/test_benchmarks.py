@@ -30,6 +30,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "usage",
     "watch_setup",
 )
+GUEST_SUBPARTS = ("drbd", "kernel_clients")
 BENCHMARKS = [name for name in names() if needs_lab(name)]
 
 

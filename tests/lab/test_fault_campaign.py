@@ -19,6 +19,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.extended]
 SEED = 3  # that of the results in the documentation
 DRAWS_PER_SCENE = 30
 SUBPARTS = ("gluster", "shares", "ceph", "consul", "swarm", "k3s", "drbd")
+GUEST_SUBPARTS = ("drbd",)
 
 
 def test_short_campaign() -> None:

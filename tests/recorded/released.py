@@ -33,6 +33,7 @@ from nasclustergui.cli import arguments
 from nasclustergui.core.errors import Cancelled, NameTaken, NasError
 from tests.recorded.examples import NAME
 from tests.recorded.offline import Offline, documents
+from tests.support.classes import with_subclasses
 
 FOLDER = Path(__file__).parent
 FILE = FOLDER / "released_words.json"
@@ -184,7 +185,7 @@ def offered_statuses(program: Offline) -> dict[str, int]:
     """Return the current exit status of each outcome."""
     look = ["etcd", "auth", "status", "--json"]
     found = {"done": program.run(look)[0]}
-    for kind in _error_classes(NasError):
+    for kind in with_subclasses(NasError):
         status, out = program.run(look, fault=program.examples.of(kind))
         found |= {answer["code"]: status for answer in documents(out)}
     for name, fault in {"cancelled": Cancelled(), "bug": ZeroDivisionError(), "Ctrl-C": KeyboardInterrupt()}.items():
@@ -192,12 +193,6 @@ def offered_statuses(program: Offline) -> dict[str, int]:
     found["SIGTERM"] = program.run(look, meanwhile=lambda: signal.raise_signal(signal.SIGTERM))[0]
     found["name-taken with --ensure"] = program.run(["etcd", "compact", "--ensure"], fault=NameTaken(NAME))[0]
     return found
-
-
-def _error_classes(kind: type[NasError]) -> Iterator[type[NasError]]:
-    yield kind
-    for below in kind.__subclasses__():
-        yield from _error_classes(below)
 
 
 # ---- Updating the file

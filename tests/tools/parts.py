@@ -145,8 +145,13 @@ def _parts_by_file(folder: str, command: tuple[str, ...]) -> Iterator[Part]:
         )
         yield part
         for subpart in marks.subparts:
-            subpart_command = (*command, f"--subpart={subpart}")
-            yield replace(part, name=f"{part.name}/{subpart}", command=subpart_command, tier=Tier.ALL)
+            yield replace(
+                part,
+                name=f"{part.name}/{subpart}",
+                command=(*command, f"--subpart={subpart}"),
+                tier=Tier.ALL,
+                exclusive_use=GUESTS if subpart in marks.guest_subparts else part.exclusive_use,
+            )
 
 
 def _files_with_mark(folder: str, mark: str) -> tuple[str, ...]:

@@ -28,12 +28,14 @@ class FileMarks:
     Attributes:
         names: The marks in its `pytestmark`.
         subparts: Its `SUBPARTS`: the parameter IDs of long tests that each run as a separate part.
+        guest_subparts: Its `GUEST_SUBPARTS`: those of the subparts that start virtual machines.
         may_have_long_tests: Whether it marks tests as long, or has a class that could inherit such tests.
         time_limit: Its `PART_TIME_LIMIT` in seconds, or 0 for the usual one.
     """
 
     names: frozenset[str] = frozenset()
     subparts: tuple[str, ...] = ()
+    guest_subparts: tuple[str, ...] = ()
     may_have_long_tests: bool = False
     time_limit: float = 0
 
@@ -50,6 +52,7 @@ class FileMarks:
         return cls(
             names=frozenset(re.findall(r"pytest\.mark\.(\w+)", ast.unparse(constants.get("pytestmark", empty)))),
             subparts=tuple(ast.literal_eval(constants.get("SUBPARTS", empty))),
+            guest_subparts=tuple(ast.literal_eval(constants.get("GUEST_SUBPARTS", empty))),
             may_have_long_tests="mark.long" in source or "class Test" in source,
             time_limit=ast.literal_eval(constants.get("PART_TIME_LIMIT", ast.Constant(0))),
         )

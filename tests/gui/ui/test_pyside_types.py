@@ -10,6 +10,7 @@ from PySide6.QtCore import QObject
 
 from nasclustergui.ui import pyside_types
 from tests.gui.all_dialogs import import_application
+from tests.support.classes import with_subclasses
 
 SCRIPT = """
 import threading
@@ -32,15 +33,11 @@ def test_types_exist_before_the_plotting_library_is_imported() -> None:
     assert result.stdout.split() == ["True", "[]"]
 
 
-def descendants(base: type) -> set[type]:
-    return {base}.union(*map(descendants, base.__subclasses__()))
-
-
 @pytest.mark.extended
 def test_all_classes_fit_into_the_reserved_room() -> None:
     pyside_types.prepare_for_background_imports()
     import_application()
-    modules = [kind.__module__ for kind in descendants(QObject.__base__)]
+    modules = [kind.__module__ for kind in with_subclasses(QObject.__base__)]
     assert pyside_types.__name__ not in modules, "The placeholders still take up the room"
     needed = sum(module.startswith(("nasclustergui.", "pyqtgraph.")) for module in modules)
     assert 0 < needed < pyside_types.RESERVED_SUBCLASSES

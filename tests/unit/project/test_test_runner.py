@@ -234,6 +234,11 @@ def test_only_labs_of_exited_processes_are_stale(tmp_path: Path, monkeypatch: py
     assert early.name in stale_labs.stale_labs()
 
 
+def test_single_subpart_may_have_virtual_machines() -> None:
+    names = [part.name for part in parts() if part.exclusive_use == GUESTS and "fault_campaign" in part.name]
+    assert names == ["lab/fault_campaign/drbd"]
+
+
 def test_parts_with_virtual_machines_run_one_at_a_time() -> None:
     first, second, *_others = (part for part in parts() if part.exclusive_use == GUESTS)
     plain = Part("plain", ())
