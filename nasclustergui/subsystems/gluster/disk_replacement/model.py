@@ -163,6 +163,7 @@ class BrickDiagnosis:
         return self.advice if self.fault in _FAULTS_BLOCKING_RESET else ""
 
 
+FAULTS_WITH_INTACT_DISK = frozenset({BrickFault.NONE, BrickFault.PROCESS_DOWN, BrickFault.FULL})
 _FAULTS_BLOCKING_RESET = frozenset(
     {
         BrickFault.READ_ONLY,

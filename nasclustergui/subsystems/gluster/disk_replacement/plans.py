@@ -192,7 +192,15 @@ def plan_reset(
     command = gluster_change_command("volume", "reset-brick", volume.name, name, name, "commit")
     steps = [
         create_directory_step(brick.node or node, storage, backup_path),
-        _brick_change_step(volume, name, node, title, command, only_good_copy, [_disk_ready(storage)]),
+        _brick_change_step(
+            title,
+            node,
+            command,
+            volume=volume,
+            old=name,
+            only_copy=only_good_copy,
+            extra_preconditions=[_disk_ready(storage)],
+        ),
         *restart_quota_daemon_steps(volume, state),
         *_recovery_steps(volume, state, name),
     ]
@@ -296,7 +304,9 @@ def plan_replace(
         _disk_ready(storage),
         *_no_unexpected_loss(volume, brick.name, only_good_copy),
     ]
-    replace_step = _brick_change_step(volume, brick.name, node, title, command, only_good_copy, preconditions)
+    replace_step = _brick_change_step(
+        title, node, command, volume=volume, old=brick.name, only_copy=only_good_copy, extra_preconditions=preconditions
+    )
     steps = [
         *_guard_steps(volume, diagnosis),
         create_directory_step(target.node or node, storage, backup_path),
@@ -457,11 +467,12 @@ def _guard_steps(volume: Volume, diagnosis: BrickDiagnosis) -> tuple[Step, ...]:
 
 
 def _brick_change_step(
+    title: str,
+    node: str,
+    command: Command,
+    *,
     volume: Volume,
     old: str,
-    node: str,
-    title: str,
-    command: Command,
     only_copy: OnlyGoodCopy | None,
     extra_preconditions: Preconditions,
 ) -> Step:
@@ -478,7 +489,9 @@ def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyGoodCopy | 
     title = _("Stop {brick}").format(brick=brick)
     command = gluster_change_command("volume", "reset-brick", volume.name, brick, "start")
     preconditions = _no_unexpected_loss(volume, brick, only_copy)
-    step = _brick_change_step(volume, brick, node, title, command, only_copy, preconditions)
+    step = _brick_change_step(
+        title, node, command, volume=volume, old=brick, only_copy=only_copy, extra_preconditions=preconditions
+    )
     return replace(step, undo_text=_("Undo: start the brick")).with_postconditions(brick_stopped(volume.name, brick))
 
 

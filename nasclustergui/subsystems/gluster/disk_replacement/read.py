@@ -5,12 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyGoodCopy, only_good_copies, read_pending_heals
 from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.disk_replacement.identity import read_physical_disks
 from nasclustergui.subsystems.gluster.disk_replacement.model import (
+    FAULTS_WITH_INTACT_DISK,
     BrickDiagnosis,
     BrickFault,
     BrickStorageState,
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.gluster.names import check_brick_path, check_host
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.placement import resolve_host
 from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.thin_pools.health import critical_pool_problem
 
 
 @dataclass(frozen=True)
@@ -132,6 +134,9 @@ def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: B
     number = volume.brick_sets.index(brick_set) + 1 if brick_set else 1
     fault = _find_fault(state, volume, brick, storage)
     description, advice = _describe_fault(fault, brick, storage)
+    if fault in FAULTS_WITH_INTACT_DISK and (pool_problem := critical_pool_problem(state, brick.name)):
+        description = join_sentences(pool_problem.title, pool_problem.text)
+        advice = join_sentences(*pool_problem.advice)
     others = [
         member.heal_pending for member in brick_set if member.name != brick.name and member.heal_pending is not None
     ]

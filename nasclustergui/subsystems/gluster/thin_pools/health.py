@@ -36,7 +36,7 @@ def repair_advice(pool: ThinPool) -> str:
 
 def thin_pool_problems(state: GlusterState) -> Iterator[Problem]:
     for pool in state.thin_pools:
-        if problem := _restriction_problem(pool, state) or pool_problem(pool):
+        if problem := _space_problem(pool, state):
             yield problem
     yield from (_orphan_problem(pool) for pool in state.thin_pools if pool.orphaned_snapshots)
     yield from filter(None, map(_plain_brick_problem, state.volumes))
@@ -52,6 +52,16 @@ def thin_pool_problems(state: GlusterState) -> Iterator[Problem]:
             subject=node,
             hidden_by_outage_of=node,
         )
+
+
+def critical_pool_problem(state: GlusterState, brick: str) -> Problem | None:
+    """Return why the brick's pool takes no writes, if so."""
+    problems = (_space_problem(pool, state) for pool in state.thin_pools if brick in pool.bricks)
+    return next((problem for problem in problems if problem and problem.severity is Severity.CRITICAL), None)
+
+
+def _space_problem(pool: ThinPool, state: GlusterState) -> Problem | None:
+    return _restriction_problem(pool, state) or pool_problem(pool)
 
 
 def pool_problem(pool: ThinPool) -> Problem | None:

@@ -27,7 +27,12 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
     disk_badge,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.remedy_choice import RemedyChoice
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorageState
+from nasclustergui.subsystems.gluster.disk_replacement.model import (
+    FAULTS_WITH_INTACT_DISK,
+    BrickDiagnosis,
+    BrickFault,
+    BrickStorageState,
+)
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     BrickDestination,
@@ -288,7 +293,7 @@ class DiskWizard(FooterPlanDialog):
         """Return the applicable remedies, each with why it is unavailable or ""."""
         remedies: dict[BrickRemedy, str] = {}
         no_redundancy = findings.volume.type is VolumeType.DISTRIBUTE
-        if diagnosis.fault in (BrickFault.NONE, BrickFault.PROCESS_DOWN, BrickFault.FULL) and diagnosis.online is False:
+        if diagnosis.fault in FAULTS_WITH_INTACT_DISK and diagnosis.online is False:
             remedies[BrickRemedy.RESTART] = ""
         if diagnosis.failed_mount:
             remedies[BrickRemedy.UNMOUNT] = ""

@@ -42,6 +42,7 @@ from nasclustergui.subsystems.gluster.drivers import CHECK_TABLE, task_waiters_b
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import PeerState, TaskKind, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
+from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolMode, ThinStorage
 from nasclustergui.subsystems.gluster.volumes import plans
 from tests.recorded.plan_text import to_json
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
@@ -61,6 +62,7 @@ from tests.support.disk_states import (
     diagnosis_of,
 )
 from tests.support.platforms import needs_linux
+from tests.support.thin_pools import THIN_POOL
 
 RECORDED = Path(__file__).parents[4] / "recorded" / "gluster"
 
@@ -221,6 +223,20 @@ def test_brick_fault_is_diagnosed(
     assert one.description.endswith((".", "answer"))
     assert "{" not in one.description + one.advice
     assert one.may_be_failing is (up is True and fault in (BrickFault.READ_ONLY, BrickFault.DISK_ERRORS))
+
+
+@pytest.mark.parametrize(
+    ("mode", "brick", "advice"),
+    [
+        (ThinPoolMode.OUT_OF_SPACE, BRICK.name, "Grow the pool"),
+        (ThinPoolMode.NEEDS_REPAIR, BRICK.name, "lvconvert --repair"),
+        (ThinPoolMode.WRITABLE, BRICK.name, "Free up disk space"),
+        (ThinPoolMode.OUT_OF_SPACE, "node1:/another", "Free up disk space"),
+    ],
+)
+def test_advice_for_a_full_brick_depends_on_its_thin_pool(mode: ThinPoolMode, brick: str, advice: str) -> None:
+    thin_storage = ThinStorage((replace(THIN_POOL, mode=mode, bricks=(brick,)),))
+    assert advice in diagnosis_of(replace(HEALTHY, free=0), replace(DOWN, thin_storage=thin_storage)).advice
 
 
 def test_brick_of_disconnected_peer_is_not_a_failed_disk() -> None:
