@@ -14,6 +14,7 @@ from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.monitoring import commands
 from nasclustergui.subsystems.monitoring.alerts import delivery, readiness, status_text
+from nasclustergui.subsystems.monitoring.alerts.standby import standby_consequence
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     NODE_EXPORTER,
@@ -26,6 +27,9 @@ from nasclustergui.subsystems.monitoring.scraping.probes import lacks_probes
 
 # A plan stores a rule or silence shortly before the central node receives it. That is not worth an event.
 _TRANSIENT_PROBLEM_KEYS = ("monitoring/unloaded-rules", "monitoring/lost-silences", "monitoring/outdated-receivers")
+_NO_STANDBY_KEY = "monitoring/no-standby"
+# The note about the standby also ends when the central node fails, which resolves nothing.
+_KEYS_WITHOUT_EVENTS = (*_TRANSIENT_PROBLEM_KEYS, _NO_STANDBY_KEY)
 
 
 def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[Problem]:
@@ -64,6 +68,7 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
         yield _unshared_settings_problem(state)
     yield from _failing_rule_problems(state)
     yield from delivery_problems(state)
+    yield from _missing_standby_problem(state)
     for node_state in state.nodes:
         if not node_state.unreachable and node_state.node not in unreachable:
             yield from _node_problems(state, node_state)
@@ -108,6 +113,24 @@ def _outdated_probes_problem(state: MonitoringState) -> Iterator[Problem]:
                 "While the application is closed, new endpoints raise no alerts, and removed ones raise false ones."
             ),
             advice=(_("Set up Prometheus again, or use “cluster upgrade”."),),
+            action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
+            subject="monitoring",
+        )
+
+
+def _missing_standby_problem(state: MonitoringState) -> Iterator[Problem]:
+    """This is only a note, since going without a standby is a valid choice."""
+    managed = [node_state for node_state in state.nodes if node_state.component(PROMETHEUS_SERVER).is_managed_by_app]
+    if not state.receivers.entries or len(managed) < 2 or delivery.central_and_standby(state) or is_playback():
+        return
+    for central in delivery.running_alerting_nodes(state):
+        consequence = standby_consequence([central.node])
+        yield Problem(
+            key=_NO_STANDBY_KEY,
+            severity=Severity.INFO,
+            title=consequence.title,
+            text=consequence.text,
+            advice=(_("Set up Prometheus again and select a standby node."),),
             action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
             subject="monitoring",
         )
@@ -293,7 +316,7 @@ def changes(before: MonitoringState, after: MonitoringState) -> Iterator[Event]:
         unconfirmed = [alert for alert in before.alerts if alert.from_prometheus]
         after = replace(after, alerts=(*unconfirmed, *after.alerts))
     previous, current = (
-        {item.key: item for item in problems(state, unreadable) if not item.key.startswith(_TRANSIENT_PROBLEM_KEYS)}
+        {item.key: item for item in problems(state, unreadable) if not item.key.startswith(_KEYS_WITHOUT_EVENTS)}
         for state in (before, after)
     )
     for key in current.keys() - previous.keys():

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.monitoring.alerts.delivery import central_and_standby
 from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
-from nasclustergui.subsystems.monitoring.health import delivery_problems
+from nasclustergui.subsystems.monitoring.health import delivery_problems, problems
 from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringNode, Receivers
 from nasclustergui.subsystems.monitoring.plans import default_central_node, lifecycle_steps, plan_setup
 from tests.support.monitoring_states import healthy_monitoring, managed_node, with_standby
@@ -60,3 +60,15 @@ def test_smtp_password_is_copied_before_the_former_central_node_loses_it() -> No
     titles = [step.title for step in plan_setup(state, "node2", 15, "lab").steps]
     removal = titles.index("Remove alertmanager, or restore the original configuration")
     assert "Copy the receivers' secrets from node1 to node2" in titles[:removal]
+
+
+def test_missing_standby_is_noted_if_there_are_receivers_and_a_second_node() -> None:
+    def notes(state, **changes) -> list[str]:
+        return [item.title for item in problems(replace(state, **changes), ()) if item.key == "monitoring/no-standby"]
+
+    receivers = Receivers(("a@example.org",), "mx:587", "n@example.org")
+    state = healthy_monitoring()
+    assert notes(state, receivers=receivers) == ["No notifications are sent while node1 is down"]
+    assert notes(state, receivers=Receivers()) == []
+    assert notes(state, receivers=receivers, nodes=state.nodes[:1]) == []
+    assert notes(STATE, receivers=receivers) == []
