@@ -61,14 +61,14 @@ def datastore_problems(session: Session) -> list[str]:
 
 
 def test_missing_datastore_is_reported_and_prevents_a_reboot(cluster: Lab, session: Session) -> None:
-    # Otherwise etcd would exit within 30 s, when it looks for old snapshots.
-    cluster.sh(3, f"pkill -STOP -x k3s-etcd && mv {DATASTORE} {DATASTORE}.kept")
+    # Otherwise etcd would soon exit, and the server would restart with a new datastore.
+    cluster.sh(3, f"pkill -STOP -x 'k3s|k3s-etcd' && mv {DATASTORE} {DATASTORE}.kept")
     try:
         assert wait_until(lambda: api_get(cluster.spec, "/api/v1/nodes"), TIMEOUT, pause=1)
         assert datastore_problems(session) == ["The K3s datastore on node3 is missing"]
         assert "datastore on node3 is missing" in CommandLine(cluster)("node may-reboot node3", Exit.FAILED)
     finally:
-        cluster.sh(3, f"mv -T {DATASTORE}.kept {DATASTORE} && pkill -CONT -x k3s-etcd")
+        cluster.sh(3, f"mv -T {DATASTORE}.kept {DATASTORE} && pkill -CONT -x 'k3s|k3s-etcd'")
 
 
 def test_empty_datastore_is_reported_until_the_old_one_is_back(cluster: Lab, session: Session) -> None:
