@@ -35,12 +35,17 @@ _SIGNALS = {"HUP": 1, "INT": 2, "QUIT": 3, "ILL": 4, "ABRT": 6, "FPE": 8, "KILL"
 
 
 class _Packetizer(Packetizer):
-    """Records when the last packet was received."""
+    """Records when the last packet was received, and closes the socket only while it holds `close_lock`."""
 
     def __init__(self, sock: socket.socket) -> None:
         super().__init__(sock)
         self.last_received_at = time.monotonic()
         self.last_line = ""  # The server's version banner, or whatever it sent instead.
+        self.close_lock = threading.RLock()
+
+    def close(self) -> None:
+        with self.close_lock:
+            super().close()
 
     def readline(self, timeout: float) -> str:
         self.last_line = super().readline(timeout)
@@ -331,10 +336,11 @@ class SshTransport(paramiko.Transport):
         if isinstance(self.sock, paramiko.Channel):
             self.sock.in_buffer.close()
         else:
-            with suppress(OSError):
+            # This wakes the reader, which closes the socket. Winsock forbids that during another call on it.
+            with self.packetizer.close_lock, suppress(OSError):
                 self.sock.shutdown(socket.SHUT_RDWR)
         if not self.is_alive():
-            self.sock.close()
+            self.packetizer.close()
 
     def auth_key(self, user: str, blob: bytes, sign: Callable[[bytes, str], bytes]) -> list[str] | None:
         """Authenticate with a public key or certificate.
