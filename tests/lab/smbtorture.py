@@ -18,6 +18,7 @@ SUITES = (
 # These use thousands of files or requests.
 _LOAD_TESTS = re.compile(r"bench|dir\.many|dir\.large-files|compound_find_close")
 _TEST_SECONDS = 400
+_SLOW_TEST_SECONDS = {"dir.sorted": 1200}  # It creates 700 files, which takes minutes on a busy host.
 
 
 def list_tests(lab: Lab) -> list[str]:
@@ -30,8 +31,9 @@ def run_test(lab: Lab, name: str, share: str, port: int = 445) -> str:
     """Return "" if the test passes through node 1, and otherwise the end of its output."""
     options = ("--configfile=/dev/null", f"--smb-ports={port}", f"--basedir={lab.paths.root}", "--seed=1")
     target = (f"//{lab.address(1)}/{share}", f"--user={SMB_USER}%{SMB_PASSWORD}", "--target=samba3")
-    argv = ("timeout", str(_TEST_SECONDS), "smbtorture", *options, *target, f"smb2.{name}")
-    result = lab.hub(*argv, check=False, timeout=_TEST_SECONDS + 60)
+    seconds = _SLOW_TEST_SECONDS.get(name, _TEST_SECONDS)
+    argv = ("timeout", str(seconds), "smbtorture", *options, *target, f"smb2.{name}")
+    result = lab.hub(*argv, check=False, timeout=seconds + 60)
     has_passed = result.returncode == 0 and "\nsuccess: " in result.stdout
     return "" if has_passed else f"status {result.returncode}: {result.stdout[-400:]}"
 
