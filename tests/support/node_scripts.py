@@ -20,6 +20,7 @@ from tests.support.consul_cluster import ConsulCluster
 def node_script(folder: str, name: str) -> Iterator[Any]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(sys, "dont_write_bytecode", True)
+        patch.syspath_prepend(bundled_path("node"))
         patch.syspath_prepend(bundled_path("cluster_store"))
         patch.syspath_prepend(bundled_path(folder))
         try:

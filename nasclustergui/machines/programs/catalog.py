@@ -61,7 +61,9 @@ ETCD_HEARTBEAT = NodeProgram(
     name="heartbeat",
     title=N_("Heartbeat"),
     version=1,
-    files=lambda: _copies(_HEARTBEAT, "heartbeat", "heartbeat.sh") | _copies(UNITS_DIR, "heartbeat", _HEARTBEAT_UNIT),
+    own_files=lambda: (
+        _copies(_HEARTBEAT, "heartbeat", "heartbeat.sh") | _copies(UNITS_DIR, "heartbeat", _HEARTBEAT_UNIT)
+    ),
     main_file=f"{_HEARTBEAT}/heartbeat.sh",
     paths=(_HEARTBEAT,),
     units=(_HEARTBEAT_UNIT,),
@@ -74,7 +76,7 @@ CONSUL_HEARTBEAT = NodeProgram(
     name="consul-heartbeat",
     title=N_("Heartbeat"),
     version=1,
-    files=lambda: {
+    own_files=lambda: {
         **_store_module(_HEARTBEAT),
         **_copies(_HEARTBEAT, "heartbeat", "heartbeat.py"),
         f"{UNITS_DIR}/{_HEARTBEAT_UNIT}": resource_text("heartbeat", "nascluster-heartbeat-consul.service"),
@@ -90,7 +92,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
     version=4,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),
         f"{_BRICK_GUARD}/version": f"{BRICK_GUARD.version}\n",
@@ -106,7 +108,7 @@ REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
     version=3,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(f"{_VERIFY}/nascluster_backup", "backup/nascluster_backup", "__init__.py", "isolation.py"),
         **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),
@@ -122,7 +124,7 @@ BOOT_GUARD = NodeProgram(
     name="boot-guard",
     title=N_("Boot guard"),
     version=2,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_BOOT_GUARD, "gluster", "boot_guard.py", "restart_glusterd_only.sh"),
         **_copies(UNITS_DIR, "gluster", "nascluster-late-disks.service"),
         _BOOT_GUARD_DROP_IN: resource_text("gluster", "boot_guard.conf"),
@@ -136,7 +138,7 @@ SNAPSHOT_SCRIPT = NodeProgram(
     name="snapshot",
     title=N_("Script for scheduled snapshots"),
     version=1,
-    files=lambda: {_SNAPSHOT: resource_text("gluster", "scheduled_snapshot.sh")},
+    own_files=lambda: {_SNAPSHOT: resource_text("gluster", "scheduled_snapshot.sh")},
     main_file=_SNAPSHOT,
     paths=(_SNAPSHOT,),
     units=("nasclustergui-snapshot-*",),
@@ -147,7 +149,7 @@ RECYCLE_BIN_CLEANER = NodeProgram(
     name="recycle",
     title=N_("Recycle bin cleaner"),
     version=1,
-    files=lambda: _copies(_RECYCLE, "share", "recycle_bins.py") | _copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
+    own_files=lambda: _copies(_RECYCLE, "share", "recycle_bins.py") | _copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
     main_file=f"{_RECYCLE}/recycle_bins.py",
     paths=(_RECYCLE,),
     units=_RECYCLE_UNITS,
@@ -158,7 +160,7 @@ ANNOUNCEMENTS = NodeProgram(
     name="announce",
     title=N_("Network announcements"),
     version=2,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_ANNOUNCE, "share/announcements", "announce.py"),
         **_copies(UNITS_DIR, "share/announcements", *_ANNOUNCE_UNITS),
     },
@@ -173,7 +175,7 @@ DNS_RENEWAL = NodeProgram(
     name="dns",
     title=N_("DNS renewal"),
     version=1,
-    files=lambda: _copies(_DNS, "share/domain", "renew_dns.sh") | _copies(UNITS_DIR, "share/domain", *_DNS_UNITS),
+    own_files=lambda: _copies(_DNS, "share/domain", "renew_dns.sh") | _copies(UNITS_DIR, "share/domain", *_DNS_UNITS),
     main_file=f"{_DNS}/renew_dns.sh",
     paths=(_DNS,),
     units=_DNS_UNITS,
@@ -184,7 +186,7 @@ NFS_EVENTS = NodeProgram(
     name="nfs-events",
     title=N_("CTDB event script for NFS"),
     version=2,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(UNITS_DIR, "share/nfs", "nfs-ganesha.service"),
         _NFS_EVENTS: resource_text("share", "nfs", "events.sh"),
     },
@@ -198,7 +200,7 @@ FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
     version=2,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(f"{_IMPORT}/nascluster_backup", "backup/nascluster_backup", *_VOLUME_MOUNT_MODULES),
         **_copies(_IMPORT, "share/permissions", "accounts.py"),
         **_copies(_IMPORT, "share_import", "nascluster_import/*.py", "nascluster-import"),
@@ -214,7 +216,7 @@ BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
     version=4,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),
         _BACKUP_RUNNER: resource_text("backup", "nascluster-backup"),
@@ -231,7 +233,7 @@ BACKEND_SYNC_AGENT = NodeProgram(
     name="follow",
     title=N_("Backend sync agent"),
     version=1,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_FOLLOW, "services", "follower.py", "haproxy_backend.py", "health_checks.py", "instances.py"),
         **_store_module(_FOLLOW),
         f"{_FOLLOW}/find_socket.pl": _haproxy_script(
@@ -250,7 +252,7 @@ SCALING_ENGINE = NodeProgram(
     name="scaling",
     title=N_("Scaling engine"),
     version=8,
-    files=lambda: _store_module(_SCALING) | _copies(_SCALING, "scaling", "rules.py", "engine.py"),
+    own_files=lambda: _store_module(_SCALING) | _copies(_SCALING, "scaling", "rules.py", "engine.py"),
     main_file=f"{_SCALING}/engine.py",
     paths=(_SCALING,),
     units=("nascluster-scaling.service",),
@@ -261,7 +263,7 @@ SERVICE_EXPORTER = NodeProgram(
     name="exporter",
     title=N_("Service exporter"),
     version=2,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_EXPORTER, "monitoring", "exporter.py"),
         f"{_EXPORTER}/haproxy.pl": _haproxy_script('print send_command "show stat -1 3 -1";\n'),
         **_copies(UNITS_DIR, "monitoring", "nascluster-exporter.service"),
@@ -276,7 +278,7 @@ INSTALLED_PROBES = NodeProgram(
     name="probes",
     title=N_("Probes"),
     version=3,
-    files=lambda: (
+    own_files=lambda: (
         _copies(_PROBES, "probes", "collector.py", "probe_*.py") | _copies(UNITS_DIR, "probes", *_PROBES_UNITS)
     ),
     main_file=f"{_PROBES}/collector.py",
@@ -289,7 +291,7 @@ METRICS_COLLECTORS = NodeProgram(
     name="collectors",
     title=N_("Metrics of bricks and virtual IPs"),
     version=1,
-    files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "virtual_ips.py"),
+    own_files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "virtual_ips.py"),
     main_file=f"{_COLLECTORS}/bricks.py",
     paths=(_COLLECTORS,),
     units=("nascluster-bricks.*", "nascluster-split-brain.*", "nascluster-virtual-ips.*"),
@@ -300,7 +302,7 @@ SMARTD = NodeProgram(
     name="smartd",
     title=N_("Disk self-tests"),
     version=1,
-    files=lambda: {
+    own_files=lambda: {
         **_copies(_SMARTD, "monitoring", "smartd_warning.sh"),
         **_copies(UNITS_DIR, "monitoring", "nascluster-smartd.service"),
         **_copies("/etc/udev/rules.d", "monitoring", "90-nascluster-smartd.rules"),
@@ -316,7 +318,7 @@ ALERTMANAGER_LOG_FILTER = NodeProgram(
     name="log-filter",
     title=N_("Filter for Alertmanager's log"),
     version=1,
-    files=lambda: _copies(_LOG_FILTER, "monitoring", "mask_log.pl"),
+    own_files=lambda: _copies(_LOG_FILTER, "monitoring", "mask_log.pl"),
     main_file=f"{_LOG_FILTER}/mask_log.pl",
     paths=(_LOG_FILTER,),
     services=("prometheus-alertmanager.service",),
@@ -327,7 +329,7 @@ TEAMS_RELAY = NodeProgram(
     name="teams-relay",
     title=N_("Teams relay"),
     version=1,
-    files=lambda: {_TEAMS_RELAY: resource_text("monitoring", "teams_relay.py")},
+    own_files=lambda: {_TEAMS_RELAY: resource_text("monitoring", "teams_relay.py")},
     main_file=_TEAMS_RELAY,
     paths=(_TEAMS_RELAY,),
     units=("nascluster-teams.socket", "nascluster-teams@.service"),
@@ -337,7 +339,7 @@ UPS_SHUTDOWN = NodeProgram(
     name="ups",
     title=N_("UPS shutdown script"),
     version=1,
-    files=lambda: (
+    own_files=lambda: (
         {f"{_UPS}/shutdown.sh": resource_text("power", "ups_shutdown.sh")} | _copies(_UPS, "power", "task.sh")
     ),
     main_file=f"{_UPS}/shutdown.sh",

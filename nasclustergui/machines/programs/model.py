@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from nasclustergui.core.i18n import _
+from nasclustergui.core.node_library import library_files
 
 UNITS_DIR = "/etc/systemd/system"
 FIRST_VERSION = 1  # Also that of a program which does not state its version.
@@ -21,9 +22,10 @@ class NodeProgram:
         title: Its untranslated name in texts.
         version: Raise it with every change of `files`, and state it as "# nascluster-NAME VERSION" in one of the first
             five lines of the main file.
-        files: Returns the content by path of the files that are the same on every node. Settings are not among them.
+        own_files: Returns the content by path of the files that are the same on every node. Settings are not among
+            them, and neither is the library.
         main_file: One of `files`. A plan step that carries its content installs the program.
-        paths: Its files and directories, apart from its units.
+        paths: Its files and directories, apart from its units. The first one gets its copy of the library.
         units: Its systemd units.
         services: The units that must be restarted to run a new version.
         tasks: The units during whose run it is not updated.
@@ -40,7 +42,7 @@ class NodeProgram:
     name: str
     title: str
     version: int
-    files: Callable[[], dict[str, str]]
+    own_files: Callable[[], dict[str, str]]
     main_file: str
     paths: tuple[str, ...]
     units: tuple[str, ...] = ()
@@ -57,6 +59,11 @@ class NodeProgram:
     @property
     def label(self) -> str:
         return _(self.title)
+
+    def files(self) -> dict[str, str]:
+        """Return its own files, and before them the modules of `nascluster_node` that they import."""
+        own = self.own_files()
+        return library_files(self.paths[0], own.values()) | own
 
 
 class ProgramStatus(StrEnum):
