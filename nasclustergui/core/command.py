@@ -49,6 +49,8 @@ class Command:
         read_only: Whether it changes nothing and leaves no process running, so that it can share an SSH session.
         stdin_file: A file that the driver "nodes" sends as its standard input. See `machines.upload`.
         finishes_before_undo: Whether cancelling its step waits for it, because the undo relies on its having run.
+        identifying_words: If set, playback finds its result by only this many leading words of `argv`, since the rest
+            and the input differ between releases.
     """
 
     argv: tuple[str, ...]
@@ -61,6 +63,7 @@ class Command:
     read_only: bool = field(default=False, compare=False)
     stdin_file: LocalFile | None = None
     finishes_before_undo: bool = field(default=False, compare=False)
+    identifying_words: int = field(default=0, compare=False)
 
     @property
     def has_secret(self) -> bool:

@@ -94,10 +94,18 @@ class PlaybackNode(SshNode):
         if (error := self.link.info.error) is not None:
             raise error
         # A command that takes a cluster-wide lock, such as gluster's, gives the same response on every node.
-        recorded = self.playback.node_answer(self.name, command_key(command), any_node=bool(command.lock_name))
+        recorded = self.playback.node_answer(self.name, self._recorded_key(command), any_node=bool(command.lock_name))
         note_response_timestamp(recorded.until)
         with self.sudo_refusals.watch(command):
             return replace(deserialize_result_or_raise(recorded.body), at=recorded.until)
+
+    def _recorded_key(self, command: Command) -> str:
+        key = command_key(command)
+        if not command.identifying_words or self.playback.latest_answer(self.name, key) is not None:
+            return key
+        start = command_key(Command(command.argv[: command.identifying_words]))
+        requests = (request for file in reversed(self.playback.files) for request in file.requests())
+        return next((text for node, text in requests if node == self.name and f"{text} ".startswith(f"{start} ")), key)
 
     def stream(
         self, command: Command, handler: StreamHandler, job: Job, input_ready: WakeupEvent | None = None

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Print the node's backup jobs, and what is needed to give it one. Changes nothing.
-# Arguments: the folder of the jobs, the folder of the noted jobs, the runner, and all files of the runner.
+# Arguments: the folder of the jobs, the folder of the noted jobs, the runner, and the arguments of print_programs,
+# which comes from machine/programs.sh.
 folder=$1 notes=$2 runner=$3
 shift 3
 uuid=$(sed -n 's/^UUID=//p' /var/lib/glusterd/glusterd.info 2>/dev/null)
@@ -21,9 +22,8 @@ done
 for note in "$notes"/*.json; do
   [ ! -e "$note" ] || printf '@note %s\n' "$(tr -d '\n' <"$note")"
 done
-if [ -e "$runner" ] && [ -e /etc/systemd/system/timers.target.wants/nascluster-backup-refresh.timer ]; then
-  echo "@digest $(cat -- "$@" 2>/dev/null | sha256sum | cut -c1-64)"
-fi
+print_programs "$@"
+[ -e /etc/systemd/system/timers.target.wants/nascluster-backup-refresh.timer ] || echo @no_refresh_timer
 set -- "$folder"/*/job.json
 if [ -e "$1" ]; then
   restic version 2>/dev/null | sed -n 's/^restic \([^ ]*\).*/@restic \1/p'

@@ -1,22 +1,31 @@
 # Configures the unit $1 with the options $3 and the settings in $5 bytes of standard input, and restarts it.
 # Everything is rolled back unless it then responds at $4, "PORT/PATH".
 # $2 is the marker for its options file: the unit's original state (absent, off or on) and a digest of the settings.
+# The exporter's collectors and Alertmanager's log filter must be installed.
 unit=$1 file=/etc/default/$1 data=/var/lib/prometheus/nascluster-$1
-case $unit in # the exporter has no settings file, so its first collector script takes that place
-  *-exporter) folder=/usr/local/lib/nascluster-bricks settings=$folder/bricks.py ;;
-  *) folder=/etc/prometheus/nascluster-$1 settings=$folder/config.yml ;;
+case $unit in
+  *-exporter) folder=/usr/local/lib/nascluster-bricks ;;
+  *) folder=/etc/prometheus/nascluster-$1 ;;
 esac
 log_filter=/usr/local/lib/nascluster-$1/mask_log.pl log_drop_in=/etc/systemd/system/$1.service.d/nascluster-log.conf
-mapfile -t -d $'\f' inputs # form feeds separate the exporter's scripts, and precede Alertmanager's log filter
-[ "$(IFS=$'\f'; printf %s "${inputs[*]}" | wc -c)" = "$5" ] || { echo "the input is incomplete" >&2; exit 1; }
-file=$(readlink -m "$file") settings=$(readlink -m "$settings")
-config=$(printf %s "${inputs[0]}") previous_state=$(systemctl is-active "$unit")
+IFS= read -r -d '' input
+[ "$(printf %s "$input" | wc -c)" = "$5" ] || { echo "the input is incomplete" >&2; exit 1; }
+file=$(readlink -m "$file") settings=$(readlink -m "$folder/config.yml")
+config=$(printf %s "$input") previous_state=$(systemctl is-active "$unit")
+case $unit in
+  *-exporter) grep -qs '^# nascluster' "$file" || is_first_setup=1 ;;
+  *) [ -d "$folder" ] || is_first_setup=1 ;;
+esac
+[ ! -e "$log_drop_in" ] || had_log_filter=1
+remove_new_programs() {
+  [ ! "$is_first_setup" ] || rm -rf "$folder"
+  [ "$had_log_filter" ] || rm -rf "$log_drop_in" "${log_filter%/*}"
+}
 if [ "${2% *} $previous_state" = "on inactive" ] && ! grep -q '^# nascluster' "$file"; then
   echo "another program has port ${4%%/*}" >&2 # such as Cockpit, which made the unit appear to be running
+  remove_new_programs
   exit 1
 fi
-[ -d "$folder" ] || is_first_setup=1
-[ ! -e "$log_drop_in" ] || had_log_filter=1
 case $unit in *-alertmanager)
   "$unit" --help 2>&1 | grep -q -e --data.maintenance-interval || # before version 0.25
     set -- "$1" "$2" "$(sed 's/ --data.maintenance-interval=[^ ]*//' <<< "$3")" "$4" ;;
@@ -28,11 +37,11 @@ esac
 if [[ $3 =~ --cluster.peer=\[?([^] ]+)\]?:([0-9]+) ]]; then # by itself, Alertmanager may advertise a virtual IP
   peer=${BASH_REMATCH[1]} port=${BASH_REMATCH[2]}
   own_address=$(ip -o route get "$(getent ahosts "$peer" | awk '{ print $1; exit }')" | sed -n 's/.* src \([^ ]*\).*/\1/p')
-  [ "$own_address" ] || { echo "$peer: this node has no route there" >&2; exit 1; }
+  [ "$own_address" ] || { echo "$peer: this node has no route there" >&2; remove_new_programs; exit 1; }
   [[ $own_address != *:* ]] || own_address=[$own_address]
   set -- "$1" "$2" "$3 --cluster.advertise-address=$own_address:$port" "$4"
 fi
-replaced_files=("$file" "$settings" "$log_filter" "$log_drop_in")
+replaced_files=("$file" "$settings" "$log_drop_in")
 rm -f "${replaced_files[@]/%/.was}" # backups left by an interrupted run
 
 write_with_backup() { # the backup is a hard link, so that a rollback needs no free space
@@ -42,8 +51,8 @@ has_free_space() { # on a full disk, the unit would start but record nothing
   [ ! "$is_first_setup" ] || [ "$(df --output=avail "$data" | tail -n 1)" -ge 200000 ] ||
     { echo "$data: less than 200 MB are free" >&2; false; }
 }
-install_log_filter() {
-  install -d "${log_filter%/*}" "${log_drop_in%/*}" && write_with_backup "$log_filter" <<< "${inputs[1]}" || return
+enable_log_filter() {
+  install -d "${log_drop_in%/*}" || return
   write_with_backup "$log_drop_in" << END || return
 # Written by NAS Cluster GUI
 [Service]
@@ -55,14 +64,15 @@ END
   systemctl daemon-reload
 }
 write_settings() {
+  case $unit in *-exporter) return ;; esac
   install -d "$folder" || return
   case $unit in
     *-alertmanager) # valid settings are kept: they contain secret URLs, and receivers.sh updates them
       { amtool check-config "$settings" > /dev/null 2>&1 || write_with_backup "$settings" <<< "$config"; } &&
-        chown prometheus "$settings" && chmod 600 "$settings" && install_log_filter ;;
+        chown prometheus "$settings" && chmod 600 "$settings" && enable_log_filter ;;
     *) write_with_backup "$settings" <<< "$config" ;;
   esac || return
-  case $unit in *-exporter) ;; *) install -d -o prometheus -g prometheus "$data" && has_free_space ;; esac
+  install -d -o prometheus -g prometheus "$data" && has_free_space
 }
 write_options() {
   write_with_backup "$file" <<< "$(sed '/^# nascluster/{N;d}' "$file"; printf '# nascluster %s\nARGS="%s"' "${2% *}" "$3")"
@@ -110,8 +120,7 @@ END
 start_collectors() {
   case $unit in *-exporter) umask 022 ;; *) return ;; esac
   command -v python3 > /dev/null || return 0 # GlusterFS depends on Python, so this node has no bricks
-  python3 -ISB "$settings" &&
-    write_text "$folder/split_brain.py" <<< "${inputs[1]}" && write_text "$folder/virtual_ips.py" <<< "${inputs[2]}" &&
+  python3 -ISB "$folder/bricks.py" &&
     collector_units bricks 'Tells Prometheus which bricks run' 'OnCalendar=*:*:0/15' &&
     collector_units virtual_ips 'Tells Prometheus which virtual IPs this node holds' 'OnCalendar=*:*:0/20' &&
     collector_units split_brain 'Tells Prometheus about split-brain' $'OnActiveSec=20\nOnUnitInactiveSec=60' \
@@ -129,8 +138,8 @@ fi
 for path in "${replaced_files[@]}"; do
   [ ! -e "$path.was" ] || mv -f "$path.was" "$path"
 done
-[ ! "$is_first_setup" ] || rm -rf "$folder" "$data"
-[ "$had_log_filter" ] || rm -rf "$log_drop_in" "${log_filter%/*}"
+[ ! "$is_first_setup" ] || rm -rf "$data"
+remove_new_programs
 systemctl daemon-reload
 if [ "$previous_state" = active ]; then systemctl restart "$unit"; else systemctl disable -q --now "$unit" 2> /dev/null; fi
 systemctl reset-failed "$unit" 2> /dev/null

@@ -1,10 +1,9 @@
-# Installs the Teams relay from $3 bytes of standard input.
+# Starts the Teams relay, which must be installed.
 # It listens at the address $1 and reads its URLs from the folder $2.
 set -e
 python3 -c 'import http.server' 2> /dev/null ||
   { echo 'With Alertmanager before 0.28, Teams needs the package python3.' >&2; exit 1; }
 script=${2%/*}/teams_relay.py
-replace_file --size "$3" --backup none "$script"
 write_text /etc/systemd/system/nascluster-teams.socket << END
 # Written by NAS Cluster GUI
 [Socket]

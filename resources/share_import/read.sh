@@ -1,4 +1,5 @@
-# Report this node's imports and software. Arguments: the program's main file, and then all of its files.
+# Report this node's imports and software. Arguments: the program's main file, and then the arguments of
+# print_programs, which comes from machine/programs.sh.
 program=$1
 shift
 imports='[]'
@@ -9,5 +10,5 @@ printf '@imports %s\n' "$imports"
 for name in rsync rclone ssh; do
   command -v "$name" >/dev/null || echo "@missing $name"
 done
-echo "@checksum $(cat "$@" 2>/dev/null | sha256sum | cut -d ' ' -f 1)"
+print_programs "$@"
 echo @end

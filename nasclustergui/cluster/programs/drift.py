@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from nasclustergui.cluster.programs.plans import command_advice, plan_update_programs
+from nasclustergui.cluster.programs.plans import command_advice, needs_monitoring_setup, plan_update_programs
 from nasclustergui.core.drift import Drift
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -14,25 +14,20 @@ from nasclustergui.machines.programs.model import InstalledProgram, ProgramInven
 from nasclustergui.machines.programs.read import read_programs
 from nasclustergui.remote.node import Node
 
-# Their subsystems' polls compare them together with their settings, and report them.
-_REPORTED_ELSEWHERE = (
-    catalog.BACKUP_RUNNER,
-    catalog.SCALING_ENGINE,
-    catalog.SERVICE_EXPORTER,
-    catalog.INSTALLED_PROBES,
-    catalog.METRICS_COLLECTORS,
-    catalog.ALERTMANAGER_LOG_FILTER,
-)
+# The subsystems of these programs report them, under these keys.
+_SUBSYSTEM_KEYS = {catalog.BACKUP_RUNNER: "backup/runner/{node}", catalog.SCALING_ENGINE: "scaling/engine/{node}"}
 
 
 def program_drifts(node: Node, job: Job) -> list[Drift]:
     """A program from a later release is no drift. Raises NasError."""
-    programs = [program for program in catalog.NODE_PROGRAMS if program not in _REPORTED_ELSEWHERE]
-    return [_drift(each) for each in read_programs(node, job, programs) if each.status is ProgramStatus.OUTDATED]
+    programs = [program for program in catalog.NODE_PROGRAMS if program not in _SUBSYSTEM_KEYS]
+    outdated = (each for each in read_programs(node, job, programs) if each.status is ProgramStatus.OUTDATED)
+    return [_drift(each) for each in outdated if not needs_monitoring_setup(each)]  # Those are needs.
 
 
 def program_drift_key(installed: InstalledProgram) -> str:
-    return f"nodes/program/{installed.node}/{installed.program.name}"
+    key = _SUBSYSTEM_KEYS.get(installed.program, "nodes/program/{node}/{name}")
+    return key.format(node=installed.node, name=installed.program.name)
 
 
 def _drift(installed: InstalledProgram) -> Drift:

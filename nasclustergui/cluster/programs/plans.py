@@ -11,24 +11,19 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.machines.programs import catalog
+from nasclustergui.machines.programs.downgrade import without_repeated_installations
 from nasclustergui.machines.programs.model import InstalledProgram, ProgramInventory, ProgramStatus
 from nasclustergui.machines.programs.steps import removal_step, update_steps
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node
 from nasclustergui.subsystems.monitoring.drift import setup_planner
 from nasclustergui.subsystems.monitoring.model import MonitoringState
-
-# The setup of Prometheus writes their settings, and notes which files it has installed.
-_MONITORING_PROGRAMS = (
-    catalog.SERVICE_EXPORTER,
-    catalog.INSTALLED_PROBES,
-    catalog.METRICS_COLLECTORS,
-    catalog.ALERTMANAGER_LOG_FILTER,
-)
+from nasclustergui.subsystems.monitoring.scraping.read import SETUP_PROGRAMS
 
 
 def needs_monitoring_setup(installed: InstalledProgram) -> bool:
-    return installed.status is ProgramStatus.OUTDATED and installed.program in _MONITORING_PROGRAMS
+    """The setup of Prometheus writes the settings and units of its programs, which may change with their version."""
+    is_earlier = installed.version < installed.program.version
+    return is_earlier and installed.program in SETUP_PROGRAMS
 
 
 @rebuildable_from_fresh_state
@@ -42,16 +37,19 @@ def plan_update_programs(inventory: ProgramInventory, monitoring: MonitoringStat
     if not updated:
         if warnings:
             raise InvalidInput(join_sentences(warnings[0].title), hint=warnings[0].text)
-        raise AlreadyInEffect(_("No program on the nodes is outdated."))
+        raise AlreadyInEffect(join_sentences(_("No program on the nodes is outdated."), inventory.later_release_notice))
     setup = Plan("", cluster, steps=(), locked_resources=())
     if monitoring and central and any(map(needs_monitoring_setup, updated)):
         with suppress(AlreadyInEffect):
             setup = setup_planner(monitoring, central)(cluster)
+    if notice := inventory.later_release_notice:
+        warnings.append(Consequence(Severity.INFO, notice))
+    updates = (step for each in updated for step in update_steps(each))
     locked = (*setup.locked_resources, *(_resource(each) for each in updated))
     return Plan(
         title=_("Update the programs on the nodes"),
         cluster=cluster,
-        steps=(*setup.steps, *(step for each in updated for step in update_steps(each))),
+        steps=without_repeated_installations([*setup.steps, *updates]),
         consequences=(*warnings, *setup.consequences),
         undo_text=_("This cannot be undone."),
         locked_resources=tuple(dict.fromkeys(locked)),

@@ -10,6 +10,7 @@ from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, bullet_list
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.machines.programs.downgrade import without_repeated_installations
 from nasclustergui.session.desired.needs import plan_needs, uncovered_needs
 from nasclustergui.subsystem.desired import CorrectionPlanner, NodeNeed
 
@@ -18,11 +19,12 @@ DRIVER = "update"
 
 @dataclass(frozen=True)
 class UpdateFacts:
-    """`obstacles` says what could not be compared or cannot be updated now."""
+    """`obstacles` says what could not be compared or cannot be updated now. `notice` is never an obstacle."""
 
     corrections: tuple[CorrectionPlanner | Consequence, ...] = ()
     needs: tuple[NodeNeed, ...] = ()
     obstacles: tuple[str, ...] = ()
+    notice: str = ""
 
 
 @rebuildable_from_fresh_state
@@ -34,7 +36,9 @@ def plan_update_cluster(facts: UpdateFacts, cluster: str) -> Plan:
         obstacles += (join_sentences(each.title, each.text) for each in advice if each.severity >= Severity.WARN)
         if obstacles:
             raise InvalidInput(join_sentences(*obstacles))
-        raise AlreadyInEffect(_("The cluster is up to date."))
+        raise AlreadyInEffect(join_sentences(_("The cluster is up to date."), facts.notice))
+    if facts.notice:
+        advice.append(Consequence(Severity.INFO, facts.notice))
     consequences = (
         *(Consequence(Severity.WARN, _("Not updated"), obstacle) for obstacle in obstacles),
         Consequence(Severity.INFO, _("The update includes"), bullet_list(part.title for part in parts)),
@@ -44,7 +48,7 @@ def plan_update_cluster(facts: UpdateFacts, cluster: str) -> Plan:
     plan = Plan(
         title=_("Update cluster {name}").format(name=cluster),
         cluster=cluster,
-        steps=tuple(step for part in parts for step in part.steps),
+        steps=without_repeated_installations([step for part in parts for step in part.steps]),
         consequences=sort_by_severity(dict.fromkeys(consequences)),
         undo_text=_("This cannot be undone."),
         locked_resources=tuple(dict.fromkeys(resource for part in parts for resource in part.locked_resources)),

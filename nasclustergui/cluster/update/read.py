@@ -49,15 +49,17 @@ def _read_facts(session: Session, job: Job) -> UpdateFacts:
     _require_whole_cluster(session, state, job)
     ignored = read_ignored_keys(session, job)
     report = read_cluster_needs(session, state, job)
+    inventory = read_inventory(session.nodes, list(session.nodes), job)
     return UpdateFacts(
         corrections=(
             *_read_subsystem_corrections(session, state, job),
-            *_read_program_updates(session, state, ignored, job),
+            *_program_updates(inventory, state, ignored),
             *_read_rule_updates(session, state, ignored, job),
             *_read_administrator_updates(session, ignored, job),
         ),
         needs=tuple(need for need in report.needs if need.key not in ignored),
         obstacles=tuple(error.message_with_hint for error in report.errors.values()),
+        notice=inventory.later_release_notice,
     )
 
 
@@ -79,11 +81,10 @@ def _read_subsystem_corrections(
         yield from subsystem.read_corrections(reading, session.manager(subsystem), session, job)
 
 
-def _read_program_updates(
-    session: Session, state: ClusterState, ignored: frozenset[str], job: Job
+def _program_updates(
+    inventory: ProgramInventory, state: ClusterState, ignored: frozenset[str]
 ) -> Iterator[CorrectionPlanner]:
     """A program that cannot be updated now is planned on its own, which makes it an obstacle."""
-    inventory = read_inventory(session.nodes, list(session.nodes), job)
     monitoring = state.state_of(MONITORING)
     monitoring = replace(monitoring, pending_probes=None) if monitoring else None  # They are among the needs.
     installed = [each for each in inventory.installed if program_drift_key(each) not in ignored]

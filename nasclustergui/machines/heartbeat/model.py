@@ -98,8 +98,8 @@ class HeartbeatStatus:
 
     @property
     def is_outdated(self) -> bool:
-        """Whether the installed files differ from the application's: another version, or edited manually."""
-        return self.version is not None and not self.files_up_to_date
+        """Whether the installed files differ from the application's: an earlier version, or edited manually."""
+        return self.version is not None and not (self.files_up_to_date or self.is_newer_than_bundled)
 
     @property
     def is_newer_than_bundled(self) -> bool:

@@ -6,7 +6,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.clock import is_playback
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.node_library import library_files
 
 UNITS_DIR = "/etc/systemd/system"
@@ -60,6 +61,10 @@ class NodeProgram:
     def label(self) -> str:
         return _(self.title)
 
+    @property
+    def version_path(self) -> str:
+        return self.version_file or self.main_file
+
     def files(self) -> dict[str, str]:
         """Return its own files, and before them the modules of `nascluster_node` that they import."""
         own = self.own_files()
@@ -75,6 +80,16 @@ class ProgramStatus(StrEnum):
     def label(self) -> str:
         labels = {self.CURRENT: _("Up to date"), self.OUTDATED: _("Outdated"), self.NEWER: _("From a later release")}
         return labels[self]
+
+
+def needs_installation(status: ProgramStatus | None) -> bool:
+    """Return whether a program is missing (None) or outdated. One from a later release is left alone."""
+    return status is None or status is ProgramStatus.OUTDATED
+
+
+def later_release_text(program: NodeProgram, node: str) -> str:
+    finding = _("{program} on {node} is from a later release.").format(program=program.label, node=node)
+    return join_sentences(finding, _("Update the application on this workstation."))
 
 
 @dataclass(frozen=True)
@@ -97,7 +112,8 @@ class InstalledProgram:
     def status(self) -> ProgramStatus:
         if self.version > self.program.version:
             return ProgramStatus.NEWER
-        if self.version < self.program.version or self.differing_files:
+        is_outdated = self.version < self.program.version or self.differing_files
+        if is_outdated and not is_playback():  # A recording may be of an earlier release.
             return ProgramStatus.OUTDATED
         return ProgramStatus.CURRENT
 
@@ -111,3 +127,9 @@ class ProgramInventory:
 
     def nodes_with(self, program: NodeProgram) -> set[str]:
         return {each.node for each in self.installed if each.program is program}
+
+    @property
+    def later_release_notice(self) -> str:
+        """The advice to update the workstation if a program is from a later release, or ""."""
+        newer = (each for each in self.installed if each.status is ProgramStatus.NEWER)
+        return next((later_release_text(each.program, each.node) for each in newer), "")

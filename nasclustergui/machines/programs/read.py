@@ -4,18 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from hashlib import sha256
 
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.programs.catalog import NODE_PROGRAMS
-from nasclustergui.machines.programs.model import FIRST_VERSION, InstalledProgram, NodeProgram, ProgramInventory
-from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.programs.model import (
+    FIRST_VERSION,
+    InstalledProgram,
+    NodeProgram,
+    ProgramInventory,
+    ProgramStatus,
+)
+from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.remote.node import Node, Nodes
+
+_EARLIER_SCRIPTS = ("ae380ae2c3f05fe5",)
+_CHECKSUM_OF_NOTHING = sha256().hexdigest()
 
 
 def read_inventory(
@@ -31,8 +41,15 @@ def read_inventory(
 
 def read_programs(node: Node, job: Job, programs: Sequence[NodeProgram] = NODE_PROGRAMS) -> list[InstalledProgram]:
     """Return those of the programs that are installed. Raises NasError."""
-    tags = require_tagged_lines(node.name, node.run(read_command(programs), job))
+    result = run_revised_script(node, read_command(programs), job, earlier_digests=_EARLIER_SCRIPTS)
+    tags = require_tagged_lines(node.name, result)
     return list(parse_programs(node.name, tags, programs))
+
+
+def has_newer_program(node: Node, program: NodeProgram, job: Job) -> bool:
+    """Return whether the node has the program from a later release. Raises NasError."""
+    installed = () if is_playback() else read_programs(node, job, [program])
+    return any(each.status is ProgramStatus.NEWER for each in installed)
 
 
 def read_command(programs: Iterable[NodeProgram]) -> Command:
@@ -42,13 +59,38 @@ def read_command(programs: Iterable[NodeProgram]) -> Command:
             program.name,
             program.presence_test or f"test -e {program.main_file}",
             program.in_use_test,
-            program.version_file or program.main_file,
+            program.version_path,
             " ".join(program.services),
             " ".join(program.tasks),
             " ".join(_compared_files(program)),
         )
-    command = shell(load_compact_script("machine", "programs.sh"), *arguments)
-    return replace(command, include_in_recording=False, read_only=True)
+    command = shell(with_print_programs('print_programs "$@"\necho @end'), *arguments)
+    return replace(command, include_in_recording=False, read_only=True, identifying_words=5)
+
+
+def with_print_programs(script: str) -> str:
+    """Prepend the shell function `print_programs` (resources/machine/programs.sh) to a script."""
+    return load_compact_script("machine", "program_version.sh", "programs.sh") + script
+
+
+def status_arguments(program: NodeProgram, *, compare_files: bool = True) -> tuple[str, ...]:
+    """Return the arguments with which a subsystem's poll calls `print_programs`, for `parse_status`.
+
+    It asks systemd nothing. Without `compare_files`, it reads only the version, and starts no process.
+    """
+    files = " ".join(_compared_files(program)) if compare_files else ""
+    return program.name, f"test -e {program.main_file}", "false", program.version_path, "", "", files
+
+
+def parse_status(
+    tags: Mapping[str, list[str]], program: NodeProgram, *, compare_files: bool = True
+) -> ProgramStatus | None:
+    """Return None if the program is not installed."""
+    if "checksum" in tags:  # Earlier recordings have only a checksum of its files.
+        return None if tags["checksum"] == [_CHECKSUM_OF_NOTHING] else ProgramStatus.CURRENT
+    for installed in parse_programs("", tags, [program]):
+        return installed.status if compare_files else replace(installed, differing_files=()).status
+    return None
 
 
 def parse_programs(
@@ -78,9 +120,12 @@ def _compared_files(program: NodeProgram) -> dict[str, str]:
 
 
 def _differing_files(program: NodeProgram, digests: Mapping[str, str]) -> Iterator[str]:
-    """A further line feed at the end, which the setup of Prometheus adds, is no difference."""
     for path, text in _compared_files(program).items():
-        if path in digests or not program.is_modular:
-            expected = {sha256(content.encode()).hexdigest() for content in (text, f"{text}\n")}
-            if digests.get(path) not in expected:
-                yield path
+        if digests.get(path) not in _accepted_digests(text):
+            yield path
+
+
+@cache
+def _accepted_digests(text: str) -> tuple[str, ...]:
+    """Earlier releases have added a line feed to the programs of Prometheus, which is no difference."""
+    return tuple(sha256(content.encode()).hexdigest() for content in (text, f"{text}\n"))

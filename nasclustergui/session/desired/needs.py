@@ -15,6 +15,7 @@ from nasclustergui.core.parallel import gather_or_raise, gather_outcomes
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.needrestart import exclusions_step, lacks_exclusions
+from nasclustergui.machines.programs.downgrade import without_repeated_installations
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.session import shared_settings
 from nasclustergui.session.session import Session
@@ -108,7 +109,7 @@ def plan_needs(needs: Sequence[NodeNeed], cluster: str) -> Plan:
     return Plan(
         title=_("Update on the nodes: {features}").format(features=", ".join(titles)),
         cluster=cluster,
-        steps=tuple(step for need in uncovered_needs(needs) for step in need.steps),
+        steps=without_repeated_installations([step for need in uncovered_needs(needs) for step in need.steps]),
         consequences=sort_by_severity(dict.fromkeys(each for need in needs for each in need.consequences)),
         undo_text=_("This cannot be undone."),
         locked_resources=tuple(dict.fromkeys(resource_path(need.key.partition("/")[0], "@nodes") for need in needs)),

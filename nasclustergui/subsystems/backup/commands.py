@@ -6,12 +6,12 @@ import json
 from collections.abc import Mapping
 from dataclasses import replace
 from enum import StrEnum
-from functools import cache
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
+from nasclustergui.machines.programs.read import status_arguments, with_print_programs
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.backup.model import BackupJob, Retention, RunKind
 
@@ -77,15 +77,9 @@ def timer_text(job: BackupJob, kind: RunKind) -> str:
     )
 
 
-@cache
-def runner_files() -> Mapping[str, str]:
-    """Return the content of the runner's files by their paths on a node."""
-    return dict(sorted(BACKUP_RUNNER.files().items()))
-
-
 def read_command() -> Command:
-    script = load_compact_script("backup_jobs", "read.sh")
-    command = shell(script, JOBS_DIR, NOTES_DIR, RUNNER, *runner_files(), timeout=READ_TIMEOUT)
+    script = with_print_programs(load_compact_script("backup_jobs", "read.sh"))
+    command = shell(script, JOBS_DIR, NOTES_DIR, RUNNER, *status_arguments(BACKUP_RUNNER), timeout=READ_TIMEOUT)
     return replace(command, include_in_recording=False, read_only=True)
 
 

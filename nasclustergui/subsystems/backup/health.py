@@ -132,7 +132,9 @@ def _node_problems(state: BackupState) -> Iterator[Problem]:
         if not text:
             continue
         action = Action("backup.read", "", _("Refresh"))
-        if node.has_runner_failed:
+        if node.has_runner_failed and node.has_newer_runner:
+            text = join_sentences(text, _("Update the application on this workstation."))
+        elif node.has_runner_failed:
             action = Action(INSTALL_ACTION, "", _("Reinstall…"))
         title = _("The backup jobs on {node} cannot be read").format(node=node.name)
         yield Problem(

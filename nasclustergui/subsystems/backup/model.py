@@ -306,6 +306,7 @@ class BackupNode:
         error: Why the node could not be read. The other fields are then from an earlier reading, if any.
         has_runner_failed: Whether that is the fault of the runner, not of the connection.
         uuid: Its UUID in the GlusterFS pool, or "".
+        is_runner_current: Whether the runner is installed and not outdated. It may be from a later release.
         noted_jobs: Jobs that only a few other nodes run. They are noted here so that they cannot vanish with those.
         brick_file_systems: The UUIDs of the file systems on the disks that hold its bricks.
     """
@@ -323,6 +324,8 @@ class BackupNode:
     reports: tuple[JobReport, ...] = ()
     noted_jobs: tuple[BackupJob, ...] = ()
     brick_file_systems: tuple[str, ...] = ()
+    has_newer_runner: bool = False
+    lacks_refresh_timer: bool = False
 
     def report(self, name: str) -> JobReport | None:
         return next((report for report in self.reports if report.name == name), None)

@@ -17,7 +17,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.text import printable
 from nasclustergui.machines.config_copy import read_config_files
-from nasclustergui.machines.files import files_checksum
+from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
+from nasclustergui.machines.programs.model import ProgramStatus, needs_installation
+from nasclustergui.machines.programs.read import parse_status
 from nasclustergui.machines.scripts import require_tagged_lines, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.backup.brick_disks import file_systems_on_brick_disks
@@ -29,7 +31,6 @@ from nasclustergui.subsystems.backup.commands import (
     read_command,
     retention_command,
     runner_command,
-    runner_files,
 )
 from nasclustergui.subsystems.backup.model import (
     FORMAT_VERSION,
@@ -71,6 +72,7 @@ def read_node(node: Node, job: Job) -> BackupNode:
 def parse_node(name: str, result: Result) -> BackupNode:
     tags = require_tagged_lines(name, result)
     first = {tag: values[0] for tag, values in tags.items()}
+    runner_status = parse_status(tags, BACKUP_RUNNER)
     node = BackupNode(
         name,
         uuid=first.get("uuid", ""),
@@ -78,7 +80,9 @@ def parse_node(name: str, result: Result) -> BackupNode:
         volumes=tuple(tags.get("volume", ())),
         missing_programs=tuple(tags.get("lacks", ())),
         restic_version=first.get("restic", ""),
-        is_runner_current=first.get("digest") == files_checksum(runner_files()),
+        is_runner_current=not needs_installation(runner_status),
+        has_newer_runner=runner_status is ProgramStatus.NEWER,
+        lacks_refresh_timer="no_refresh_timer" in tags,
         active_timers=tuple(tags.get("timer", ())),
         noted_jobs=tuple(_parse_notes(tags.get("note", []))),
         brick_file_systems=file_systems_on_brick_disks(tags.get("brick", []), tags.get("device", [])),

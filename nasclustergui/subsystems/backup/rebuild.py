@@ -34,6 +34,9 @@ def read_rebuild_steps(cluster: Cluster, target: RebuildTarget, job: Job) -> Reb
 def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
     """Yield the rebuild's steps for each node that lacks one of its jobs, or a part such as its timer."""
     for node in state.readable_nodes:
+        if node.reports and node.lacks_refresh_timer:
+            activation = tuple(steps.activation_steps(node.name))
+            yield NodeNeed(f"backup/runner/{node.name}", _("Backup runner"), node.name, NeedCause.NEW_NODE, activation)
         own = [status for status in state.jobs if node.name in status.job.node_names]
         if not any(_lacks_part_of(node, status.job) for status in own):
             continue
@@ -70,7 +73,7 @@ def rebuild_steps(state: BackupState, target: RebuildTarget, credentials: Mappin
             updates += _survivor_steps(state, job, target)
         updates += steps.note_steps(state, job)
     if any(setup.steps for setup in setups):
-        setups.insert(0, RebuildSteps(steps=tuple(steps.runner_steps(machine.name))))
+        setups.insert(0, RebuildSteps(steps=tuple(steps.missing_runner_steps(machine))))
     # The machine comes first: after an interruption, the newest copy of a job must be one with credentials.
     return RebuildSteps.combine(RebuildStage.MONITORING, [*setups, RebuildSteps(steps=tuple(updates))])
 

@@ -9,8 +9,10 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step, as_bookkeeping
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.machines.files import NO_BACKUP, files_deleted_postcondition, replace_file_step, write_files_step
+from nasclustergui.machines.files import NO_BACKUP, files_deleted_postcondition, replace_file_step
 from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.backup import commands
@@ -30,7 +32,18 @@ def missing_packages(node: BackupNode, job: BackupJob) -> tuple[str, ...]:
 
 
 def runner_steps(node: str) -> Iterator[Step]:
-    yield write_files_step(node, _("Install the backup runner"), commands.runner_files())
+    yield program_step(BACKUP_RUNNER, node, _("Install the backup runner"), keep_newer=False)
+    yield from activation_steps(node)
+
+
+def missing_runner_steps(node: BackupNode) -> Iterator[Step]:
+    if not node.is_runner_current:
+        yield from runner_steps(node.name)
+    elif node.lacks_refresh_timer:
+        yield from activation_steps(node.name)
+
+
+def activation_steps(node: str) -> Iterator[Step]:
     activate = shell('chmod 755 "$1" && systemctl daemon-reload', commands.RUNNER, timeout=180.0)
     responds = command_succeeds(_("The backup runner responds"), commands.runner_command("status"))
     yield Step(_("Activate the backup runner"), node, activate, driver="nodes").with_postconditions(responds)
@@ -41,8 +54,7 @@ def runner_steps(node: str) -> Iterator[Step]:
 def software_steps(node: BackupNode, job: BackupJob) -> Iterator[Step]:
     if packages := missing_packages(node, job):
         yield install_step(node.name, packages)
-    if not node.is_runner_current:
-        yield from runner_steps(node.name)
+    yield from missing_runner_steps(node)
 
 
 def settings_steps(node: BackupNode, job: BackupJob, credentials: JobCredentials) -> Iterator[Step]:

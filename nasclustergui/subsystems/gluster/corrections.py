@@ -26,7 +26,7 @@ def read_corrections(
     yield from (partial(plan_unblock_heals, volume, state) for volume in state.volumes)
     stores = read_stores_of_peers(manager.pool, job)
     # The status compares only a sample of the directories. The boot guard comes last, so it marks a finished update.
-    is_first_update = not all(store.has_guard for store in stores)
+    is_first_update = not all(store.has_guard or store.has_outdated_guard for store in stores)
     for volume in state.volumes:
         can_repair = volume.status is VolumeStatus.STARTED and not why_no_attribute_repair(volume)
         if can_repair and (is_first_update or volume.differing_directories):

@@ -38,23 +38,19 @@ TARGETS_FILE = "/etc/prometheus/nascluster-prometheus/targets.json"
 SILENCE_SAVE_INTERVAL_OPTION = "--data.maintenance-interval=5s"
 # Debian's default also excludes /mnt and /media, where data disks are often mounted.
 _EXCLUDED_MOUNT_POINTS = "^/(dev|proc|run|sys|var/lib/docker/.+|var/lib/containers/storage/.+)($|/)"
+_USES_LOG_FILTER = " with log filter"  # Release 1.0.0 gave Alertmanager the same options without it.
 
 
 class ComponentSettings(NamedTuple):
-    """A component's arguments and configuration file. For the node exporter, `config` holds its collectors.
-
-    `log_filter` is the script that keeps secrets out of Alertmanager's log.
-    """
+    """A component's arguments and configuration file. The node exporter has no such file."""
 
     args: str
     config: str = ""
-    log_filter: str = ""
 
 
 def exporter_settings() -> ComponentSettings:
-    collectors = (resource_text("monitoring", f"{name}.py") for name in ("bricks", "split_brain", "virtual_ips"))
     options = f"--collector.filesystem.mount-points-exclude={_EXCLUDED_MOUNT_POINTS} {_listen_option(NODE_EXPORTER)}"
-    return ComponentSettings(options, "\f".join(collectors))
+    return ComponentSettings(options)
 
 
 def prometheus_settings(
@@ -113,8 +109,7 @@ def alertmanager_settings(config: str, peer_host: str = "") -> ComponentSettings
         cluster += f"0.0.0.0:{GOSSIP_PORT} --cluster.peer={join_host_port(peer_host, GOSSIP_PORT)}"
     options = f"--storage.path={managed_data_dir(ALERTMANAGER)} {cluster} {SILENCE_SAVE_INTERVAL_OPTION}"
     listen = _listen_option(ALERTMANAGER, listen_publicly=bool(peer_host))
-    log_filter = resource_text("monitoring", "mask_log.pl")
-    return ComponentSettings(f"{_config_option(ALERTMANAGER)} {options} {listen}", config, log_filter)
+    return ComponentSettings(f"{_config_option(ALERTMANAGER)} {options} {listen}", config)
 
 
 def has_min_version(component: MonitoringComponent, minimum: tuple[int, int]) -> bool:
@@ -125,9 +120,9 @@ def saves_silences_promptly(node_state: MonitoringNode) -> bool:
     """Return whether the node's Alertmanager saves its silences every few seconds, which requires version 0.25."""
     component = node_state.component(ALERTMANAGER)
     current = alertmanager_settings("")
-    markers = [setup_marker_for(component, settings) for settings in (current, current._replace(log_filter=""))]
+    is_prompt = has_settings(component, current) or component.setup_marker == _setup_marker(component, current.args)
     is_paired = bool(node_state.component(PROMETHEUS_SERVER).central_and_standby)
-    return (component.setup_marker in markers or is_paired) and has_min_version(component, (0, 25))
+    return (is_prompt or is_paired) and has_min_version(component, (0, 25))
 
 
 def _config_option(name: str) -> str:
@@ -153,7 +148,19 @@ def state_before_setup(component: MonitoringComponent) -> str:
 
 def setup_marker_for(component: MonitoringComponent, settings: ComponentSettings) -> str:
     """Return the setup marker that the component has once it runs with these settings."""
-    fingerprint = settings.args + (settings.log_filter if component.name == ALERTMANAGER else settings.config)
+    extra = _USES_LOG_FILTER if component.name == ALERTMANAGER else settings.config
+    return _setup_marker(component, settings.args + extra)
+
+
+def has_settings(component: MonitoringComponent, settings: ComponentSettings) -> bool:
+    """Return whether the component was last configured with these settings."""
+    markers = [setup_marker_for(component, settings)]
+    if component.name == ALERTMANAGER:  # The marker of earlier releases covers the text of the log filter.
+        markers.append(_setup_marker(component, settings.args + resource_text("monitoring", "mask_log.pl")))
+    return component.setup_marker in markers
+
+
+def _setup_marker(component: MonitoringComponent, fingerprint: str) -> str:
     return f"{state_before_setup(component)} {sha256(fingerprint.encode()).hexdigest()[:8]}"
 
 
@@ -174,8 +181,7 @@ def configure_command(component: MonitoringComponent, settings: ComponentSetting
     """
     ready_endpoint = f"{PORTS[component.name]}/{'' if component.name == NODE_EXPORTER else '-/ready'}"
     args = (PACKAGES[component.name], setup_marker_for(component, settings), settings.args, ready_endpoint)
-    inputs = f"{settings.config}\f{settings.log_filter}" if settings.log_filter else settings.config
-    stdin = inputs.encode()
+    stdin = settings.config.encode()
     script = file_writing_script("configure.sh")
     return Command(("bash", "-c", script, "configure", *args, str(len(stdin))), timeout=120.0, stdin=stdin)
 

@@ -12,14 +12,13 @@ from dataclasses import replace
 from nasclustergui.core.clock import is_playback, wall_time
 from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.subsystems.monitoring import commands
+from nasclustergui.machines.programs.catalog import METRICS_COLLECTORS
 from nasclustergui.subsystems.monitoring.alerts import delivery, readiness, status_text
 from nasclustergui.subsystems.monitoring.alerts.standby import standby_consequence
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     NODE_EXPORTER,
     PROMETHEUS_SERVER,
-    MonitoringComponent,
     MonitoringNode,
     MonitoringState,
 )
@@ -38,8 +37,8 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
     Targets of unmanaged servers are ignored.
     """
     yield from status_text.alert_problems(state, unreachable)
-    outdated = [node_state.node for node_state in state.nodes if _is_outdated(node_state.component(NODE_EXPORTER))]
-    if outdated and state.receivers.entries and not is_playback():  # A recording may be of another release
+    outdated = [node_state.node for node_state in state.nodes if _lacks_collectors(node_state)]
+    if outdated and state.receivers.entries:
         title = _("The checks of bricks, split-brain and virtual IPs are outdated on {nodes}").format(
             nodes=", ".join(outdated)
         )
@@ -302,11 +301,8 @@ def _missed_changes(state: MonitoringState, node_state: MonitoringNode, setup_ac
         )
 
 
-def _is_outdated(exporter: MonitoringComponent) -> bool:
-    """Return whether a managed node exporter has other settings or another brick check than a setup would write."""
-    return exporter.is_managed_by_app and exporter.setup_marker != commands.setup_marker_for(
-        exporter, commands.exporter_settings()
-    )
+def _lacks_collectors(node_state: MonitoringNode) -> bool:
+    return node_state.component(NODE_EXPORTER).is_managed_by_app and node_state.lacks_program(METRICS_COLLECTORS)
 
 
 def changes(before: MonitoringState, after: MonitoringState) -> Iterator[Event]:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from nasclustergui.core.events import Severity
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
+from nasclustergui.machines.programs.model import NodeProgram, ProgramStatus, needs_installation
 
 NODE_EXPORTER = "node-exporter"
 PROMETHEUS_SERVER = "prometheus"
@@ -62,12 +63,13 @@ class ScrapingFacts(NamedTuple):
 
     Attributes:
         addresses: The node's permanent IP addresses.
-        exporter_checksum: Of the files with which the service exporter was started; empty if it is not running.
+        exporter_checksum: Of the settings with which the service exporter was started; empty if it is not running.
         allowed_node_addresses: The addresses of nodes that may connect; empty if access is not restricted.
         allowed_sources: Other addresses and networks that the administrator has allowed.
         supports_ip_filter: False if systemd was found to ignore the restriction.
         probes_checksum: Of the probes that the node runs for Prometheus; empty if it runs none.
         runs_smartd: Whether the application's instance of smartd is running.
+        programs: The name and status of each installed program that the setup brings along; None if not read.
     """
 
     addresses: tuple[str, ...] = ()
@@ -79,6 +81,7 @@ class ScrapingFacts(NamedTuple):
     probes_checksum: str = ""
     has_smartmontools: bool = False
     runs_smartd: bool = False
+    programs: tuple[tuple[str, ProgramStatus], ...] | None = None
 
 
 class MonitoredProbes(NamedTuple):
@@ -143,6 +146,15 @@ class MonitoringNode:
             if component.name == name:
                 return component
         return MonitoringComponent(name)
+
+    def lacks_program(self, program: NodeProgram) -> bool:
+        """Return whether the program is known to be missing or outdated."""
+        statuses = self.scraping_facts.programs if self.scraping_facts else None
+        return statuses is not None and needs_installation(dict(statuses).get(program.name))
+
+    def has_newer_program(self, program: NodeProgram) -> bool:
+        statuses = self.scraping_facts.programs if self.scraping_facts else None
+        return (program.name, ProgramStatus.NEWER) in (statuses or ())
 
 
 @stored_as(scraped_by="by", scraped_at="at")

@@ -22,6 +22,8 @@ from nasclustergui.machines.files import (
     replace_file_step,
 )
 from nasclustergui.machines.packages import packages_are_installed
+from nasclustergui.machines.programs.catalog import ALERTMANAGER_LOG_FILTER, METRICS_COLLECTORS
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.service_catalog import PROMETHEUS, ServiceNodes
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.monitoring import commands, postconditions
@@ -68,6 +70,7 @@ LOCKED_RESOURCES = ("monitoring",)  # The resource path that these plans lock, s
 METRIC_BYTES_PER_DAY = 9_000_000  # Per node: 1,000 series, scraped every 15 s, at 1.5 bytes per sample
 INFO = Severity.INFO
 WARN = Severity.WARN
+_HELPERS = {NODE_EXPORTER: METRICS_COLLECTORS, ALERTMANAGER: ALERTMANAGER_LOG_FILTER}
 
 
 @rebuildable_from_fresh_state
@@ -393,12 +396,10 @@ def _setup_steps(
     components = [component for name in settings if not _is_unmanaged(component := node_state.component(name))]
     if missing := [component.name for component in components if not component.version]:
         yield _install_step(node, missing)
-    # The setup marker contains a hash of the settings that the component was last configured with.
     outdated = [
         candidate
         for candidate in components
-        if candidate.setup_marker != commands.setup_marker_for(candidate, settings[candidate.name])
-        or not candidate.running
+        if _is_outdated(node_state, candidate, settings[candidate.name]) or not candidate.running
     ]
     for component in components:  # The exporter comes last, so that an interrupted setup is recognized as incomplete
         if component in outdated:
@@ -409,6 +410,7 @@ def _setup_steps(
                 and (component.is_managed_by_app or keep_data)
                 and _reduces_retention(state, days, retention_size)
             )
+            yield from _helper_steps(node_state, component)
             yield _configure_step(node, component, settings[component.name], deletes_metrics=deletes_metrics)
         if (
             is_alerting
@@ -424,6 +426,26 @@ def _setup_steps(
         yield from probe_steps(node_state, state.pending_probes)
     if is_alerting and not peer and node_state.component(PROMETHEUS_SERVER).central_and_standby:
         yield standby.remove_restriction_step(node)
+
+
+def _is_outdated(
+    node_state: MonitoringNode, component: MonitoringComponent, settings: commands.ComponentSettings
+) -> bool:
+    """Return whether the component has other settings than these, or lacks the program that comes with it."""
+    helper = _HELPERS.get(component.name)
+    if helper and node_state.lacks_program(helper):
+        return True
+    is_managed_exporter = component.name == NODE_EXPORTER and component.is_managed_by_app
+    if is_managed_exporter and node_state.has_newer_program(METRICS_COLLECTORS):
+        return False  # Its options follow from the release alone.
+    return not commands.has_settings(component, settings)
+
+
+def _helper_steps(node_state: MonitoringNode, component: MonitoringComponent) -> Iterator[Step]:
+    """Install the program that the component's configuration starts, unless the node has it."""
+    helper = _HELPERS.get(component.name)
+    if helper and (node_state.lacks_program(helper) or not component.is_managed_by_app):
+        yield program_step(helper, node_state.node)
 
 
 def _fill_alertmanager_steps(state: MonitoringState, node_state: MonitoringNode, *, is_central: bool) -> Iterator[Step]:

@@ -20,7 +20,7 @@ def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) 
     reason = _("This scaling engine may make different decisions from those described on the Scaling tab.")
     version_text = _("version {number}")
     for engine in state.engines:
-        if engine.installed_version and not engine.up_to_date and engine.installed_version <= shipped_version():
+        if engine.installed_version and engine.needs_update:
             desired, installed = (version_text.format(number=n) for n in (shipped_version(), engine.installed_version))
             installed = installed if installed != desired else _("modified manually")
             if engine.store is not state.store:

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
+from nasclustergui.machines.programs.catalog import SCALING_ENGINE
 
 KEY_PREFIX = "/cluster/scaling/"  # The keys are documented in resources/scaling/engine.py
 
@@ -141,6 +142,14 @@ class ScalingEngineStatus(NamedTuple):
     peak_usage: PeakUsage = PeakUsage()
     error: str = ""
     store: StoreKind = StoreKind.ETCD
+
+    @property
+    def is_newer_than_bundled(self) -> bool:
+        return self.installed_version > SCALING_ENGINE.version
+
+    @property
+    def needs_update(self) -> bool:
+        return not (self.up_to_date or self.is_newer_than_bundled)
 
     @property
     def is_unknown(self) -> bool:

@@ -162,7 +162,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
     selected = [
         engine
         for engine in requested
-        if engine in state.engines_on_old_store or not (engine.up_to_date and engine.running)
+        if engine in state.engines_on_old_store or engine.needs_update or not engine.running
     ]
     if not nodes and not any(engine.in_swarm for engine in state.engines):
         hint = _("Create a swarm on the Docker Swarm page.")
@@ -321,18 +321,22 @@ def _stop_step(engine: ScalingEngineStatus) -> Step:
 
 def install_steps(engine: ScalingEngineStatus, store: StoreKind) -> list[Step]:
     node = engine.node
+    files = {} if engine.up_to_date else commands.engine_files(node, store)
+    if engine.is_newer_than_bundled:  # Only its unit names the store.
+        files = {path: text for path, text in files.items() if path == commands.UNIT_PATH and engine.store is not store}
     steps = []
-    if not engine.up_to_date:
-        for path, text in commands.engine_files(node, store).items():
-            title = _("Write {file}").format(file=path.rpartition("/")[2])
-            steps.append(replace_file_step(node, title, path, text))
+    for path, text in files.items():
+        title = _("Write {file}").format(file=path.rpartition("/")[2])
+        steps.append(replace_file_step(node, title, path, text))
     title = _("Start the scaling engine and wait until it has connected to {store} and Docker").format(
         store=store.label
     )
     undo = None if engine.running else UnitVerb.DISABLE_NOW
     start = unit_step(node, title, UnitVerb.ENABLE_AND_RESTART, commands.UNIT, undo=undo)
     start = replace(start, command=commands.START_COMMAND)  # It also says why a start has failed.
-    return [*steps, start.with_postconditions(commands.up_to_date_postcondition(node, store))]
+    if not engine.is_newer_than_bundled:
+        start = start.with_postconditions(commands.up_to_date_postcondition(node, store))
+    return [*steps, start]
 
 
 def _permission_step(*, grant: bool) -> Step:

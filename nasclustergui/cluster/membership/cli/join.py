@@ -322,7 +322,7 @@ def _heartbeat_row(
         status_text = _("running") if heartbeat.running else heartbeat.active_state
     remark = (
         _("outdated (version {n} available)").format(n=bundled_version(heartbeat.store))
-        if heartbeat.is_outdated and not heartbeat.is_newer_than_bundled
+        if heartbeat.is_outdated
         else ""
     )
     if registration and heartbeat.version is None:

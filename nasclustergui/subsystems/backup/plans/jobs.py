@@ -12,6 +12,8 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import plan_time, rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
+from nasclustergui.machines.programs.model import later_release_text
 from nasclustergui.subsystems.backup import steps
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample
@@ -159,11 +161,16 @@ def plan_install_runner(state: BackupState, cluster: str) -> Plan:
         require_idle(status)
     installation: list[Step] = []
     for node in state.nodes:
-        if node.has_runner_failed or (node.reports and not node.error and not node.is_runner_current):
+        is_broken = node.has_runner_failed and not node.has_newer_runner
+        if is_broken or (node.reports and not node.error and not node.is_runner_current):
             if "python3" in node.missing_programs:
                 installation.append(install_step(node.name, ["python3"]))
             installation += steps.runner_steps(node.name)
+        elif node.reports and not node.error:
+            installation += steps.missing_runner_steps(node)
     if not installation:
+        if newer := [node.name for node in state.nodes if node.has_newer_runner]:
+            raise AlreadyInEffect(later_release_text(BACKUP_RUNNER, newer[0]))
         raise AlreadyInEffect(_("The backup runner is up to date."))
     title = _("Install the backup runner")
     return Plan(

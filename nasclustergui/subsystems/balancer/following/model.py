@@ -73,3 +73,4 @@ class FollowerPrerequisites:
     nodes_without_etcd_login: tuple[str, ...] = ()
     nodes_without_consul_login: tuple[str, ...] = ()
     uses_heartbeat_role: bool = False
+    nodes_with_newer_agent: tuple[str, ...] = ()

@@ -56,7 +56,8 @@ def plan_follow_service(
     has_problem = any(problem.subject == balancer for problem in service_follower_problems(state))
     if state.service_follower_settings(balancer) == settings and not has_problem:
         raise AlreadyInEffect(_("{balancer} already follows {service}.").format(balancer=balancer, service=service))
-    files = (step for host in state.hosts for step in _program_steps(host.node))
+    nodes = (host.node for host in state.hosts if host.node not in prerequisites.nodes_with_newer_agent)
+    files = (step for node in nodes for step in _program_steps(node))
     return Plan(
         title=_("Keep the servers of {balancer} in sync with service {service}").format(
             balancer=balancer, service=service

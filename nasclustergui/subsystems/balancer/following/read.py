@@ -8,6 +8,8 @@ from collections.abc import Iterable
 from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.programs.catalog import BACKEND_SYNC_AGENT
+from nasclustergui.machines.programs.read import has_newer_program
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, ServiceFollower
@@ -29,6 +31,7 @@ def parse_followers(node: str, text: str) -> tuple[ServiceFollower, ...]:
 
 
 def read_prerequisites(nodes: Iterable[Node], job: Job) -> FollowerPrerequisites:
+    nodes = list(nodes)
     command = shell(_PREREQUISITES).as_side_effect_free()
     tags = {node.name: require_tagged_lines(node.name, node.run(command, job)) for node in nodes}
 
@@ -40,4 +43,5 @@ def read_prerequisites(nodes: Iterable[Node], job: Job) -> FollowerPrerequisites
         nodes_without_etcd_login=nodes_without("etcd"),
         nodes_without_consul_login=nodes_without("consul"),
         uses_heartbeat_role=any("heartbeat_role" in found for found in tags.values()),
+        nodes_with_newer_agent=tuple(node.name for node in nodes if has_newer_program(node, BACKEND_SYNC_AGENT, job)),
     )

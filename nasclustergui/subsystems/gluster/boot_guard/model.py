@@ -27,7 +27,8 @@ class SnapshotStore:
     """The snapshots on one node.
 
     Attributes:
-        has_guard: Whether this release's boot guard is installed and enabled.
+        has_guard: Whether the boot guard is installed and enabled, and not outdated.
+        has_outdated_guard: Whether an outdated one is.
         requires_mounts: Whether its glusterd exits if it cannot mount a snapshot.
         damaged_records: The entries of /var/lib/glusterd/snaps that glusterd cannot load.
         error: Why the node could not be read. The other fields then mean nothing.
@@ -39,6 +40,7 @@ class SnapshotStore:
     damaged_records: tuple[str, ...] = ()
     bricks: tuple[StoredSnapshotBrick, ...] = ()
     error: str = ""
+    has_outdated_guard: bool = False
 
     @property
     def lost_bricks(self) -> tuple[StoredSnapshotBrick, ...]:

@@ -7,21 +7,13 @@ from dataclasses import replace
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step
-from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.files import files_deleted_postcondition, with_backups, write_files_step
+from nasclustergui.machines.files import files_deleted_postcondition, with_backups
 from nasclustergui.machines.programs.catalog import BOOT_GUARD
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 
 PROGRAM_FOLDER, DROP_IN = BOOT_GUARD.paths
 LATE_DISKS_UNIT = "nascluster-late-disks.service"
-
-
-def program_text() -> str:
-    return resource_text("gluster", "boot_guard.py")
-
-
-def guard_files() -> dict[str, str]:
-    return BOOT_GUARD.files()
 
 
 def boot_guard_steps(node: str, *, can_undo: bool = False) -> tuple[Step, ...]:
@@ -29,13 +21,13 @@ def boot_guard_steps(node: str, *, can_undo: bool = False) -> tuple[Step, ...]:
 
     `can_undo` is for a node without bricks, since the undo also removes a guard that was there before.
     """
-    files = guard_files()
-    install = replace(write_files_step(node, _("Install the boot guard of glusterd"), files), driver_args=SHOW_STDIN)
+    install = replace(program_step(BOOT_GUARD, node, _("Install the boot guard of glusterd")), driver_args=SHOW_STDIN)
     # Enabling a unit also reloads systemd, which then knows the drop-in.
     title = _("Enable {unit}").format(unit=LATE_DISKS_UNIT)
     if not can_undo:
         return install, unit_step(node, title, UnitVerb.ENABLE, LATE_DISKS_UNIT)
-    remove = Command(("rm", "-f", "--", *with_backups(*files)))
+    files = BOOT_GUARD.files()
+    remove = Command(("rm", "-rf", "--", PROGRAM_FOLDER, *with_backups(*files)))
     install = replace(install, undo_command=remove, undo_text=_("Undo: remove it"))
     return (
         install.with_postconditions(after_undo=[files_deleted_postcondition(*files)]),

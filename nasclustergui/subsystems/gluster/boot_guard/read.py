@@ -8,14 +8,18 @@ from dataclasses import replace
 
 from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.job import Job
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.resources import load_compact_script
-from nasclustergui.machines.files import files_checksum
-from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.programs.catalog import BOOT_GUARD
+from nasclustergui.machines.programs.model import ProgramStatus, needs_installation
+from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
+from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell, unexpected_output_error
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore, StoredSnapshotBrick
-from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT, guard_files, program_text
+from nasclustergui.subsystems.gluster.boot_guard.program import LATE_DISKS_UNIT
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 
 FIRST_RELEASE_THAT_REQUIRES_MOUNTS = 11
+_EARLIER_SCRIPTS = ("051fa957ba53cff4",)
 
 
 def read_snapshot_stores(pool: Pool, nodes: Iterable[str], job: Job) -> dict[str, SnapshotStore]:
@@ -32,20 +36,23 @@ def read_stores_of_peers(pool: Pool, job: Job) -> list[SnapshotStore]:
 
 
 def _read_store(pool: Pool, node: str, job: Job) -> SnapshotStore:
-    files = guard_files()
-    script = load_compact_script("gluster", "snapshot_store.sh")
-    command = shell(script, LATE_DISKS_UNIT, *files, stdin=program_text().encode(), timeout=60.0)
+    script = with_print_programs(load_compact_script("gluster", "snapshot_store.sh"))
+    program = bundled_script("gluster", "boot_guard.py").encode()
+    command = shell(script, LATE_DISKS_UNIT, *status_arguments(BOOT_GUARD), stdin=program, timeout=60.0)
+    command = replace(command, include_in_recording=False, read_only=True, identifying_words=5)
     try:
-        result = pool.run_on_node(node, replace(command, include_in_recording=False), job)
+        result = run_revised_script(pool.nodes[node], command, job, earlier_digests=_EARLIER_SCRIPTS)
     except NotRecorded:  # A recording has the findings in its states, if at all.
         return SnapshotStore(node)
     tags = require_tagged_lines(node, result)
+    status = parse_status(tags, BOOT_GUARD) if "enabled" in tags else None
     try:
         report = json.loads(tags["report"][0])
         release = tags["release"][0]
         return SnapshotStore(
             node,
-            has_guard="enabled" in tags and tags["checksum"] == [files_checksum(files)],
+            has_guard=not needs_installation(status),
+            has_outdated_guard=status is ProgramStatus.OUTDATED,
             requires_mounts=not release or int(release) >= FIRST_RELEASE_THAT_REQUIRES_MOUNTS,
             damaged_records=tuple(report["damaged_records"]),
             bricks=tuple(StoredSnapshotBrick(**brick) for brick in report["bricks"]),

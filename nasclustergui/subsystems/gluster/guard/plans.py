@@ -12,8 +12,9 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
+from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.machines.programs.catalog import BRICK_GUARD
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.gluster.checks import same_volume
 from nasclustergui.subsystems.gluster.guard.model import (
@@ -34,7 +35,7 @@ def install_guard_steps(node: str, installed_version: int = 0, risk: Risk = Risk
     """Install the guard, and the verification that clears its marks. The programs of a later release are kept."""
     if installed_version <= GUARD_VERSION:
         yield from install_verification_steps(node)
-        yield write_files_step(node, _("Install the brick guard"), BRICK_GUARD.files())
+        yield program_step(BRICK_GUARD, node, _("Install the brick guard"))
     yield unit_step(node, _("Start the brick guard"), UnitVerb.ENABLE_AND_RESTART, GUARD_UNIT, risk=risk)
 
 

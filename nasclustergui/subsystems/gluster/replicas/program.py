@@ -5,8 +5,8 @@ from __future__ import annotations
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
-from nasclustergui.machines.files import write_files_step
 from nasclustergui.machines.programs.catalog import REPLICA_VERIFICATION
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 
 (DIRECTORY,) = REPLICA_VERIFICATION.paths
@@ -15,15 +15,10 @@ KEPT_DIRECTORY = ".glusterfs/nascluster-replaced"
 _ENABLED_UNITS = ("nascluster-verify-agent.socket", "nascluster-verify.timer")
 
 
-def program_files() -> dict[str, str]:
-    """Return the content of each file by its path on a node."""
-    return REPLICA_VERIFICATION.files()
-
-
 def install_steps(node: str) -> tuple[Step, ...]:
     """Return the steps that install or update the program. They are safe to repeat."""
     return (
-        write_files_step(node, _("Install the replica verification"), program_files()),
+        program_step(REPLICA_VERIFICATION, node, _("Install the replica verification")),
         unit_step(node, _("Enable the replica verification"), UnitVerb.ENABLE_AND_RESTART, *_ENABLED_UNITS),
     )
 

@@ -12,6 +12,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.machines.programs.catalog import SNAPSHOT_SCRIPT
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.checks import VolumeExists
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume
@@ -88,7 +89,8 @@ def install_schedule_step(
     service = schedule_script.SERVICE_TEMPLATE.format(schedule=schedule, peers=" ".join(peer_uuids))
     timer = schedule_script.TIMER_TEMPLATE.format(schedule=schedule)
     title = _("Install the schedule on {node}").format(node=node)
-    command = shell(schedule_script.INSTALL_SCRIPT, schedule.unit_name, schedule_script.SCRIPT, service, timer)
+    files = (schedule_script.SCRIPT, service, timer)
+    command = shell(schedule_script.INSTALL_SCRIPT, schedule.unit_name, *files, str(SNAPSHOT_SCRIPT.version))
     undo_text = _("Undo: remove it from the node") if is_new else _("The previous schedule can be set again")
     undo = shell(schedule_script.REMOVE_SCRIPT, schedule.unit_name) if is_new else None
     risk = Risk.CAUTION if keeps_fewer else Risk.SAFE

@@ -7,6 +7,7 @@ import re
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.resources import load_script, resource_text
 from nasclustergui.machines.files import with_replace_file
+from nasclustergui.machines.programs.steps import with_is_newer
 
 SCRIPT_PATH = "/usr/local/sbin/nasclustergui-snapshot"
 UNIT_PREFIX = "nasclustergui-snapshot-"
@@ -41,7 +42,7 @@ AccuracySec=1s
 WantedBy=timers.target
 """
 
-INSTALL_SCRIPT = with_replace_file(load_script("gluster", "schedule_install.sh"))
+INSTALL_SCRIPT = with_is_newer(with_replace_file(load_script("gluster", "schedule_install.sh")))
 
 REMOVE_SCRIPT = load_script("gluster", "schedule_remove.sh")
 

@@ -12,10 +12,11 @@ from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.postcondition import unit_is_active
-from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import (
     with_restore_file,
 )
+from nasclustergui.machines.programs.catalog import TEAMS_RELAY
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.monitoring import postconditions
@@ -79,7 +80,7 @@ def load_receivers_steps(node: str, receivers: Receivers, *, relay_teams: bool =
     """Store new URLs and tokens, then check, write and load the configuration."""
     steps = [_store_url_step(node, hook) for hook in webhooks.unstored_secret_refs(receivers)]
     if relay_teams and receivers.has_kind(ReceiverKind.TEAMS):
-        steps.append(_install_teams_relay_step(node))
+        steps += [program_step(TEAMS_RELAY, node), _start_teams_relay_step(node)]
     config = render_alertmanager_config(receivers, use_teams_relay=relay_teams).encode()
     script = file_writing_script("receivers.sh")
     write = Step(
@@ -99,10 +100,8 @@ def load_receivers_steps(node: str, receivers: Receivers, *, relay_teams: bool =
     ]
 
 
-def _install_teams_relay_step(node: str) -> Step:
-    relay = resource_text("monitoring", "teams_relay.py").encode()
-    script = file_writing_script("teams_relay.sh")
-    command = shell(script, TEAMS_RELAY_ADDRESS, WEBHOOKS_DIR, str(len(relay)), stdin=relay)
+def _start_teams_relay_step(node: str) -> Step:
+    command = shell(file_writing_script("teams_relay.sh"), TEAMS_RELAY_ADDRESS, WEBHOOKS_DIR)
     step = Step(
         _("Install the Teams relay, which Alertmanager needs before version 0.28"), node, command, driver="nodes"
     )

@@ -13,7 +13,7 @@ from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.probes import Endpoint, Probe, ProbeSite
 from nasclustergui.machines.files import write_files_step
 from nasclustergui.machines.programs.catalog import INSTALLED_PROBES
-from nasclustergui.machines.programs.model import UNITS_DIR
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.probes import module_names, probe_request
 from nasclustergui.subsystems.monitoring.model import MonitoredProbes, MonitoringNode
@@ -38,7 +38,7 @@ def monitored_probes(endpoints: Iterable[Endpoint], nodes: Sequence[str]) -> Mon
                 entries[probe.key] = _entry(endpoint, probe, nodes)
     modules = module_names(probes.values()) or ("probe_runner",)
     # Without the labels, which are in the language of the administrator who installs them.
-    identity = [sorted((key, entry["nodes"]) for key, entry in entries.items()), _program_files(modules)]
+    identity = sorted((key, entry["nodes"]) for key, entry in entries.items())
     return MonitoredProbes(sha256(json.dumps(identity).encode()).hexdigest(), modules, json.dumps([*entries.values()]))
 
 
@@ -61,19 +61,15 @@ def _entry(endpoint: Endpoint, probe: Probe, nodes: Sequence[str]) -> dict[str, 
     }
 
 
-def _program_files(modules: Iterable[str]) -> dict[str, str]:
-    files = INSTALLED_PROBES.files()
-    units = (f"{UNITS_DIR}/{unit}" for unit in INSTALLED_PROBES.units)
-    paths = (INSTALLED_PROBES.main_file, *(f"{PROBES_FOLDER}/{module}.py" for module in modules), *units)
-    return {path: files[path] for path in paths}
-
-
 def lacks_probes(node_state: MonitoringNode, probes: MonitoredProbes) -> bool:
-    """Return whether the node is known to have other probes than these. With none wanted, it needs no collector."""
+    """Return whether the node is known to have other probes than these, or an outdated program for them.
+
+    With none wanted, it needs no program.
+    """
     facts = node_state.scraping_facts
     if facts is None or (not facts.probes_checksum and probes.entries == "[]"):
         return False
-    return facts.probes_checksum != probes.checksum
+    return facts.probes_checksum != probes.checksum or node_state.lacks_program(INSTALLED_PROBES)
 
 
 def probe_steps(node_state: MonitoringNode, probes: MonitoredProbes | None) -> Iterator[Step]:
@@ -82,8 +78,11 @@ def probe_steps(node_state: MonitoringNode, probes: MonitoredProbes | None) -> I
         return
     node = node_state.node
     own = [entry for entry in json.loads(probes.entries) if node in entry["nodes"]]
-    files = _program_files(probes.modules) | {f"{PROBES_FOLDER}/probes.json": json.dumps(own, indent=1) + "\n"}
-    yield write_files_step(node, _("Install the probes"), files)
+    is_started = node_state.scraping_facts is not None and bool(node_state.scraping_facts.probes_checksum)
+    if node_state.lacks_program(INSTALLED_PROBES) or not (is_started or node_state.has_newer_program(INSTALLED_PROBES)):
+        yield program_step(INSTALLED_PROBES, node, _("Install the probes"))
+    path = f"{PROBES_FOLDER}/probes.json"
+    yield write_files_step(node, _("Write {file}").format(file=path), {path: json.dumps(own, indent=1) + "\n"})
     start = shell(_START, TIMER, probes.checksum, PROBES_FOLDER, METRICS_FILE)
     has_reported = command_succeeds(_("The probes have run"), shell('test -s "$1"', METRICS_FILE), timeout=40.0)
     yield Step(_("Start the probes"), node, start, driver="nodes").with_postconditions(

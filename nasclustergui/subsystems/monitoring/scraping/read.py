@@ -2,15 +2,28 @@
 
 from __future__ import annotations
 
+import shlex
+
 from nasclustergui.core.command import Result
 from nasclustergui.machines.addresses import TAGGED_INTERFACES_SCRIPT, permanent_addresses
+from nasclustergui.machines.programs import catalog
+from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
 from nasclustergui.machines.scripts import parse_tagged_lines
 from nasclustergui.subsystems.monitoring.model import ScrapingFacts
 
 EXPORTER_PORT = 19100
-EXPORTER_FOLDER = "/usr/local/lib/nascluster-exporter"
-PROBES_FOLDER = "/usr/local/lib/nascluster-probes"
+(EXPORTER_FOLDER,) = catalog.SERVICE_EXPORTER.paths
+(PROBES_FOLDER,) = catalog.INSTALLED_PROBES.paths
+SETUP_PROGRAMS = (
+    catalog.SERVICE_EXPORTER,
+    catalog.INSTALLED_PROBES,
+    catalog.METRICS_COLLECTORS,
+    catalog.ALERTMANAGER_LOG_FILTER,
+)
 ACCESS_FILE = "/etc/systemd/system/prometheus.service.d/nascluster-access.conf"
+_PRINT_VERSIONS = "\n".join(
+    shlex.join(("print_programs", *status_arguments(program, compare_files=False))) for program in SETUP_PROGRAMS
+)
 SCRAPING_FACTS_SCRIPT = f"""{TAGGED_INTERFACES_SCRIPT}[ ! -x /usr/bin/python3 ] || echo @python
 read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [0:]+ 0A' /proc/net/tcp &&
   echo "@exporter $checksum"
@@ -19,6 +32,7 @@ read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [
   sed -n 's/^# Nodes:/@nodes/p; s/^# Others:/@others/p; s/^# Not enforced/@unfiltered/p' {ACCESS_FILE}
 [ ! -x /usr/sbin/smartd ] || echo @smartmontools
 [ ! -d /run/nascluster-smartd ] || echo @smartd
+{with_print_programs(_PRINT_VERSIONS)}
 echo @end"""
 
 
@@ -27,6 +41,7 @@ def parse_scraping_facts(result: Result) -> ScrapingFacts | None:
     tags = parse_tagged_lines(result)
     if not tags:
         return None
+    statuses = {program.name: parse_status(tags, program, compare_files=False) for program in SETUP_PROGRAMS}
     return ScrapingFacts(
         addresses=permanent_addresses(tags.get("interface", ())),
         has_python="python" in tags,
@@ -37,4 +52,5 @@ def parse_scraping_facts(result: Result) -> ScrapingFacts | None:
         probes_checksum="".join(tags.get("probes", ())),
         has_smartmontools="smartmontools" in tags,
         runs_smartd="smartd" in tags,
+        programs=tuple((name, status) for name, status in statuses.items() if status is not None),
     )

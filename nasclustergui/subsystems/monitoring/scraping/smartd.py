@@ -9,6 +9,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.machines.files import write_files_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.programs.catalog import SMARTD
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.monitoring.model import NODE_EXPORTER, MonitoringNode, MonitoringState
 
@@ -35,8 +36,9 @@ def smartd_steps(state: MonitoringState) -> Iterator[Step]:
         can_report = node_state.component(NODE_EXPORTER).is_managed_by_app and not node_state.unreachable
         if can_report and not runs_smartd(node_state):
             node = node_state.node
-            files = SMARTD.files() | {f"{SMARTD.paths[0]}/smartd.conf": smartd_config(index)}
+            files = {f"{SMARTD.paths[0]}/smartd.conf": smartd_config(index)}
             if not (node_state.scraping_facts and node_state.scraping_facts.has_smartmontools):
                 yield install_step(node, SMARTD.packages)
+            yield program_step(SMARTD, node)
             yield write_files_step(node, _("Schedule the disks' self-tests"), files)
             yield unit_step(node, _("Start smartd"), UnitVerb.ENABLE_AND_RESTART, *SMARTD.services)

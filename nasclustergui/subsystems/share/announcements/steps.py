@@ -8,12 +8,13 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.machines.files import files_deleted_postcondition, write_files_step
+from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.machines.firewall.model import FirewallFacts, IpProtocol, PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.programs.catalog import ANNOUNCEMENTS
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import ServiceDefinition
 from nasclustergui.machines.units import UnitVerb, unit_step
@@ -55,7 +56,7 @@ def setup_steps(node: str, firewall: FirewallFacts | None) -> Iterator[Step]:
     if firewall is not None:
         yield from firewall_steps(node, firewall, PORT_RULES)
     title = _("Install the service that announces the cluster")
-    yield replace(write_files_step(node, title, ANNOUNCEMENTS.files()), driver_args=SHOW_STDIN)
+    yield replace(program_step(ANNOUNCEMENTS, node, title), driver_args=SHOW_STDIN)
     title = _("Start and enable {unit}").format(unit=ANNOUNCER)
     yield unit_step(node, title, UnitVerb.ENABLE_AND_RESTART, ANNOUNCER, undo=UnitVerb.DISABLE_NOW)
 

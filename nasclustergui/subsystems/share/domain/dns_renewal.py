@@ -10,10 +10,9 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
-from nasclustergui.machines.files import write_files_step
 from nasclustergui.machines.programs.catalog import DNS_RENEWAL
 from nasclustergui.machines.programs.model import InstalledProgram
-from nasclustergui.machines.programs.steps import removal_step
+from nasclustergui.machines.programs.steps import program_step, removal_step
 from nasclustergui.machines.scripts import run_tagged_script
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.remote.node import Nodes
@@ -33,7 +32,7 @@ def dns_renewal_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
     start_title = _("Start and enable {unit}").format(unit=_TIMER)
     steps = []
     for node in nodes:
-        steps.append(replace(write_files_step(node, title, DNS_RENEWAL.files()), driver_args=SHOW_STDIN))
+        steps.append(replace(program_step(DNS_RENEWAL, node, title), driver_args=SHOW_STDIN))
         steps.append(unit_step(node, start_title, UnitVerb.ENABLE_AND_RESTART, _TIMER))
     return in_parallel(title, steps)
 

@@ -14,9 +14,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, verified_by_task_waiter
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.machines.files import NO_BACKUP, files_deleted_postcondition, replace_file_step, write_files_step
+from nasclustergui.machines.files import NO_BACKUP, files_deleted_postcondition, replace_file_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.share.file_import import commands
 from nasclustergui.subsystems.share.file_import.model import (
@@ -247,7 +248,7 @@ def _software_steps(node: ImportNode, spec: ImportSpec) -> Iterator[Step]:
 
 def _program_steps(node: ImportNode) -> Iterator[Step]:
     if not node.is_program_current:
-        yield write_files_step(node.name, _("Install the import program"), FILE_IMPORT.files())
+        yield program_step(FILE_IMPORT, node.name, _("Install the import program"))
 
 
 def _settings_steps(node: str, spec: ImportSpec, credentials: ImportCredentials) -> Iterator[Step]:

@@ -13,9 +13,10 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import load_script
-from nasclustergui.machines.files import files_checksum
 from nasclustergui.machines.programs.catalog import FILE_IMPORT
-from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.programs.model import needs_installation
+from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
+from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.share.file_import.commands import STATUS_COMMAND, program_command
 from nasclustergui.subsystems.share.file_import.model import (
@@ -38,15 +39,16 @@ def read_import_facts(nodes: Nodes, job: Job, names: Iterable[str] | None = None
 
 
 def read_import_node(node: Node, job: Job) -> ImportNode:
-    files = FILE_IMPORT.files()
-    command = shell(load_script("share_import", "read.sh"), FILE_IMPORT.main_file, *files, timeout=90.0)
-    result = node.run(replace(command, include_in_recording=False, read_only=True), job)
+    script = with_print_programs(load_script("share_import", "read.sh"))
+    command = shell(script, FILE_IMPORT.main_file, *status_arguments(FILE_IMPORT), timeout=90.0)
+    command = replace(command, include_in_recording=False, read_only=True, identifying_words=5)
+    result = run_revised_script(node, command, job, earlier_digests=("c4f45ed63a9ec4e0",))
     tags = require_tagged_lines(node.name, result)
     return ImportNode(
         name=node.name,
         imports=_parse_imports(node.name, "".join(tags.get("imports", ())), result),
         missing_programs=tuple(tags.get("missing", ())),
-        is_program_current=files_checksum(files) in tags.get("checksum", ()),
+        is_program_current=not needs_installation(parse_status(tags, FILE_IMPORT)),
     )
 
 

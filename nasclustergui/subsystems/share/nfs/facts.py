@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.resources import load_script
 from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY, read_central_config
-from nasclustergui.machines.files import files_checksum
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, read_packages
 from nasclustergui.machines.programs.catalog import NFS_EVENTS
-from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.programs.model import needs_installation
+from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
+from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.model import ShareState
@@ -76,14 +77,16 @@ def read_setup_facts(cluster: Cluster, state: ShareState, job: Job) -> NfsSetupF
 
 
 def read_node_facts(node: Node, job: Job) -> NfsNodeFacts:
-    command = shell(load_script("share", "nfs", "facts.sh", final_newline=False), *service_files())
-    tags = require_tagged_lines(node.name, node.run(command.as_side_effect_free(), job))
+    script = with_print_programs(load_script("share", "nfs", "facts.sh"))
+    command = replace(shell(script, *status_arguments(NFS_EVENTS)), read_only=True, identifying_words=4)
+    result = run_revised_script(node, command, job, earlier_digests=("4292ee8b65ae508e",))
+    tags = require_tagged_lines(node.name, result)
     return NfsNodeFacts(
         node=node.name,
         packages=read_packages(node, PACKAGES, job),
         firewall=read_firewall(node, job),
         codename=tags["codename"][0],
-        has_current_files=tags["checksum"] == [files_checksum(service_files())],
+        has_current_files=not needs_installation(parse_status(tags, NFS_EVENTS)),
         is_port_in_use="port_in_use" in tags,
     )
 

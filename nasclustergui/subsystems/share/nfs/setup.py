@@ -13,11 +13,13 @@ from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_compact_script, load_script
-from nasclustergui.machines.files import files_deleted_postcondition, with_backups, with_replace_file, write_files_step
+from nasclustergui.machines.files import files_deleted_postcondition, with_backups, with_replace_file
 from nasclustergui.machines.firewall.model import PortRule
 from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
 from nasclustergui.machines.packages import apt_script_command, install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
+from nasclustergui.machines.programs.catalog import NFS_EVENTS
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import (
@@ -104,7 +106,7 @@ def node_steps(state: ShareState, server: NfsServer, facts: NfsNodeFacts, config
     yield from firewall_steps(node, facts.firewall, _PORTS)
     is_incomplete = facts.needs_packages or not (facts.has_current_files and server.starts_at_boot and server.config)
     if is_incomplete:
-        write = write_files_step(node, _("Write the unit and CTDB's event script for NFS"), service_files())
+        write = program_step(NFS_EVENTS, node, _("Write the unit and CTDB's event script for NFS"))
         removal = removal_step(node)
         yield (
             write

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
-from nasclustergui.machines.files import write_files_step
 from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
 
 CLEANER_UNIT = "nascluster-recycle"
@@ -18,11 +18,10 @@ CLEANER_UNIT = "nascluster-recycle"
 def cleaner_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
     """Return the steps for these CTDB nodes. They are safe to repeat."""
     timer = f"{CLEANER_UNIT}.timer"
-    files = RECYCLE_BIN_CLEANER.files()
     title = _("Install the timer that empties recycle bins")
     steps = []
     for node in nodes:
-        steps.append(replace(write_files_step(node, title, files), driver_args=SHOW_STDIN))
+        steps.append(replace(program_step(RECYCLE_BIN_CLEANER, node, title), driver_args=SHOW_STDIN))
         steps.append(
             unit_step(node, _("Start and enable {unit}").format(unit=timer), UnitVerb.ENABLE_AND_RESTART, timer)
         )

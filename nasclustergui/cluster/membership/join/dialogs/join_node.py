@@ -257,7 +257,7 @@ class HeartbeatDialog(JoinPlanningDialog):
         heartbeat = join_facts.heartbeat or HeartbeatStatus()
         self.badge.set_state(*heartbeat_status(join_facts))
         version_text = DASH if heartbeat.version is None else str(heartbeat.version)
-        if heartbeat.is_outdated and not heartbeat.is_newer_than_bundled:
+        if heartbeat.is_outdated:
             version_text = _("{installed} ({bundled} available)").format(
                 installed=version_text, bundled=bundled_version(heartbeat.store)
             )

@@ -363,7 +363,7 @@ def test_throttle_sleeps_for_what_exceeds_the_rate(monkeypatch: pytest.MonkeyPat
 
 def test_port_is_the_same_everywhere() -> None:
     assert node.channel.PORT == program.PORT
-    assert f"ListenStream={program.PORT}\n" in "".join(program.program_files().values())
+    assert f"ListenStream={program.PORT}\n" in "".join(program.REPLICA_VERIFICATION.files().values())
 
 
 def test_timer_repeats_a_failed_run_until_one_works(folders: FolderReplicas, monkeypatch: pytest.MonkeyPatch) -> None:
