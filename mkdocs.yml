@@ -257,54 +257,55 @@ nav:
       - packaging.md
       - updates.md
       - Design notes:
-          - design/addresses.md
-          - design/alerts.md
+          - design/index.md
+          - design/plans.md
+          - design/probes.md
+          - design/node-programs.md
+          - design/desired-state.md
+          - design/ui.md
+          - design/ssh.md
+          - design/polling.md
+          - design/recordings.md
+          - design/untrusted-input.md
+          - design/key-value.md
           - design/object-status.md
-          - design/ceph.md
-          - design/s3.md
-          - design/cephfs.md
-          - design/file-restore.md
-          - design/verify.md
-          - design/usage.md
-          - design/gluster-tls.md
+          - design/impact.md
+          - design/discovery.md
+          - design/alerts.md
+          - design/monitoring.md
+          - design/logs.md
+          - design/setup.md
+          - design/nodes.md
+          - design/maintenance.md
+          - design/rebuild.md
           - design/cluster-backup.md
-          - design/backup.md
+          - design/power.md
+          - design/addresses.md
           - design/credentials.md
           - design/administrators.md
-          - design/consul.md
-          - design/discovery.md
-          - design/docker.md
-          - design/drbd.md
+          - design/shares.md
           - design/smb-cluster.md
-          - design/domain.md
-          - design/nfs.md
-          - design/share-import.md
-          - design/access.md
-          - design/etcd.md
-          - design/key-value.md
-          - design/brick-guard.md
-          - design/gluster-facts.md
-          - design/gluster.md
-          - design/impact.md
-          - design/k3s.md
-          - design/logs.md
-          - design/maintenance.md
-          - design/monitoring.md
-          - design/nodes.md
-          - design/power.md
-          - design/plans.md
-          - design/polling.md
-          - design/probes.md
-          - design/recordings.md
-          - design/scaling.md
-          - design/setup.md
-          - design/rebuild.md
-          - design/desired-state.md
           - design/share-coherence.md
           - design/share-speed.md
-          - design/shares.md
-          - design/ssh.md
-          - design/node-programs.md
+          - design/nfs.md
+          - design/domain.md
+          - design/access.md
+          - design/share-import.md
+          - design/usage.md
+          - design/backup.md
+          - design/file-restore.md
+          - design/verify.md
+          - design/brick-guard.md
+          - design/gluster.md
+          - design/gluster-facts.md
+          - design/gluster-tls.md
+          - design/ceph.md
+          - design/cephfs.md
+          - design/s3.md
+          - design/drbd.md
+          - design/etcd.md
+          - design/consul.md
+          - design/docker.md
+          - design/k3s.md
+          - design/scaling.md
           - design/terminal.md
-          - design/ui.md
-          - design/untrusted-input.md
