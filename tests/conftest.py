@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 import nasclustergui
+from tests.tools.results import failure_log
 from tests.tools.tiers import NOT_SLOW
 
 nasclustergui.adds_aliases_on_import = False  # as in the application
@@ -61,6 +62,16 @@ def pytest_collection_finish() -> None:
     """Freeze the loaded modules and tests so that the garbage collector does not scan them repeatedly."""
     gc.freeze()
     gc.enable()
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
+    """Log a failure at once, so that it counts also if the run is stopped later."""
+    report = yield
+    if report.failed and item.config.option.xmlpath:
+        with failure_log(item.config.invocation_params.dir / item.config.option.xmlpath).open("ab") as log:
+            log.write(f"{item.nodeid}\n".encode())
+    return report
 
 
 @pytest.hookimpl(wrapper=True)

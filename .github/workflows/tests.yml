@@ -15,10 +15,6 @@ permissions:
 jobs:
   push:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
-    strategy:
-      fail-fast: false
-      matrix:
-        command: [./run test, ./run test extended]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container: &lab
@@ -39,7 +35,7 @@ jobs:
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: ${{ matrix.command }}
+      - run: .ci/run
       - &keep-output
         uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}

@@ -42,6 +42,15 @@ class Checkout:
         except GitError:
             return self.resolve("HEAD")
 
+    def commit_time(self) -> int:
+        """Return the Unix time of the current commit."""
+        return int(self._git("log", "-1", "--format=%ct"))
+
+    def last_commit_before(self, unix_time: int) -> str:
+        """Return the newest commit that is not later than that time, or else the oldest one that the clone has."""
+        newest = self._git("rev-list", "-1", "--first-parent", f"--min-age={unix_time}", "HEAD").strip()
+        return newest or self._git("rev-list", "--first-parent", "--max-parents=0", "HEAD").strip()
+
     def commits_since(self, name: str) -> set[str]:
         """Return a commit and those that lead from it to the current one."""
         commit = self.resolve(name)

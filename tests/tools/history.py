@@ -11,9 +11,11 @@ import time
 from collections.abc import Collection
 from dataclasses import asdict, dataclass
 from enum import StrEnum
+from functools import cached_property
 from pathlib import Path
 
 from tests.tools.parts import ROOT, Part, parts
+from tests.tools.progress import slowdown
 from tests.tools.results import PartResult
 from tests.tools.tiers import Tier
 
@@ -69,6 +71,8 @@ class History:
 
     def record(self, part: Part, result: PartResult, seconds: float) -> None:
         """Store a result. A short form that passes proves nothing about the whole part, but one that fails does."""
+        if result.is_unfinished and not result.failed:
+            return
         run = PartRun(Outcome.of(result), self._revision, seconds=round(seconds, 1), ended_at=time.time())
         self._folder.mkdir(parents=True, exist_ok=True)
         for key in {_key(part), part.name} if result.failed else {_key(part)}:
@@ -78,18 +82,22 @@ class History:
 
     def last_run(self, part: Part) -> PartRun:
         """Return the part's last run. A damaged record counts as none."""
-        try:
-            data = json.loads(self._path(_key(part)).read_text("utf-8"))
-            return PartRun(Outcome(data["outcome"]), data["revision"], data["seconds"], data["ended_at"])
-        except (FileNotFoundError, ValueError, KeyError, TypeError):
-            return PartRun()
+        return self._read(_key(part))
 
     def expected_seconds(self, part: Part) -> float:
         run = self.last_run(part)
-        if run.outcome is Outcome.PASSED:
-            return run.seconds
+        return run.seconds if run.outcome is Outcome.PASSED else self.typical_seconds(part) * self._slowdown
+
+    def typical_seconds(self, part: Part) -> float:
         is_long = part.tier is Tier.ALL or part != part.short_form()
         return self._typical_seconds.get(_key(part), UNKNOWN_LONG_SECONDS if is_long else UNKNOWN_SECONDS)
+
+    @cached_property
+    def _slowdown(self) -> float:
+        """The time that parts have taken on this machine, relative to their typical durations."""
+        runs = {key: self._read(key) for key in self._typical_seconds}
+        passed = {key: run.seconds for key, run in runs.items() if run.outcome is Outcome.PASSED}
+        return slowdown(passed, self._typical_seconds)
 
     def owed(self, wanted: list[Part], accepted_commits: Collection[str] = ()) -> list[Part]:
         """Return the parts that have not passed on this revision or an accepted commit, the most urgent first."""
@@ -103,12 +111,17 @@ class History:
 
     def save_typical_durations(self) -> None:
         forms = [form for part in parts() for form in (part, part.short_form())]
-        durations = {
-            _key(part): round(self.expected_seconds(part))
-            for part in forms
-            if _key(part) in self._typical_seconds or self.last_run(part).outcome is Outcome.PASSED
-        }
+        durations = {_key(part): self.typical_seconds(part) for part in forms if _key(part) in self._typical_seconds}
+        runs = {_key(part): self.last_run(part) for part in forms}
+        durations |= {key: round(run.seconds) for key, run in runs.items() if run.outcome is Outcome.PASSED}
         TYPICAL_DURATIONS.write_text(json.dumps(durations, indent=2, sort_keys=True) + "\n", "utf-8")
+
+    def _read(self, key: str) -> PartRun:
+        try:
+            data = json.loads(self._path(key).read_text("utf-8"))
+            return PartRun(Outcome(data["outcome"]), data["revision"], data["seconds"], data["ended_at"])
+        except (FileNotFoundError, ValueError, KeyError, TypeError):
+            return PartRun()
 
     def _path(self, key: str) -> Path:
         return self._folder / f"{key.replace('/', '-')}.json"

@@ -24,6 +24,7 @@ ETCD_TESTS = (  # the unit tests that start a real etcd
     "tests/unit/subsystems/etcd/members/test_real_membership.py",
     "tests/unit/subsystems/etcd/test_real_postconditions.py",
 )
+PART_GOAL_MINUTES = 20
 GUESTS = "guests"  # each emulated machine can occupy a whole processor
 WINDOWS_BUILD = "the Windows build"  # its files in build/ and dist/
 
@@ -69,7 +70,7 @@ class Part:
         return self.uses_lab or self.name == "package"
 
     def short_form(self) -> Part:
-        """Return the part as CI runs it."""
+        """Return the part without its long tests or checks."""
         return replace(self, is_short=self.has_long_tests or bool(self.long_arguments))
 
     @property
@@ -118,14 +119,23 @@ def parts() -> Iterator[Part]:
 
 
 def _parts_by_tier(folder: str, *markers: str) -> Iterator[Part]:
-    """Divide a folder of independent tests by their marks."""
+    """Divide a folder of independent tests by their marks, and give those of the subsystems a process of their own."""
     for name, tier, tests, selection in (
-        (folder, Tier.QUICK, (f"tests/{folder}",), NOT_SLOW),
+        (folder, Tier.QUICK, _test_entries(folder), NOT_SLOW),
         (f"{folder}/extended", Tier.EXTENDED, _files_with_mark(folder, "extended"), f"extended and {NOT_LONG}"),
         (f"{folder}/long", Tier.ALL, _files_with_mark(folder, "long"), "long"),
     ):
-        if tests:
-            yield Part(name, PYTEST, tests, cpu_bound=True, tier=tier, markers=(*markers, selection))
+        of_subsystems = tuple(path for path in tests if path.startswith(f"tests/{folder}/subsystems"))
+        others = tuple(path for path in tests if path not in of_subsystems)
+        for part_name, paths in (name, others), (f"{name}/subsystems", of_subsystems):
+            if paths:
+                yield Part(part_name, PYTEST, paths, cpu_bound=True, tier=tier, markers=(*markers, selection))
+
+
+def _test_entries(folder: str) -> tuple[str, ...]:
+    """Return the test files of a folder, and its subfolders that contain any."""
+    top = ROOT / "tests" / folder
+    return tuple(sorted({f"tests/{folder}/{path.relative_to(top).parts[0]}" for path in top.rglob("test_*.py")}))
 
 
 def _parts_by_file(folder: str, command: tuple[str, ...]) -> Iterator[Part]:

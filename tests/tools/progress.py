@@ -11,6 +11,11 @@ DAMPING = 300.0  # seconds of work assumed to have gone as expected, so that the
 MIN_REMAINDER = 0.1  # of the time that an overdue part has taken so far
 
 
+def slowdown(taken: Mapping[str, float], expected: Mapping[str, float]) -> float:
+    """Return how many times as long as expected these parts have taken, given their seconds by name."""
+    return (sum(taken.values()) + DAMPING) / (sum(expected[name] for name in taken) + DAMPING)
+
+
 class Progress:
     """Compares the parts' durations with the expected ones, since machines differ in speed."""
 
@@ -32,9 +37,8 @@ class Progress:
             print(f"   {len(self._finished)} of {len(self._expected)} parts done, about {minutes} min left", flush=True)
 
     def seconds_left(self, running: Mapping[str, float]) -> float:
-        expected_so_far = sum(self._expected[name] for name in self._finished)
-        slowdown = (sum(self._finished.values()) + DAMPING) / (expected_so_far + DAMPING)
-        left = {name: seconds * slowdown for name, seconds in self._expected.items() if name not in self._finished}
+        factor = slowdown(self._finished, self._expected)
+        left = {name: seconds * factor for name, seconds in self._expected.items() if name not in self._finished}
         for name, seconds in running.items():
             left[name] = max(left[name] - seconds, seconds * MIN_REMAINDER)
         for_all = max(sum(left.values()) / len(running), *left.values())

@@ -16,6 +16,7 @@ class PartResult:
     Attributes:
         flaky: The tests that failed at first and passed on the second attempt.
         crashed: Whether its process was killed, timed out or ended in another way than with failed tests.
+        is_unfinished: Whether it was stopped at the end of a time budget. Only its failures count.
     """
 
     passed: int = 0
@@ -23,6 +24,7 @@ class PartResult:
     skipped: int = 0
     flaky: tuple[str, ...] = field(default=(), compare=False)
     crashed: bool = field(default=False, compare=False)
+    is_unfinished: bool = field(default=False, compare=False)
 
     def __add__(self, other: PartResult) -> PartResult:
         return PartResult(
@@ -48,6 +50,16 @@ def tests_with_outcome(report: Path, *, passed: bool) -> set[str]:
         elif "skipped" not in tags:
             succeeded.add(name)
     return succeeded - failed if passed else failed
+
+
+def failure_log(report: Path) -> Path:
+    """Return the file in which pytest names each failed test at once. It writes the report only at its end."""
+    return report.with_suffix(".failed")
+
+
+def count_logged_failures(report: Path) -> int:
+    log = failure_log(report)
+    return len(set(log.read_bytes().splitlines())) if log.exists() else 0
 
 
 def result_of_exit_status(code: int) -> PartResult:

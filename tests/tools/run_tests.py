@@ -2,7 +2,8 @@
 
 (nothing)          static checks, unit and GUI tests, each subsystem once, and a setup, rebuild and restore
 quick              those of them that need no lab
-extended           the rest of what CI runs
+extended           the other tests that are not long
+budget             as many further parts as fit into --minutes: those of recent changes, then a rotating choice
 changed [COMMIT]   the parts that test what differs from COMMIT (default: the last pushed one)
 all                everything, including the long scenarios
 PART…              these parts with their long tests, such as unit, lab/shares or 'lab/backup_*'
@@ -16,17 +17,18 @@ import os
 import re
 import signal
 import sys
+import textwrap
 import time
 from collections.abc import Mapping, Sequence
 
+from tests.tools.budget import RECENT_HOURS, further_parts, select_for_budget
 from tests.tools.checkout import Checkout, GitError
 from tests.tools.history import FOLDER, History
-from tests.tools.parts import ROOT, Part
+from tests.tools.parts import PART_GOAL_MINUTES, ROOT, Part
 from tests.tools.results import PartResult
 from tests.tools.runner import run_with_retry
 from tests.tools.selection import select_for_changes, select_parts, select_shard
-
-PART_GOAL_MINUTES = 20
+from tests.tools.time_limit import Budget, TimeLimit
 
 
 def build_parser() -> argparse.ArgumentParser:
@@ -56,8 +58,12 @@ def _shard(text: str) -> tuple[int, int]:
     return int(match[1]), int(match[2])
 
 
-def _select(words: Sequence[str], checkout: Checkout, history: History) -> list[Part]:
+def _select(words: Sequence[str], minutes: float, checkout: Checkout, history: History) -> list[Part]:
     """Return the parts in the order in which they start."""
+    if "budget" in words:
+        if len(words) > 1 or minutes == math.inf:
+            raise ValueError("“budget” needs --minutes, and takes no other tier or part")
+        return _select_for_budget(minutes, checkout, history)
     if "changed" not in words:
         # The longest start early, so that no single part is left running at the end.
         return sorted(select_parts(words), key=lambda part: (part.uses_lab, -history.expected_seconds(part)))
@@ -67,6 +73,32 @@ def _select(words: Sequence[str], checkout: Checkout, history: History) -> list[
     files = checkout.changed_files(commit)
     print(f"Files that differ from {commit[:9]}: {len(files) or 'none; name an earlier commit'}.")
     return select_for_changes(files)
+
+
+def _select_for_budget(minutes: float, checkout: Checkout, history: History) -> list[Part]:
+    try:
+        commit_time = checkout.commit_time()
+        commit = checkout.last_commit_before(commit_time - RECENT_HOURS * 3600)
+        files = checkout.changed_files(commit)
+    except GitError as error:
+        print(f"The recent changes are unknown: {error}")
+        return select_for_budget([], time.time(), minutes * 60, history)
+    print(f"Files that differ from {commit[:9]}: {len(files)}.")
+    return select_for_budget(files, commit_time, minutes * 60, history)
+
+
+def _print_left_out(wanted: Sequence[Part], counts: Mapping[str, PartResult]) -> None:
+    """Name every part of `all` that has tests which neither `./run test` nor the budget has run."""
+    short = {part.name for part in wanted if part.is_short}
+    unfinished = [name for name, count in counts.items() if count.is_unfinished]
+    groups = {
+        "Stopped at the end of the time budget": unfinished,
+        "Ran without their long tests": [name for name in counts if name in short and name not in unfinished],
+        "Left to `./run test all`": [part.name for part in further_parts() if part.name not in counts],
+    }
+    for title, names in groups.items():
+        if names:
+            print(textwrap.fill(f"{title} ({len(names)}): {', '.join(names)}.", width=120, subsequent_indent="   "))
 
 
 def _print_status(wanted: Sequence[Part], owed: Sequence[Part], history: History) -> None:
@@ -91,15 +123,17 @@ def lab_obstacle() -> str:
     return unavailable_reason()
 
 
-def _run(wanted: Sequence[Part], history: History, minutes: float) -> int:
+def _run(wanted: Sequence[Part], history: History, limit: TimeLimit) -> int:
     """Run the parts that can run here, print a summary, and return the exit status."""
     started_at = time.monotonic()
     obstacle = lab_obstacle() if any(part.needs_privileges for part in wanted) else ""
     left_out = [part.name for part in wanted if obstacle and part.needs_privileges]
     possible = [part for part in wanted if part.name not in left_out]
-    counts = run_with_retry(possible, history, deadline=started_at + minutes * 60)
+    counts = run_with_retry(possible, history, limit=limit)
     _print_slow_parts(possible, history)
-    if unstarted := len(possible) - len(counts):
+    if isinstance(limit, Budget):
+        _print_left_out(wanted, counts)
+    elif unstarted := len(possible) - len(counts):
         print(f"Not started within the time limit: {unstarted} of {len(possible)} parts. Continue with --resume.")
     if left_out:
         print(f"Left out, because {obstacle}: {', '.join(left_out)}.")
@@ -131,7 +165,7 @@ def main(words: list[str]) -> int:
     try:
         if options.since and not (options.resume or options.status):
             raise ValueError("--since needs --resume or --status")
-        wanted = _select(options.words, checkout, history)
+        wanted = _select(options.words, options.minutes, checkout, history)
         accepted_commits = checkout.commits_since(options.since) if options.since else ()
     except (ValueError, GitError) as error:
         print(error, file=sys.stderr)
@@ -144,8 +178,10 @@ def main(words: list[str]) -> int:
         return 0
     if options.resume:
         print(f"{len(owed)} of {len(wanted)} parts are owed.", flush=True)
+    deadline = time.monotonic() + options.minutes * 60
+    limit = Budget(deadline) if "budget" in options.words else TimeLimit(deadline)
     try:
-        return _run(owed if options.resume else wanted, history, options.minutes)
+        return _run(owed if options.resume else wanted, history, limit)
     except KeyboardInterrupt:
         print("Interrupted. The results of the finished parts are kept; continue with --resume.", file=sys.stderr)
         return 128 + signal.SIGINT

@@ -5,7 +5,6 @@ A part's output is shown when it ends, or live if it is the only one.
 
 from __future__ import annotations
 
-import math
 import os
 import signal
 import subprocess
@@ -21,8 +20,17 @@ from tests.tools.history import History
 from tests.tools.idle_check import IdleCheck
 from tests.tools.parts import LAB_PYTEST, ROOT, Part
 from tests.tools.progress import Progress
-from tests.tools.results import SKIPPED, PartResult, result_of_exit_status, result_of_report, tests_with_outcome
+from tests.tools.results import (
+    SKIPPED,
+    PartResult,
+    count_logged_failures,
+    failure_log,
+    result_of_exit_status,
+    result_of_report,
+    tests_with_outcome,
+)
 from tests.tools.screen import NoScreen, virtual_screen
+from tests.tools.time_limit import TimeLimit
 
 OUTPUT_LOGS = ROOT / "tests" / "output" / "printed"
 TESTS_FAILED = 1  # pytest's exit status if it ran to the end
@@ -32,6 +40,7 @@ MAX_CPU_BOUND = 2  # how many of them may be CPU-bound; these use the time that 
 MAX_PARALLEL = 8  # parts that run in parallel while the machine is idle enough
 NICENESS = 2  # the nice value of CPU-bound parts; low enough that they still finish before the others
 POLL_INTERVAL = 0.1  # seconds
+UNLIMITED = TimeLimit()
 
 
 class RunningPart:
@@ -41,10 +50,13 @@ class RunningPart:
         """With `shown`, its output appears live instead of at the end."""
         self.part = part
         self._started_at = time.monotonic()
+        self._is_interrupted = False
+        self._failures_before_interruption = 0
         self._stack = ExitStack()
         for folder in (part.report.parent, OUTPUT_LOGS):
             folder.mkdir(parents=True, exist_ok=True)
         part.report.unlink(missing_ok=True)
+        failure_log(part.report).unlink(missing_ok=True)
         replace(part, is_retry=True).report.unlink(missing_ok=True)
         with ExitStack() as stack:
             environment = stack.enter_context(virtual_screen()) if part.x11 else _offscreen()
@@ -70,10 +82,17 @@ class RunningPart:
         """Whether it has exited or must be stopped."""
         return self._process.poll() is not None or self.timed_out
 
-    def stop(self) -> None:
-        """Stop the part if it is still running. Its pytest fixtures remove their labs when interrupted."""
-        if self._process.poll() is None:
+    def interrupt(self) -> None:
+        """Ask the part to end, once: a second signal would keep its pytest fixtures from removing their labs."""
+        if self._process.poll() is None and not self._is_interrupted:
+            self._is_interrupted = True
+            self._failures_before_interruption = count_logged_failures(self.part.report)
             os.killpg(self._process.pid, signal.SIGINT)
+
+    def stop(self) -> None:
+        """Stop the part if it is still running."""
+        self.interrupt()
+        if self._process.poll() is None:
             try:
                 self._process.wait(STOP_TIMEOUT)
             except subprocess.TimeoutExpired:
@@ -84,11 +103,25 @@ class RunningPart:
     def finish(self) -> PartResult:
         """Print its output and duration, and return its results."""
         part = self.part
+        was_interrupted = self._is_interrupted
         timed_out = self._process.poll() is None
         self.stop()
         if self._output_log is not None:
             print(f"── {part.name}", flush=True)
             sys.stdout.buffer.write(self._output_log.read_bytes())
+        count = self._result_so_far() if was_interrupted else self._result(timed_out=timed_out)
+        for name in clean_up():
+            print(f"   Removed the leftover lab {name}.")
+        print(f"── {part.name}: {count}, {self.seconds:.0f} s", flush=True)
+        return count
+
+    def _result_so_far(self) -> PartResult:
+        """The signal itself can make a test fail, for example inside a Qt slot, so the report does not count."""
+        print("   Stopped at the end of the time budget.")
+        return PartResult(failed=self._failures_before_interruption, is_unfinished=True)
+
+    def _result(self, *, timed_out: bool) -> PartResult:
+        part = self.part
         if timed_out:
             print(f"   Timed out after {part.limit:.0f} s.")
         code = 1 if timed_out else self._process.returncode
@@ -97,9 +130,6 @@ class RunningPart:
         count = replace(count, crashed=timed_out or lacks_report or code not in (0, TESTS_FAILED, SKIPPED))
         if count.crashed and not timed_out:
             print(f"   Ended abnormally, with exit status {code}.")
-        for name in clean_up():
-            print(f"   Removed the leftover lab {name}.")
-        print(f"── {part.name}: {count}, {self.seconds:.0f} s", flush=True)
         return count
 
 
@@ -141,29 +171,31 @@ def _with_byte_code(environment: dict[str, str]) -> dict[str, str]:
 
 
 def run_all(
-    wanted: Sequence[Part], history: History, *, at_once: int = MIN_PARALLEL, deadline: float = math.inf
+    wanted: Sequence[Part], history: History, *, at_once: int = MIN_PARALLEL, limit: TimeLimit = UNLIMITED
 ) -> dict[str, PartResult]:
     """Run the parts roughly in order, `at_once` at a time and more while the machine is idle.
 
-    Each result is recorded as soon as it is known, and a failing part does not stop the others. No part starts after
-    the monotonic time `deadline`.
+    Each result is recorded as soon as it is known, and a failing part does not stop the others. A part that the
+    limit keeps from starting has no result.
     """
     waiting = list(wanted)
     running: list[RunningPart] = []
     counts: dict[str, PartResult] = {}
     is_idle = IdleCheck()
     is_live = at_once == 1 or len(wanted) == 1
-    progress = Progress({part.name: history.expected_seconds(part) for part in wanted}, deadline)
+    expected_seconds = {part.name: history.expected_seconds(part) for part in wanted}
+    progress = Progress(expected_seconds, limit.deadline)
 
     def record(part: Part, result: PartResult, seconds: float) -> None:
         counts[part.name] = result
         history.record(part, result, seconds)
         progress.finish(part.name, seconds)
+        if _deserves_retry(part, result):
+            limit.reserve_retry(seconds)
 
     try:
         while waiting or running:
-            if time.monotonic() >= deadline:
-                waiting.clear()
+            waiting = [part for part in waiting if limit.allows_start(expected_seconds[part.name])]
             part = next_part(waiting, [process.part for process in running])
             if part is not None and (
                 len(running) < at_once or (at_once > 1 and len(running) < MAX_PARALLEL and is_idle())
@@ -178,7 +210,12 @@ def run_all(
             if not is_live:
                 progress.print_if_due({process.part.name: process.seconds for process in running})
             time.sleep(POLL_INTERVAL)
-            for process in [process for process in running if process.is_finished]:
+            ending = [process for process in running if process.is_finished]
+            if limit.stops_running_parts():
+                ending = list(running)
+                for process in running:
+                    process.interrupt()
+            for process in ending:
                 running.remove(process)
                 record(process.part, process.finish(), process.seconds)
     finally:
@@ -197,16 +234,18 @@ def next_part(waiting: Sequence[Part], running: Sequence[Part]) -> Part | None:
     return None
 
 
-def run_with_retry(wanted: Sequence[Part], history: History, *, deadline: float = math.inf) -> dict[str, PartResult]:
+def _deserves_retry(part: Part, result: PartResult) -> bool:
+    return part.uses_lab and result.failed > 0 and not result.crashed
+
+
+def run_with_retry(wanted: Sequence[Part], history: History, *, limit: TimeLimit = UNLIMITED) -> dict[str, PartResult]:
     """Run the parts, then rerun each lab part with failed tests once on its own, as load can cause spurious timeouts.
 
     A crash is never retried, and neither is any other part: its failure may depend on the order of its tests.
     """
-    counts = run_all(wanted, history, deadline=deadline)
+    counts = run_all(wanted, history, limit=limit)
     for part in wanted:
-        if time.monotonic() >= deadline:
-            break
-        if part.uses_lab and counts[part.name].failed and not counts[part.name].crashed:
+        if part.name in counts and _deserves_retry(part, counts[part.name]) and limit.allows_retry():
             print(f"── {part.name} failed and is run again; its first report is kept", flush=True)
             retry = replace(part, is_retry=True)
             second = run_all([retry], history)[part.name]

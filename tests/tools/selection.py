@@ -50,9 +50,9 @@ def select_for_changes(files: Sequence[str]) -> list[Part]:
     """Return the quick tier and the parts that the changed files concern, the closest first."""
     if not files:
         return []
-    closeness = {part: _closeness(part, files) for part in parts()}
-    selected = [part for part in closeness if part.tier is Tier.QUICK or closeness[part]]
-    return sorted(selected, key=lambda part: (part.tier is not Tier.QUICK, -closeness[part]))
+    depths = {part: closeness(part, files) for part in parts()}
+    selected = [part for part in depths if part.tier is Tier.QUICK or depths[part]]
+    return sorted(selected, key=lambda part: (part.tier is not Tier.QUICK, -depths[part]))
 
 
 @cache
@@ -77,7 +77,7 @@ def contains(folder: str, file: str) -> bool:
     return f"{file}/".startswith(f"{folder}/")
 
 
-def _closeness(part: Part, files: Sequence[str]) -> int:
+def closeness(part: Part, files: Sequence[str]) -> int:
     """Return the depth of the part's deepest folder with a change, or 0 if no change concerns it."""
     if any(contains(test, file) for test in part.tests for file in files):
         return OWN_FILE

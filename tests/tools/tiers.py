@@ -13,7 +13,7 @@ NOT_SLOW = f"not extended and {NOT_LONG}"
 
 
 class Tier(Enum):
-    """Where a part belongs. `./run test` runs the first two, CI the first three."""
+    """Where a part belongs. `./run test` runs the first two, and CI as many of the others as its time allows."""
 
     QUICK = auto()
     DEFAULT = auto()

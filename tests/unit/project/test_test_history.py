@@ -50,6 +50,13 @@ def test_part_with_a_damaged_record_is_owed(tmp_path: Path, content: bytes) -> N
     assert history.owed([PART]) == [PART]
 
 
+def test_parts_that_have_not_run_here_are_expected_to_be_as_slow_as_the_others(tmp_path: Path) -> None:
+    history = History(tmp_path)
+    measured = Part("lab/setup", ())
+    history.record(measured, PASSED, seconds=10 * history.typical_seconds(measured))
+    assert history.expected_seconds(PART) > 2 * history.typical_seconds(PART)
+
+
 def commit_all(checkout: Checkout) -> str:
     identity = ("-c", "user.name=test", "-c", "user.email=test@example.org")
     for words in ("init", "-q"), ("add", "."), ("commit", "-qm", "Change"):
@@ -73,5 +80,7 @@ def test_moved_new_and_edited_files_are_changes(tmp_path: Path) -> None:
     assert checkout.last_pushed_commit() == second
     assert checkout.commits_since("HEAD~1") == {first, second}
     assert checkout.commits_since("HEAD") == {second}
+    assert checkout.last_commit_before(checkout.commit_time()) == second
+    assert checkout.last_commit_before(checkout.commit_time() - 3600) == first
     with pytest.raises(GitError, match="cannot find the commit “typo”"):
         checkout.resolve("typo")

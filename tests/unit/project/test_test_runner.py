@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
+import math
 import os
 import signal
 import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 from unittest.mock import patch
 
 import pytest
 
-from tests.tools import run_tests, runner, selection
+from tests.tools import run_tests, runner, selection, time_limit
 from tests.tools.history import History, Outcome
 from tests.tools.parts import GUESTS, PYTEST, Part, parts
 from tests.tools.progress import Progress
 from tests.tools.results import PartResult, result_of_exit_status, result_of_report
+from tests.tools.tiers import Tier
 
 pytestmark = pytest.mark.usefixtures("folders")
 
@@ -287,6 +290,61 @@ def test_no_part_starts_after_the_limit(monkeypatch: pytest.MonkeyPatch, capfd: 
     assert run_tests.main(["all", "--minutes", "1"]) == 0
     assert "Not started within the time limit: 1 of 2 parts" in capfd.readouterr().out
     assert history().owed(wanted) == wanted[1:]
+
+
+@pytest.mark.parametrize(("first_test", "status"), [("pass", 0), ("assert False", 1)])
+def test_budget_stops_a_part_and_counts_only_its_earlier_failures(
+    folders: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str], first_test: str, status: int
+) -> None:
+    (folders / "test_endless.py").write_text(
+        "import pathlib, time\n"
+        f"def test_a(): {first_test}\n"
+        "def test_b():\n"
+        f"    try: pathlib.Path({str(folders / 'begun')!r}).touch(); time.sleep(60)\n"
+        "    except KeyboardInterrupt: assert False\n"
+    )
+    command = (*PYTEST, "-p", "tests.conftest", "-c", os.devnull)
+    endless = Part("endless", command, (str(folders / "test_endless.py"),), tier=Tier.ALL, exclusive_use=GUESTS)
+    later = Part("later", ("true",), tier=Tier.ALL, exclusive_use=GUESTS)
+    monkeypatch.setattr(selection, "parts", lambda: [Part("lint", ("true",)), endless, later])
+    monkeypatch.setattr(run_tests, "select_for_budget", lambda *_: [endless, later])
+    monkeypatch.setattr(time_limit, "time", SimpleNamespace(monotonic=lambda: math.inf if begun.exists() else 0))
+    begun = folders / "begun"
+    assert run_tests.main(["budget", "--minutes", "30"]) == status
+    lines = capfd.readouterr().out.splitlines()
+    assert "Stopped at the end of the time budget (1): endless." in lines
+    assert "Left to `./run test all` (1): later." in lines
+    assert lines[-1] == f"0 passed, {status} failed, 0 skipped"
+    assert history().last_run(endless).outcome is (Outcome.FAILED if status else Outcome.NOT_RUN)
+
+
+def test_budget_passes_over_a_part_that_would_not_end_in_time(
+    monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    large, small = (Part(name, ("true",), tier=Tier.ALL) for name in ("large", "small"))
+    history().record(large, PartResult(1), seconds=590)
+    history().record(small, PartResult(1), seconds=60)
+    monkeypatch.setattr(selection, "parts", lambda: [large, small])
+    assert run_tests.main(["budget", "--minutes", "10"]) == 0
+    printed = capfd.readouterr().out
+    assert "── small: 1 passed" in printed
+    assert "Left to `./run test all` (1): large." in printed
+
+
+def test_budget_keeps_time_for_a_second_attempt(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(time_limit, "time", SimpleNamespace(monotonic=lambda: 0))
+    budget = time_limit.Budget(deadline=600)
+    assert budget.allows_start(400)
+    budget.reserve_retry(300)
+    assert not budget.allows_start(400)
+    assert time_limit.Budget(deadline=-1).allows_retry()
+    assert not time_limit.TimeLimit(deadline=-1).allows_retry()
+
+
+@pytest.mark.parametrize("words", [["budget"], ["budget", "unit", "--minutes", "5"]])
+def test_budget_needs_minutes_and_nothing_else(words: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+    assert run_tests.main(words) == 2
+    assert "needs --minutes" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(("ci", "total"), [("", PartResult(1, skipped=1)), ("true", PartResult(1, failed=1))])

@@ -24,7 +24,7 @@ from tests.tools.selection import (
 )
 from tests.tools.tiers import FileMarks, Tier
 
-QUICK = {"lint", "format", "types", "contracts", "docs", "unit", "gui", "x11"}
+QUICK = {"lint", "format", "types", "contracts", "docs", "unit", "unit/subsystems", "gui", "gui/subsystems", "x11"}
 MAX_DEFAULT_LAB_PARTS = 22
 COLLECT = """
 import json, pathlib, sys, pytest
@@ -55,7 +55,8 @@ def names(selected: list[Part]) -> set[str]:
 
 
 def test_name_selects_a_part_or_a_group() -> None:
-    assert [part.name for part in select_parts(["unit", "lint"])] == ["lint", "unit", "unit/extended", "unit/long"]
+    unit = [f"unit{tier}{half}" for tier in ("", "/extended", "/long") for half in ("", "/subsystems")]
+    assert [part.name for part in select_parts(["unit", "lint"])] == ["lint", *unit]
     lab = [part.name for part in select_parts(["lab"])]
     assert lab
     assert all(name.startswith("lab/") for name in lab)
@@ -130,17 +131,17 @@ def is_run_by(part: Part, file: str, subpart: str, marks: list[str]) -> bool:
 
 
 @pytest.mark.extended
-def test_every_test_runs_once_in_all_and_once_in_ci_unless_it_is_long(tmp_path: Path) -> None:
+def test_every_test_runs_once_in_all_and_once_in_the_short_tiers_unless_it_is_long(tmp_path: Path) -> None:
     whole = [part for part in select_parts(["all"]) if part.tests and part.name != "etcd-3.5"]  # a second etcd
-    in_ci = [part for part in select_parts([]) + select_parts(["extended"]) if part.name in names(whole)]
+    in_short_tiers = [part for part in select_parts([]) + select_parts(["extended"]) if part.name in names(whole)]
     used = set()
     for file, subpart, *marks in collect(tmp_path, "tests"):
         is_long = "long" in marks or contains("tests/release", file)
-        for selected, count in (whole, 1), (in_ci, 0 if is_long else 1):
+        for selected, count in (whole, 1), (in_short_tiers, 0 if is_long else 1):
             running = [part for part in selected if is_run_by(part, file, subpart, marks)]
             assert len(running) == count, (file, marks, names(running))
             used.update(running)
-    assert not names([part for part in whole + in_ci if part not in used]), "these parts would have no tests"
+    assert not names([part for part in whole + in_short_tiers if part not in used]), "these parts would have no tests"
 
 
 def test_plain_pytest_runs_the_quick_tier(tmp_path: Path, pytestconfig: pytest.Config) -> None:
