@@ -25,7 +25,7 @@ def shell(
 
 
 def run_revised_script(node: Node, command: Command, job: Job, *, earlier_digests: Sequence[str]) -> Result:
-    """Run a `shell` command whose script has changed since a release.
+    """Run a `shell` command, or one of `python3 -c`, whose script has changed since a release.
 
     A recording stores each result under the digest of its script. `earlier_digests` are those of the released scripts,
     whose output the caller must still understand.
@@ -35,7 +35,7 @@ def run_revised_script(node: Node, command: Command, job: Job, *, earlier_digest
     except NotRecorded:
         if not earlier_digests:
             raise
-    argv = ("sh", "-c", f"<{earlier_digests[0]}>", *command.argv[3:])
+    argv = (*command.argv[:2], f"<{earlier_digests[0]}>", *command.argv[3:])
     return run_revised_script(node, replace(command, argv=argv), job, earlier_digests=earlier_digests[1:])
 
 

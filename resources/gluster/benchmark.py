@@ -24,8 +24,9 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
+from nascluster_node.names import BENCHMARK, BRICK_METADATA
+
 FOLDER = Path(__file__).resolve().parent
-TEST_DIRECTORY = ".nascluster-benchmark"
 MEBIBYTE = 2**20
 SMALL_FILE_COUNT = 1000
 SMALL_FILE_BYTES = 16 * 1024
@@ -120,7 +121,7 @@ def measure_volume(volume: str, node: str, mebibytes: str, seconds: str) -> None
     run("mount", "-t", "glusterfs", f"localhost:/{volume}", str(mount_point))
     if not os.path.ismount(mount_point):
         sys.exit(f"Volume {volume} could not be mounted.")
-    with working_directory(mount_point / f"{TEST_DIRECTORY}-{node}"):
+    with working_directory(mount_point / f"{BENCHMARK}-{node}"):
         rates = measure_workloads(int(mebibytes), int(seconds))
     report(test="volume", rates=rates)
 
@@ -128,8 +129,8 @@ def measure_volume(volume: str, node: str, mebibytes: str, seconds: str) -> None
 def measure_disk(brick_path: str, mebibytes: str, seconds: str) -> None:
     brick = Path(brick_path).resolve()
     # A brick that fills its file system has nothing beside it. Clients never see .glusterfs.
-    parent = brick / ".glusterfs" if os.path.ismount(brick) else brick.parent
-    with working_directory(parent / TEST_DIRECTORY):
+    parent = brick / BRICK_METADATA if os.path.ismount(brick) else brick.parent
+    with working_directory(parent / BENCHMARK):
         rates = measure_workloads(int(mebibytes), int(seconds))
     report(test="disk", path=brick_path, rates=rates)
 

@@ -14,13 +14,15 @@ import re
 import resource
 import signal
 import stat
-import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from typing import NamedTuple
+
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import client_volfile
 
 POSIX_ACLS = ("system.posix_acl_access", "system.posix_acl_default")
 # What GlusterFS, the file system and the kernel keep for themselves differs between bricks.
@@ -188,10 +190,8 @@ class Volfile:
 
     def __init__(self, volume: str) -> None:
         self.volume = volume
-        with open(f"/var/lib/glusterd/vols/{volume}/trusted-{volume}.tcp-fuse.vol", encoding="utf-8") as file:
-            self._blocks = {
-                block[1]: block[0] for block in re.finditer(r"(?ms)^volume (\S+).*?^end-volume\n", file.read())
-            }
+        text = client_volfile(volume).read_text("utf-8")
+        self._blocks = {block[1]: block[0] for block in re.finditer(r"(?ms)^volume (\S+).*?^end-volume\n", text)}
 
     def children(self, translator: str) -> list[str]:
         return self._blocks[translator].partition(" subvolumes ")[2].partition("\n")[0].split()
@@ -211,13 +211,13 @@ def mounted(volfile: Volfile, translator: str) -> Iterator[int]:
     try:
         with tempfile.NamedTemporaryFile(dir="/run", buffering=0) as file:
             file.write(volfile.text_up_to(translator).encode())
-            subprocess.run([*command, f"--volfile={file.name}", point], check=False)
+            sys.stderr.write(run_command(*command, f"--volfile={file.name}", point, check=False).error_text)
         if not os.path.ismount(point):
             raise RepairError(f"{translator} cannot be mounted; check that its bricks are online")
         with opened(point) as descriptor:
             yield descriptor
     finally:
-        subprocess.run(["umount", "--lazy", point], check=False, stderr=subprocess.DEVNULL)
+        run_command("umount", "--lazy", point, check=False)
         with suppress(OSError):
             os.rmdir(point)
 

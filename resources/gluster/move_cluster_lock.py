@@ -12,12 +12,14 @@ import errno
 import os
 import re
 import signal
-import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import client_volfile
 
 ELECTION_SECONDS = 120
 
@@ -25,9 +27,8 @@ ELECTION_SECONDS = 120
 @contextmanager
 def mounted_without(volume: str, set_indices: Sequence[str]) -> Iterator[str]:
     """Mount the volume with a client that, like the migration, leaves these sets out of new layouts."""
-    volfile = f"/var/lib/glusterd/vols/{volume}/trusted-{volume}.tcp-fuse.vol"
-    with open(volfile, encoding="utf-8") as file:
-        sets = file.read().partition(f"volume {volume}-dht\n")[2].partition(" subvolumes ")[2].split()
+    volfile = client_volfile(volume)
+    sets = volfile.read_text("utf-8").partition(f"volume {volume}-dht\n")[2].partition(" subvolumes ")[2].split()
     options = {
         "decommissioned-bricks": ",".join(sets[int(index)] for index in set_indices),
         "lookup-optimize": "off",
@@ -38,12 +39,12 @@ def mounted_without(volume: str, set_indices: Sequence[str]) -> Iterator[str]:
     command += [f"--xlator-option={volume}-dht.{name}={value}" for name, value in options.items()]
     command += ["--attribute-timeout=0", "--entry-timeout=0", "--log-file=/var/log/glusterfs/nascluster-lock.log"]
     try:
-        subprocess.run([*command, point], check=False)
+        sys.stderr.write(run_command(*command, point, check=False).error_text)
         if not os.path.ismount(point):
             sys.exit(f"{volume} cannot be mounted; check that its bricks are online")
         yield point
     finally:
-        subprocess.run(["umount", "--lazy", point], check=False, stderr=subprocess.DEVNULL)
+        run_command("umount", "--lazy", point, check=False)
         with suppress(OSError):
             os.rmdir(point)
 

@@ -21,6 +21,8 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 
+from nascluster_node.names import CLUSTER_LOCK
+
 RUN_DIRECTORY = "/var/run/gluster"
 DUMP_SECONDS = 20
 LOCK = re.compile(r"posixlk\.posixlk\[\d+\]\(ACTIVE\)=.* pid = (\d+),(?:.*-HOST:(.*?)-PC_NAME:)?")
@@ -38,7 +40,7 @@ def handles(pid: str, brick: str) -> Counter[str]:
         with suppress(OSError):  # It was closed, or is one of the brick's own files.
             if os.readlink(link).startswith(prefix) and os.path.isfile(link):
                 counts[gfid(link)] += 1
-    for path in glob.glob(glob.escape(prefix) + ".ctdb/*"):
+    for path in glob.glob(f"{glob.escape(prefix)}{CLUSTER_LOCK}/*"):
         with suppress(OSError):
             del counts[gfid(path)]
     return counts

@@ -19,9 +19,9 @@ import uuid
 from collections import Counter
 from collections.abc import Iterator
 
-INTERNAL_DIRECTORIES = ("/.glusterfs", "/.shard")
-ANONYMOUS_INODES = "/.glusterfs-anonymous-inode"
-RECYCLE_BINS = (".recycle", ".trashcan", "#recycle", "$RECYCLE.BIN")
+from nascluster_node.names import SHARDS, TRASH, is_brick_only_name
+
+RECYCLE_BINS = (".recycle", TRASH, "#recycle", "$RECYCLE.BIN")
 BLOCK_BYTES = 512
 
 
@@ -62,7 +62,7 @@ class Scan:
     def __init__(self, brick: str, data_bricks: int, limit: int) -> None:
         self.brick = brick
         self.data_bricks = data_bricks
-        self.has_shards = os.path.isdir(f"{brick}/.shard")
+        self.has_shards = os.path.isdir(f"{brick}/{SHARDS}")
         self.folders = Largest(limit)
         self.files = Largest(limit)
         self.recycle_bins = Largest(limit)
@@ -89,7 +89,7 @@ class Scan:
                 total += size
                 count += 1
         for path in subfolders:
-            if path not in INTERNAL_DIRECTORIES and not path.startswith(ANONYMOUS_INODES):
+            if folder or not is_brick_only_name(os.path.basename(path)):
                 size, files = self.add_folder(path, is_recycled or is_bin)
                 total += size
                 count += files

@@ -4,16 +4,17 @@ Usage: close_sessions.py USER_OR_ADDRESS...
 """
 
 import json
-import subprocess
 import sys
 import time
 from typing import Any
+
+from nascluster_node.commands import CommandError, run_command
 
 WAIT_SECONDS = 60
 
 
 def matching_sessions() -> dict[str, Any]:
-    output = subprocess.check_output(["smbstatus", "--json", "--processes"], errors="replace")
+    output = run_command("smbstatus", "--json", "--processes").text
     sessions = json.loads(output[output.index("{") :])["sessions"]
     return {
         session_id: session
@@ -26,7 +27,8 @@ def main() -> None:
     closed = matching_sessions()
     for session in closed.values():
         sys.stdout.write("Closing the session of {username} ({remote_machine})\n".format(**session))
-        subprocess.run(["smbcontrol", "--", "{vnn}:{pid}".format(**session["server_id"]), "shutdown"], check=False)
+        process = "{vnn}:{pid}".format(**session["server_id"])
+        sys.stderr.write(run_command("smbcontrol", "--", process, "shutdown", check=False).error_text)
     deadline = time.monotonic() + WAIT_SECONDS
     while closed and (remaining := closed.keys() & matching_sessions().keys()):
         if time.monotonic() > deadline:
@@ -36,5 +38,5 @@ def main() -> None:
 
 try:
     main()
-except subprocess.CalledProcessError as failure:
+except CommandError as failure:
     sys.exit(str(failure))

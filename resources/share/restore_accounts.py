@@ -8,21 +8,23 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
 import sys
 import tempfile
 from itertools import count
 from typing import Any
+
+from nascluster_node.commands import run_command
 
 FIRST_RID = 1000
 ACCOUNT = re.compile(r"^Unix username: *(.*)\n(?:.*\n)*?User SID: *S-[\d-]+-(\d+)$", re.MULTILINE)
 
 
 def run(*argv: str, may_fail: bool = False) -> str:
-    result = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace")
-    if result.returncode and not may_fail:
-        sys.exit(f"{' '.join(argv)}: {result.stderr}")  # The output may contain hashes.
-    return result.stdout.strip()
+    """Report only the standard error of a failure, since the output may contain hashes."""
+    result = run_command(*argv, check=False)
+    if result.status and not may_fail:
+        sys.exit(f"{' '.join(argv)}: {result.error_text}")
+    return result.text.strip()
 
 
 def read_rids() -> dict[str, int]:

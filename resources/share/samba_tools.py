@@ -1,7 +1,7 @@
 """Run Samba's tools, each with a time limit, because they block while CTDB recovers.
 
-This is sent in front of `samba_status.py` or `snapshot.py`. It runs in every poll, so it does without `subprocess`,
-`json` and `re`, whose import takes several times as long as the start of Python.
+This is sent with `samba_status.py` or `snapshot.py`. It runs in every poll, so it does without `subprocess`, `json`,
+`re` and `nascluster_node`, whose import takes several times as long as the start of Python.
 """
 
 import os

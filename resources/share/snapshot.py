@@ -17,13 +17,15 @@ import sys
 import time
 import zlib
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
+from nascluster_node import glusterd, mounts
+from nascluster_node.files import read_json
 from samba_tools import TIMEOUT, read_lines, run, run_all
 
 ACL_SCRIPT = "".join(sys.argv[3:])  # Without it, no permissions are read.
 DIRECTORY_TIMEOUT = 5
 WSDD_START_SECONDS = 15
-GLUSTERD = "/var/lib/glusterd"
 IMPORTS = "/var/lib/nascluster-import"
 
 
@@ -37,41 +39,45 @@ def volumes():
     wanted = ("status=", "features.", "server.", "geo-replication.", "performance.", "auth.allow=", "auth.reject=")
     defaults = ["performance.write-behind=on", "performance.quick-read=on"]  # Later lines override them.
     defaults += ["features.cache-invalidation=off", "performance.cache-invalidation=off", "performance.open-behind=on"]
-    return {
-        path.split("/")[-2]: defaults + [line for line in read_lines(path) if line.startswith(wanted)]
-        for path in sorted(glob.glob(f"{GLUSTERD}/vols/*/info"))
-    }
+    found = {}
+    for name in glusterd.read_volume_names():
+        lines = map("=".join, read_settings(glusterd.volume_directory(name) / "info").items())
+        found[name] = defaults + [line for line in lines if line.startswith(wanted)]
+    return found
 
 
 def read_settings(path):
-    return dict(line.split("=", 1) for line in read_lines(path) if "=" in line)
+    try:
+        return glusterd.read_fields(path)
+    except OSError:  # glusterd is deleting it.
+        return {}
 
 
 def volumes_with_previous_versions():
     """Return the volumes that have an activated, scheduled snapshot."""
-    snapshots = map(read_settings, glob.glob(f"{GLUSTERD}/snaps/auto-*/*/info"))
+    snapshots = map(read_settings, glusterd.STORE.glob("snaps/auto-*/*/info"))
     return sorted({snapshot.get("parent_volname", "") for snapshot in snapshots if snapshot.get("status") == "1"})
 
 
-def rules_out_snapshots(brick_path):
-    """Return whether the brick is known to be neither on ZFS nor on a thin logical volume."""
-    mount = run(f"findmnt -n -o SOURCE,FSTYPE -T {brick_path}")["stdout"].split()
-    if not mount or mount[-1] == "zfs":
+def rules_out_snapshots(mount):
+    """Return whether a brick's file system is known to be neither ZFS nor on a thin logical volume."""
+    if mount is None or mount.file_system == "zfs":
         return False
     if not shutil.which("lvs"):
         return True
-    pool = run(f"lvs --noheadings -o pool_lv {mount[-2].partition('[')[0]}")
+    pool = run(f"lvs --noheadings -o pool_lv {mount.source}")
     return pool["status"] >= 0 and not pool["stdout"].strip()
 
 
 def volumes_without_snapshot_support():
     """Check this node's bricks. `lvs` reads all disks, so a poll does not ask for this."""
-    own_id = read_settings(f"{GLUSTERD}/glusterd.info").get("UUID")
-    bricks = {path: read_settings(path) for path in glob.glob(f"{GLUSTERD}/vols/*/bricks/*")}
-    local = {path: brick["path"] for path, brick in bricks.items() if brick.get("uuid") == own_id and "path" in brick}
+    table = mounts.read_mounts()
     with ThreadPoolExecutor(8) as pool:
-        verdicts = {path: pool.submit(rules_out_snapshots, brick_path) for path, brick_path in local.items()}
-    return sorted({path.split("/")[-3] for path, verdict in verdicts.items() if verdict.result()})
+        verdicts = {
+            brick: pool.submit(rules_out_snapshots, mounts.mount_containing(brick.real_path, table))
+            for brick in glusterd.own_bricks(*glusterd.read_volumes())
+        }
+    return sorted({brick.volume for brick, verdict in verdicts.items() if verdict.result()})
 
 
 def configuration_lines(path, ancestors=()):
@@ -140,31 +146,31 @@ def probe_mount(mount_point, paths):
         return outcomes, {}
 
 
-def libgfapi_directories(configuration):
+def libgfapi_directories(configuration, table):
     """Yield where the node's mounts show the directories of the shares that use vfs_glusterfs."""
     sections = {
         name: dict(re.findall(r"\t(.*?) = ?(.*)", body))
         for name, body in re.findall(r"^\[(.*)\]\n((?:\t.*\n)*)", configuration, re.MULTILINE)
     }
     defaults = sections.pop("global", {})
-    mounts = [line.split()[:2] for line in read_lines("/proc/mounts") if " fuse.glusterfs " in line]
+    volume_mounts = [mount for mount in table if mount.file_system == mounts.GLUSTERFS]
     for name, own in sections.items():
         parameters = {**defaults, **own}
         path = parameters.get("path", "")
         if re.search(r"\bglusterfs\b", parameters.get("vfs objects", "")) and re.fullmatch(r"/[^%]+", path):
-            for source, mount_point in mounts:
-                if source.rpartition(":")[2].strip("/") == parameters.get("glusterfs:volume", name):
-                    yield mount_point.replace("\\040", " ") + path
+            for mount in volume_mounts:
+                if mount.source.rpartition(":")[2].strip("/") == parameters.get("glusterfs:volume", name):
+                    yield mount.path + path
 
 
 def directories(configuration):
     """Probe the shares' directories, each mount separately. Paths with variables are left out."""
-    mount_points = [line.split()[1].replace("\\040", " ").rstrip("/") for line in read_lines("/proc/mounts") if line]
+    table = mounts.read_mounts()
     by_mount = {}
     paths = re.findall(r"^\tpath = (/[^%\n]*)$", configuration, re.MULTILINE)
-    for path in sorted({*paths, *libgfapi_directories(configuration)}):
-        containing = (mount_point for mount_point in mount_points if f"{path}/".startswith(f"{mount_point}/"))
-        by_mount.setdefault(max(containing, key=len, default=""), []).append(path)
+    for path in sorted({*paths, *libgfapi_directories(configuration, table)}):
+        mount = mounts.mount_containing(path, table)
+        by_mount.setdefault(mount.path.rstrip("/") if mount else "", []).append(path)
     with ThreadPoolExecutor(len(by_mount) or 1) as pool:
         results = list(pool.map(probe_mount, by_mount, by_mount.values()))
     return {
@@ -240,13 +246,6 @@ def own_announcers():
     return [unit for unit in units if f"{unit}.service" in listing["stdout"].split()]
 
 
-def read_json(path):
-    try:
-        return json.loads("".join(read_lines(path)))
-    except ValueError:
-        return {}
-
-
 def import_runs(directory):
     """Return an import's last run of each kind, oldest first. A run locks the directory while it lives."""
     fd = os.open(directory, os.O_DIRECTORY)
@@ -255,7 +254,7 @@ def import_runs(directory):
         is_idle = True
     except BlockingIOError:
         is_idle = False
-    records = (read_json(f"{directory}/{kind}.json") for kind in ("check", "copy", "verify"))
+    records = (read_json(Path(directory, f"{kind}.json")) for kind in ("check", "copy", "verify"))
     runs = sorted(filter(None, records), key=lambda record: record["number"])
     os.close(fd)
     for record in runs if is_idle else runs[:-1]:
@@ -269,7 +268,8 @@ def failed_imports():
     for directory in map(os.path.dirname, sorted(glob.glob(f"{IMPORTS}/*/credentials"))):
         runs = [record for record in import_runs(directory) if record["kind"] != "check"]
         if runs and runs[-1].get("cause") not in (None, "cancelled"):
-            yield {"share": read_json(f"{directory}/settings.json").get("share", ""), "cause": runs[-1]["cause"]}
+            settings = read_json(Path(directory, "settings.json")) or {}
+            yield {"share": settings.get("share", ""), "cause": runs[-1]["cause"]}
 
 
 def config():

@@ -11,6 +11,7 @@ import pytest
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.job import Job
+from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.resources import resource_text
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.permissions.effective_access import effective_access
@@ -46,8 +47,8 @@ SHARE_ACL = "S-1-22-2-3001:ALLOWED/0/READ,S-1-22-1-2002:ALLOWED/0/CHANGE"
 CREATE_FILES = """
 import json, os, sys
 script, options, acls = json.load(sys.stdin)
-names = {"__name__": "acl"}
-exec(script, names)
+exec(script)
+names = vars(sys.modules["acl"])
 store = names["PosixAcls"]() if options is None else names["WindowsAcls"](options)
 os.umask(0)
 for path, acl in acls.items():
@@ -145,7 +146,7 @@ def create_combinations(lab: Lab, storage: str) -> list[tuple[str, str]]:
         for file in ("", "/file")
     }
     options = dict(line.split(" = ") for line in STORAGE[storage].splitlines()[1:]) or None
-    script = resource_text("share", "permissions", "acl.py")
+    script = bundle_script("", {"acl": resource_text("share", "permissions", "acl.py")})
     lab.exec(1, "python3", "-c", CREATE_FILES, text=json.dumps([script, options, to_json_data(acls)]), timeout=600)
     return combinations
 

@@ -196,6 +196,29 @@ def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(cluster: Lab, ru
     assert works(smb(cluster, "team"))
 
 
+def test_whole_new_volume_is_writable_after_the_probes_were_set_up(cluster: Lab, run: CommandLine) -> None:
+    gluster = "gluster --mode=script volume"
+    top = "/srv/gluster/fresh"
+    cluster.sh(1, f"{gluster} create fresh node1:/bricks/d1/fresh && {gluster} start fresh", timeout=120)
+    run("probe setup --yes")
+    try:
+        assert ".nascluster-probe" in cluster.sh(1, "ls -A /bricks/d1/fresh").stdout
+        run("share create all fresh --directory / --yes")
+        assert cluster.sh(1, f"stat -c '%U:%G %a' {top}").stdout.strip() == "root:users 2775"
+        assert works(smb(cluster, "all", f"mkdir folder; {PUT} folder/file"))
+
+        cluster.sh(1, f"chgrp root {top} && chmod 00755 {top}")  # As release 1.0 left it
+        assert DENIED in smb(cluster, "all", f"{PUT} file", node=1)
+        cluster.sh(1, f"chgrp users {top} && chmod 2775 {top}")  # The manual's remedy
+        assert wait_until(lambda: works(smb(cluster, "all", f"{PUT} file")), 60)
+        run("share delete all --yes")
+    finally:
+        run("probe remove --yes")
+    for node in (1, 2, 3):
+        cluster.sh(node, "systemctl disable --now nascluster-mount@fresh", timeout=120)
+    cluster.sh(1, f"{gluster} stop fresh && {gluster} delete fresh", timeout=120)
+
+
 @pytest.mark.long
 def test_round_trips_leave_nothing_behind_when_the_application_is_killed(cluster: Lab, run: CommandLine) -> None:
     """The bricks of node1 are frozen, so that the round trips are under way when the application dies."""

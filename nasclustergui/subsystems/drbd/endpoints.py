@@ -10,6 +10,7 @@ from typing import NamedTuple
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import command_succeeds
@@ -21,7 +22,7 @@ from nasclustergui.subsystems.drbd.manager import DrbdManager
 from nasclustergui.subsystems.drbd.model import DrbdState, Mount, Resource, Volume
 from nasclustergui.subsystems.drbd.status import ResourceStatus
 
-RESERVED_DIRECTORY = ".nascluster-probe"
+RESERVED_DIRECTORY = PROBES
 _NODE_CAUSES = (
     ResourceStatus.IO_FAILING,
     ResourceStatus.SUSPENDED,

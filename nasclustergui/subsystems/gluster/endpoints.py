@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, Brick, GlusterState, Volume, VolumeStatus
@@ -15,7 +16,7 @@ from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_acce
 
 KEY_PREFIX = "gluster/volume/"
 GLUSTERD_PORT = 24007
-ROUND_TRIP_DIRECTORY = ".nascluster-probe/gluster"
+ROUND_TRIP_DIRECTORY = f"{PROBES}/gluster"
 # With these options, a round trip would be copied to another site, or could not delete its file for good.
 OPTIONS_WITHOUT_ROUND_TRIP = ("geo-replication.indexing", "features.worm", "features.trash")
 

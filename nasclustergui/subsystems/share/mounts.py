@@ -27,7 +27,6 @@ class CacheOption(NamedTuple):
 
 
 MOUNT_ROOT = "/srv/gluster"
-LOCK_DIRECTORY = ".ctdb"  # In the root of the volume that has CTDB's cluster lock. It must not be shared.
 _UNIT_DIRECTORY = "/etc/systemd/system"
 _SNAPSHOT_SUFFIX = ".snapshots"  # The name of a volume cannot contain a dot.
 # Over TCP, a client leaves for the other peers when its glusterd stops, and never returns. `mount` cannot use a socket.

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import math
-import re
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -15,10 +14,11 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.scripts import unexpected_output_error
+from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.merge import NodeReport, build_state
 from nasclustergui.subsystems.share.model import Ctdb, ShareState, SmbSession
@@ -35,13 +35,16 @@ CONFIG_INTERVAL = 30.0  # Seconds between two readings of the configuration
 POLL_TIMEOUT = 5.0
 READ_TIMEOUT = 15.0
 _SCRIPT_ALLOWANCE = 8.0
+_STATUS_PARTS = ("status", "sessions")
+_EARLIER_STATUS_DIGESTS = ("520eb7ef0d5cb500",)
+_EARLIER_CONFIG_DIGESTS = ("6b15d4e8566039e7",)
 
 
 @cache
 def node_script(part: Part) -> str:
-    """Return the script that reads the part, with the module that it imports in front of it."""
-    script = resource_text("share", "samba_status.py" if part in ("status", "sessions") else "snapshot.py")
-    return resource_text("share", "samba_tools.py") + re.sub(r"\nfrom samba_tools import .*", "", script)
+    """Return the script that reads the part, with the modules that it imports."""
+    script = resource_text("share", "samba_status.py" if part in _STATUS_PARTS else "snapshot.py")
+    return bundle_script(script, {"samba_tools": resource_text("share", "samba_tools.py")})
 
 
 def query_node(
@@ -55,9 +58,9 @@ def query_node(
 ) -> T:
     helpers = [resource_text("share", "folder_acls.py")] if with_acls else []
     argv = ("python3", "-ISc", node_script(part), part, str(timeout), *helpers)
-    result = node.run(
-        Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, include_in_recording=False, read_only=True), job
-    )
+    command = Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, include_in_recording=False, read_only=True)
+    earlier_digests = _EARLIER_STATUS_DIGESTS if part in _STATUS_PARTS else _EARLIER_CONFIG_DIGESTS
+    result = run_revised_script(node, command, job, earlier_digests=earlier_digests)
     try:
         return parse(json.loads(result.stdout))
     except (ValueError, LookupError, TypeError, AttributeError) as error:

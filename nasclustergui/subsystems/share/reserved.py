@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from nasclustergui.core.internal_names import PROBES
+
 PROBE_ACCOUNT = "nascluster-probe"
-PROBE_PARENT_DIRECTORY = f".{PROBE_ACCOUNT}"  # In the root of a volume. GlusterFS's own probes use it too.
-PROBE_DIRECTORY = f"{PROBE_PARENT_DIRECTORY}/shares"
+PROBE_DIRECTORY = f"{PROBES}/shares"
 
 
 def probe_share_name(volume: str) -> str:

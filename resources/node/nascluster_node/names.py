@@ -17,12 +17,11 @@ CLUSTER_LOCK = ".ctdb"
 PROBES = ".nascluster-probe"
 RESTORE_STAGING = ".nascluster-restore"
 IMPORT_STAGING = ".nascluster-import-"  # Followed by the import's ID
-BENCHMARK = ".nascluster-benchmark"
+BENCHMARK = ".nascluster-benchmark"  # Followed by a hyphen and the node's name
 
+BRICK_ONLY_NAMES = (BRICK_METADATA, f"{ANONYMOUS_INODES}*", SHARDS)  # Parts and links of files that lie elsewhere
 INTERNAL_NAMES = (  # As shell patterns
-    BRICK_METADATA,
-    f"{ANONYMOUS_INODES}*",
-    SHARDS,
+    *BRICK_ONLY_NAMES,
     TRASH,
     SNAPSHOTS,
     CLIENT_METADATA,
@@ -30,10 +29,14 @@ INTERNAL_NAMES = (  # As shell patterns
     PROBES,
     RESTORE_STAGING,
     f"{IMPORT_STAGING}*",
-    BENCHMARK,
+    f"{BENCHMARK}*",
 )
 
 
 def is_internal_name(name: str) -> bool:
     """Return whether GlusterFS, CTDB or a node program owns this name at the top of a volume."""
     return any(fnmatchcase(name, pattern) for pattern in INTERNAL_NAMES)
+
+
+def is_brick_only_name(name: str) -> bool:
+    return any(fnmatchcase(name, pattern) for pattern in BRICK_ONLY_NAMES)

@@ -8,11 +8,12 @@ import hashlib
 import json
 import os
 import re
-import subprocess
 import sys
 
+from nascluster_node.commands import run_command
 
-def read_files(path, files):
+
+def read_files(path: str, files: dict[str, str]) -> dict[str, str]:
     if path not in files and os.path.isfile(path):
         with open(path, encoding="utf-8", errors="surrogateescape", newline="") as file:
             files[path] = file.read()
@@ -21,10 +22,10 @@ def read_files(path, files):
     return files
 
 
-def digest():
+def digest() -> str:
     section = b""
     settings = []
-    for line in subprocess.check_output(["testparm", "-s"]).split(b"\n"):
+    for line in run_command("testparm", "-s").stdout.split(b"\n"):
         if line.startswith(b"["):
             section = line
         if line and not line.startswith((b"\tinclude =", b"\tcopy =")):

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Give an export's directory an owner and a mode. The action "create" does so only for a new one or an unused volume.
-# Arguments: create, set or create-and-set; the mount point; the relative path; UID:GID; the mode; the probes' directory.
+# Arguments: create, set or create-and-set; the mount point; the relative path; UID:GID; the mode;
+# then patterns of the names that do not count as use.
 set -e
 action=$1 directory=./$3 owner=$4 mode=$5
 mountpoint "$2" >&2
@@ -14,7 +15,12 @@ cd -P "$directory"
 stat -c 'Found owner %u:%g, mode %a' .
 if [ "$action" = create ]; then
     [ -z "$3" ] && [ "$(stat -c '%u:%g %a' .)" = '0:0 755' ] || exit 0
-    content=$(find . -mindepth 1 -maxdepth 1 ! -name .trashcan ! -name "$6" -print -quit)
+    shift 5
+    for name do
+        shift
+        set -- "$@" ! -name "$name"
+    done
+    content=$(find . -mindepth 1 -maxdepth 1 "$@" -print -quit)
     [ -z "$content" ] || exit 0
 fi
 chown "$owner" .

@@ -15,10 +15,11 @@ import struct
 import sys
 import time
 
+from nascluster_node.names import SNAPSHOTS, is_internal_name
+
 FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
 DEFAULT = FILES | FOLDERS | INHERIT_ONLY
 OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-RESERVED_NAMES = (".ctdb", ".nascluster-probe", ".trashcan", ".snaps")
 MAX_LISTED = 1000
 BINDINGS_MISSING = 3  # An exit status
 
@@ -210,8 +211,9 @@ def is_recycle_bin(name):
     return name == ".recycle" or name.startswith(".recycle-")
 
 
-def is_reserved(name):
-    return name in RESERVED_NAMES or is_recycle_bin(name)
+def is_internal(share, path):
+    """GlusterFS shows the snapshots in every folder. The other names are internal only at the top of the volume."""
+    return os.path.basename(path) == SNAPSHOTS or (share["path"] == share["mount"] and is_internal_name(path))
 
 
 def has_read_only_attribute(fd):
@@ -221,7 +223,7 @@ def has_read_only_attribute(fd):
     return len(data) > 12 and bool(data[12] & 1)
 
 
-def describe(acls, opened, has_parent):
+def describe(share, acls, opened, path):
     *_above, parent, fd = opened.values()
     is_folder = stat.S_ISDIR(os.fstat(fd).st_mode)
     subfolders = []
@@ -230,12 +232,13 @@ def describe(acls, opened, has_parent):
             for index, child in enumerate(children):
                 if index == MAX_LISTED:
                     break
-                if child.is_dir(follow_symlinks=False) and not is_reserved(child.name):
+                is_reserved = is_recycle_bin(child.name) or is_internal(share, os.path.join(path, child.name))
+                if child.is_dir(follow_symlinks=False) and not is_reserved:
                     subfolders.append(child.name)
     return {
         "acl": acls.read(fd),
-        "parent_acl": acls.read(parent) if has_parent else None,
-        "posix_acls": {path: PosixAcls().read(other) for path, other in opened.items()},
+        "parent_acl": acls.read(parent) if path else None,
+        "posix_acls": {name: PosixAcls().read(other) for name, other in opened.items()},
         "is_folder": is_folder,
         "has_read_only_attribute": not is_folder and has_read_only_attribute(fd),
         "subfolders": sorted(subfolders),
@@ -250,7 +253,8 @@ def report(data):
 class Propagation:
     """Replaces the ACLs below a folder. It ends with the next report once nobody reads its output."""
 
-    def __init__(self, acls):
+    def __init__(self, share, acls):
+        self.share = share
         self.acls = acls
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
         self.reported_at = time.monotonic()
@@ -267,7 +271,7 @@ class Propagation:
 
     def visit(self, parent_fd, path, parent_acl):
         name = os.path.basename(path)
-        if name in RESERVED_NAMES or not self.is_eligible(os.lstat(name, dir_fd=parent_fd), parent_fd):
+        if is_internal(self.share, path) or not self.is_eligible(os.lstat(name, dir_fd=parent_fd), parent_fd):
             self.count("skipped", path)
             return
         fd = os.open(name, OPEN_FLAGS, dir_fd=parent_fd)
@@ -289,11 +293,11 @@ class Propagation:
         finally:
             os.close(fd)
 
-    def walk_recycle_bins(self, share, path, acl):
+    def walk_recycle_bins(self, path, acl):
         """Treat the files that were deleted from the folder like those that are still in it."""
-        for name in filter(is_recycle_bin, os.listdir(share["path"])):
+        for name in filter(is_recycle_bin, os.listdir(self.share["path"])):
             try:
-                descriptors = list(open_path(share, f"{name}/{path}").values())
+                descriptors = list(open_path(self.share, f"{name}/{path}").values())
             except (FileNotFoundError, NotADirectoryError, ValueError):
                 continue
             if stat.S_ISDIR(os.fstat(descriptors[-1]).st_mode):
@@ -322,7 +326,7 @@ class Propagation:
 def close_to_others(share, fd, path):
     """The top folder comes last, so that an interrupted run is still reported. That of a volume stays traversable."""
     acls = PosixAclsWithoutOthers()
-    propagation = Propagation(acls)
+    propagation = Propagation(share, acls)
     propagation.walk(fd, path, None)
     propagation.finish()
     acls.write(fd, acls.limit_others(acls.read(fd), stat.S_IXOTH if os.path.ismount(share["path"]) else 0))
@@ -335,7 +339,7 @@ def main(action, share_json, path, *acl_jsons):
     fd = list(opened.values())[-1]
     expected = list(map(json.loads, acl_jsons))
     if action == "read":
-        report(describe(acls, opened, has_parent=bool(path)))
+        report(describe(share, acls, opened, path))
     elif action == "close":
         close_to_others(share, fd, path)
     elif not stat.S_ISDIR(os.fstat(fd).st_mode) or acls.read(fd) not in expected:
@@ -343,10 +347,10 @@ def main(action, share_json, path, *acl_jsons):
     elif action == "set":
         acls.write(fd, expected[-1])
     else:
-        propagation = Propagation(acls)
+        propagation = Propagation(share, acls)
         propagation.walk(fd, path, expected[-1])
         if path:
-            propagation.walk_recycle_bins(share, path, expected[-1])
+            propagation.walk_recycle_bins(path, expected[-1])
         propagation.finish()
 
 

@@ -10,9 +10,9 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.gluster.attributes.checks import SampledAttributesEqual
 from nasclustergui.subsystems.gluster.checks import VolumeStarted
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
@@ -53,7 +53,7 @@ def why_no_attribute_repair(volume: Volume) -> str:
 def copy_attributes_step(volume: Volume, node: str, *, emptied_set: int | None = None) -> Step:
     """Return the step that fails unless all sets end up equal. The set with the index `emptied_set` is the newest."""
     arguments = (volume.name,) if emptied_set is None else (volume.name, str(emptied_set))
-    program = resource_text("gluster", "directory_attributes.py")
+    program = bundled_script("gluster", "directory_attributes.py")
     step = gluster_step(
         _("Copy and verify the directory attributes of {volume}").format(volume=volume.name),
         node,

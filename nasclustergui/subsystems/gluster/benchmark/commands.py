@@ -6,7 +6,7 @@ Each test is a transient systemd service with a time limit, so it ends and clean
 from __future__ import annotations
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
@@ -26,7 +26,7 @@ _REMOVE = 'systemctl stop "$2*" && rm -rf --one-file-system -- "$1"'
 
 def install() -> Command:
     script = with_replace_file(f'{_REMOVE} && mkdir -m 700 -- "$1" && replace_file --size "$3" "$1/benchmark.py"')
-    program = resource_text("gluster", "benchmark.py").encode()
+    program = bundled_script("gluster", "benchmark.py").encode()
     return shell(script, FOLDER, TEST_UNIT, str(len(program)), timeout=STOP_TEST_UNITS.timeout, stdin=program)
 
 

@@ -7,15 +7,16 @@ from collections.abc import Sequence
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import CLUSTER_LOCK
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import Consequence, Risk, Step
-from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.gluster.bricks.checks import FileNotOnBricks, same_bricks
 from nasclustergui.subsystems.gluster.bricks.removal import validated_set_indices
 from nasclustergui.subsystems.gluster.checks import NoTaskRunning, VolumeStarted
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step
 
-LOCK_PATH = ".ctdb/lock"
+LOCK_PATH = f"{CLUSTER_LOCK}/lock"
 FAILOVER_OPTION = "server.tcp-user-timeout"  # The setup of clustered SMB sets it on the volume that gets the lock.
 _TIMEOUT = 300.0
 
@@ -23,7 +24,7 @@ _TIMEOUT = 300.0
 def move_lock_steps(volume: Volume, bricks: Sequence[str], node: str) -> list[Step]:
     if not _may_have_lock(volume):
         return []
-    program = resource_text("gluster", "move_cluster_lock.py")
+    program = bundled_script("gluster", "move_cluster_lock.py")
     leaving_sets = map(str, validated_set_indices(volume, bricks))
     step = gluster_step(
         _("Move CTDB's cluster lock if necessary"),

@@ -12,10 +12,11 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NodeError, NotRecorded, ServiceDown
 from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import is_internal_name
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import parse_size
-from nasclustergui.machines.scripts import shell
+from nasclustergui.machines.scripts import run_revised_script, shell
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.document import Element
 from nasclustergui.subsystems.gluster.commands.response import (
@@ -58,9 +59,10 @@ _LIST_PROCESSES = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeo
 LISTENING_SOCKET_PATTERN = " 00010000 .*/quotad[.]socket$"
 COUNT_LISTENING_SOCKETS = Command(("grep", "-c", LISTENING_SOCKET_PATTERN, "/proc/net/unix"), timeout=5.0)
 # Arguments: the brick, a directory in it, the maximum number of names. A final "/" marks the output as complete.
-LIST_SCRIPT = """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d ! -name .glusterfs ! -name .trashcan -printf '%f\\0' |
+LIST_SCRIPT = """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d -printf '%f\\0' |
 head -z -n "$3"
 printf '/\\0'"""
+_EARLIER_LIST_DIGESTS = ("ee55a710df76a4e6",)
 
 
 class NoSuchDirectory(CommandFailed):
@@ -304,16 +306,20 @@ def read_directories(pool: Pool, volume: Volume, path: str, job: Job) -> tuple[s
     def command_for(brick: Brick) -> Command:
         return shell(LIST_SCRIPT, brick.path, path, str(MAX_DIRECTORY_NAMES), timeout=5.0)
 
-    listings = (parse_directories(result) for result in _run_on_bricks(pool, volume, command_for, job))
-    return next((names for names in listings if names is not None), ())
+    results = _run_on_bricks(pool, volume, command_for, job, earlier_digests=_EARLIER_LIST_DIGESTS)
+    names = next((names for names in map(parse_directories, results) if names is not None), ())
+    return tuple(name for name in names if path.strip("/") or not is_internal_name(name))
 
 
-def _run_on_bricks(pool: Pool, volume: Volume, command: Callable[[Brick], Command], job: Job) -> Iterator[Result]:
+def _run_on_bricks(
+    pool: Pool, volume: Volume, command: Callable[[Brick], Command], job: Job, *, earlier_digests: tuple[str, ...] = ()
+) -> Iterator[Result]:
     """Run a command for each brick in turn and yield the results, skipping nodes that are unreachable."""
     for brick in volume.bricks:
         if brick.node in set(pool.nodes) and brick.online is not False:
             try:
-                result = pool.run_on_node(brick.node, command(brick), job)
+                query = command(brick).as_side_effect_free()
+                result = run_revised_script(pool.nodes[brick.node], query, job, earlier_digests=earlier_digests)
             except NodeError:
                 continue
             yield result

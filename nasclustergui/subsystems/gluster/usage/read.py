@@ -13,8 +13,8 @@ from nasclustergui.core.command import Command, check_result
 from nasclustergui.core.errors import NotFound, ServiceDown, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.parallel import gather_or_raise
-from nasclustergui.core.resources import load_script
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus
@@ -81,7 +81,7 @@ def scan_usage(pool: Pool, volume: Volume, directory: str, job: Job) -> UsageRep
     def scan_node(node: str, own_bricks: Sequence[Brick], node_job: Job) -> None:
         for brick in own_bricks:
             arguments = (brick.path, volume.uuid, directory, str(volume.data_bricks_per_set), str(MAX_ENTRIES))
-            argv = (*_LOW_PRIORITY, "python3", "-I", "-c", load_script("gluster", "usage.py"), *arguments)
+            argv = (*_LOW_PRIORITY, "python3", "-I", "-c", bundled_script("gluster", "usage.py"), *arguments)
             command = Command(argv, timeout=None, include_in_recording=False)
             check_result(node, command, pool.nodes[node].stream(command, outputs[brick.name], node_job))
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Literal
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.node_library import bundled_script
 
 
 def smb_conf_command(part: Literal["files", "digest"]) -> Command:
-    argv = ("python3", "-ISc", resource_text("share", "adoption", "smb_conf.py"), part)
+    argv = ("python3", "-ISc", bundled_script("share", "adoption", "smb_conf.py"), part)
     return Command(argv, include_in_recording=False, read_only=True)

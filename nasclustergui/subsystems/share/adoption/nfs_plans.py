@@ -26,6 +26,7 @@ from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
+from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory
 from nasclustergui.subsystems.share.volume_options import volume_options_consequence
 
 
@@ -101,6 +102,7 @@ def _validated(state: ShareState, export: NfsExport) -> NfsExport:
     try:
         if export.volume not in state.volumes or not state.volumes[export.volume].is_started:
             raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=export.volume))
+        refuse_internal_directory(export.directory.strip("/"))
         return validate_export(export, is_new=False)
     except InvalidInput as error:
         raise adoption_error(export.path, error) from error

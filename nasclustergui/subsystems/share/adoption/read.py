@@ -6,16 +6,19 @@ import json
 from dataclasses import replace
 from functools import partial
 
+from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.resources import load_script, resource_text
-from nasclustergui.machines.scripts import run_tagged_script, unexpected_output_error
-from nasclustergui.remote.node import Node, Nodes, run_checked
+from nasclustergui.machines.scripts import run_revised_script, run_tagged_script, unexpected_output_error
+from nasclustergui.remote.node import Node, Nodes, check_result
 from nasclustergui.subsystems.share.adoption.commands import smb_conf_command
 from nasclustergui.subsystems.share.adoption.model import NfsFiles, SambaFiles
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
+
+_EARLIER_SCRIPT_DIGESTS = ("0fa19bf2632e770a",)
 
 
 def read_samba_files(nodes: Nodes, state: ShareState, job: Job) -> tuple[SambaFiles, ...]:
@@ -23,9 +26,14 @@ def read_samba_files(nodes: Nodes, state: ShareState, job: Job) -> tuple[SambaFi
     return tuple(gather_or_raise(readers, job).values())
 
 
+def _run_checked(node: Node, command: Command, job: Job) -> Result:
+    result = run_revised_script(node, command, job, earlier_digests=_EARLIER_SCRIPT_DIGESTS)
+    return check_result(node.name, command, result)
+
+
 def _read_samba_node(node: Node, job: Job) -> SambaFiles:
-    files = run_checked(node, smb_conf_command("files"), job)
-    digest = run_checked(node, smb_conf_command("digest"), job).stdout.strip()
+    files = _run_checked(node, smb_conf_command("files"), job)
+    digest = _run_checked(node, smb_conf_command("digest"), job).stdout.strip()
     try:
         return SambaFiles(node.name, json.loads(files.stdout), digest)
     except ValueError as error:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import load_compact_script, resource_text
+from nasclustergui.core.node_library import bundled_script
+from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.domain.model import ComputerAccount, DomainLogin
 
@@ -19,7 +20,7 @@ def domain_script(*names: str) -> str:
 
 
 def python_command(name: str, *args: str) -> Command:
-    argv = ("python3", "-ISc", resource_text("share", "domain", f"{name}.py"), *args)
+    argv = ("python3", "-ISc", bundled_script("share", "domain", f"{name}.py"), *args)
     return Command(argv, timeout=TIMEOUT, include_in_recording=False)
 
 

@@ -10,6 +10,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.internal_names import INTERNAL_NAMES
 from nasclustergui.core.plan import AccessEffect, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -25,7 +26,6 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
-from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 
 EVERYONE = "everyone"
 # Not sticky: Linux would then refuse to open another user's file with O_CREAT, as shells and flock do.
@@ -151,4 +151,5 @@ def _set_owner_step(node: str, export: NfsExport, ownership: DirectoryOwnership,
 def _directory_command(action: str, export: NfsExport, ownership: DirectoryOwnership) -> Command:
     script = load_script("share", "nfs", "directory.sh")
     root = mount_point(export.volume)
-    return shell(script, action, root, export.directory, ownership.owner, ownership.mode, PROBE_PARENT_DIRECTORY)
+    internal_names = () if export.directory else INTERNAL_NAMES
+    return shell(script, action, root, export.directory, ownership.owner, ownership.mode, *internal_names)

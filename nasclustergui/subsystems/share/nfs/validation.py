@@ -11,7 +11,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, GANESHA_NOBODY, NfsExport
 from nasclustergui.subsystems.share.reserved import is_probe_share
-from nasclustergui.subsystems.share.smb.validation import validate_directory
+from nasclustergui.subsystems.share.smb.validation import refuse_internal_directory, validate_directory
 
 MAX_ID = 2**31 - 1  # Of users and groups
 
@@ -31,6 +31,8 @@ def validate_export(export: NfsExport, *, is_new: bool = True) -> NfsExport:
         raise InvalidInput(_("“{name}” cannot be the name of a share.").format(name=name), field="name")
     directory = export.directory.strip("/")
     validate_directory(directory)
+    if is_new:
+        refuse_internal_directory(directory)
     read_write = _parse_clients(export.read_write, field="read_write")
     read_only = _parse_clients(export.read_only, field="read_only")
     if not read_write and not read_only:

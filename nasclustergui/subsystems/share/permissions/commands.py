@@ -7,7 +7,7 @@ from typing import Literal
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.subsystems.share.permissions.model import Acl, ShareStorage
 
 BINDINGS_PACKAGE = "python3-samba"
@@ -20,7 +20,7 @@ _RECURSIVE_ACTIONS = frozenset({"propagate", "close"})
 def acl_command(
     action: Literal["read", "set", "propagate", "close"], storage: ShareStorage, path: str, *acls: Acl
 ) -> Command:
-    script = resource_text("share", "permissions", "acl.py")
+    script = bundled_script("share", "permissions", "acl.py")
     return Command(
         (*_PYTHON, script, action, _as_json(storage), path, *map(_as_json, acls)),
         timeout=None if action in _RECURSIVE_ACTIONS else _TIMEOUT,
@@ -35,7 +35,7 @@ def is_propagation(command: Command) -> bool:
 
 
 def accounts_command(action: Literal["names", "sids", "ids", "login"], *arguments: str) -> Command:
-    argv = (*_PYTHON, resource_text("share", "permissions", "accounts.py"), action, *arguments)
+    argv = (*_PYTHON, bundled_script("share", "permissions", "accounts.py"), action, *arguments)
     return Command(argv, timeout=_TIMEOUT, include_in_recording=False, read_only=True)
 
 

@@ -265,7 +265,7 @@ class PermissionsDialog(FormDialog):
             if isinstance(self._read_error, BindingsMissing):
                 return plan_install_bindings(self._state, self._cluster_name)
             raise self._read_error
-        if normalize_path(self.path.currentText()) != self.folder.path:
+        if normalize_path(self.path.currentText(), is_whole_volume=False) != self.folder.path:
             raise InvalidInput(_("Open the folder to see its permissions."))
         if self.folder.is_folder and not self._editor.isEnabled():
             raise InvalidInput(_("Looking up the name…"))

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import is_internal_name
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
 from nasclustergui.subsystems.share.permissions.model import AclKind, ShareStorage
-from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 
 _OTHER_ACL_MODULES = ("acl_tdb", "nfs4acl_xattr", "xattr_tdb", "fake_acls", "fake_perms")
 # Samba derives the inheritable entries of a folder without a stored ACL from the masks and modes.
@@ -50,9 +49,9 @@ def share_storage(node: ShareNode, share: SmbShare) -> ShareStorage:
     return ShareStorage(share.path, mount.path, AclKind.WINDOWS, options)
 
 
-def normalize_path(text: str) -> str:
+def normalize_path(text: str, *, is_whole_volume: bool = True) -> str:
     """Return a path within a share without outer slashes. Raises InvalidInput."""
     parts = [part for part in text.split("/") if part not in ("", ".")]
-    if "\0" in text or not {"..", LOCK_DIRECTORY, PROBE_PARENT_DIRECTORY}.isdisjoint(parts):
+    if "\0" in text or ".." in parts or (is_whole_volume and parts and is_internal_name(parts[0])):
         raise InvalidInput(_("Enter a path inside the share, such as projects/2027."), field="path")
     return "/".join(parts)

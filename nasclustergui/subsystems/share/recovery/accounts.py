@@ -9,9 +9,9 @@ from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import Consequence, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_active
-from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
@@ -46,7 +46,7 @@ def account_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
 
 
 def _smb_users_step(node: str, saved: SavedServer) -> Step:
-    program = ("python3", "-I", "-X", "utf8", "-c", resource_text("share", "restore_accounts.py"))
+    program = ("python3", "-I", "-X", "utf8", "-c", bundled_script("share", "restore_accounts.py"))
     request = json.dumps(
         {
             "users": list(saved.password_lines),

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.node_library import bundled_script
 from nasclustergui.core.plan import AccessEffect, Consequence, Step
-from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.guards import require_admin_node, sessions_read_error
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbSession, SmbShare
 from nasclustergui.subsystems.share.smb.access import admitted_users, list_entries, writing_users
@@ -79,7 +79,7 @@ def _sessions_with_changed_rights(state: ShareState, before: SmbShare, after: Sm
 
 
 def _closing_step(state: ShareState, users_or_addresses: Sequence[str]) -> Step:
-    script = resource_text("share", "close_sessions.py")
+    script = bundled_script("share", "close_sessions.py")
     return Step(
         title=_("Close the SMB sessions of {names}").format(names=summarize_names(users_or_addresses)),
         node=require_admin_node(state).name,

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Interface
 
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, mount_unit
+from nasclustergui.core.internal_names import CLUSTER_LOCK
+from nasclustergui.subsystems.share.mounts import mount_point, mount_unit
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 
 NODES_FILE = "/etc/ctdb/nodes"
@@ -46,7 +47,7 @@ RestartSec=3
 
 
 def lock_directory(volume: str) -> str:
-    return f"{mount_point(volume)}/{LOCK_DIRECTORY}"
+    return f"{mount_point(volume)}/{CLUSTER_LOCK}"
 
 
 def render_nodes_file(lines: Sequence[str]) -> str:

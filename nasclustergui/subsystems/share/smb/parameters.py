@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import takewhile
 
+from nasclustergui.core.internal_names import CLUSTER_LOCK, PROBES, SNAPSHOTS
 from nasclustergui.subsystems.share.access.closing import closed_masks
 from nasclustergui.subsystems.share.model import (
     PURPOSE_PARAMETER,
@@ -16,8 +17,7 @@ from nasclustergui.subsystems.share.model import (
     SmbShare,
     parse_smb_bool,
 )
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount_name
-from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
+from nasclustergui.subsystems.share.mounts import mount_point, snapshot_mount_name
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.tuning.profiles import ASK_SHARE_MODE, DEFAULT_SHARE_PARAMETERS
 
@@ -155,9 +155,8 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
         **_purpose_parameters(spec.purpose, path),
     }
     if not spec.directory:
-        parameters["veto files"] = (
-            f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/{PROBE_PARENT_DIRECTORY}/"
-        )
+        # Samba vetoes a name in every folder, so only those are listed that no user would choose.
+        parameters["veto files"] = f"{settings.get('veto files', '').rstrip('/')}/{CLUSTER_LOCK}/{PROBES}/"
     parameters = edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
     if (spec.common_group and spec.users) or spec.purpose.has_user_directories:
         parameters |= closed_masks(SmbShare(spec.name, parameters))
@@ -259,10 +258,10 @@ def _with_module(modules: list[str], module: str, *, enabled: bool, below: tuple
 
 
 def _snapshot_parameters(share: SmbShare) -> dict[str, str]:
-    mounted = posixpath.join(mount_point(snapshot_mount_name(share.volume)), share.directory, ".snaps")
+    mounted = posixpath.join(mount_point(snapshot_mount_name(share.volume)), share.directory, SNAPSHOTS)
     return {
         "shadow:mountpoint": share.path.rstrip("/") or "/",  # GlusterFS has `.snaps` in every directory.
-        "shadow:snapdir": ".snaps" if share.uses_libgfapi else mounted,
+        "shadow:snapdir": SNAPSHOTS if share.uses_libgfapi else mounted,
         "shadow:snapprefix": "^auto-",
         "shadow:delimiter": SNAPSHOT_DELIMITER,
         "shadow:format": "ly_%Y%m%d-%H%M",

@@ -10,6 +10,7 @@ from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -21,7 +22,6 @@ from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbe
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
-from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
@@ -59,6 +59,7 @@ from nasclustergui.subsystems.share.smb.steps import (
     registry_step,
 )
 from nasclustergui.subsystems.share.smb.validation import (
+    refuse_internal_directory,
     validate_changes,
     validate_directory,
     validate_name,
@@ -84,6 +85,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     blank = ShareSpec(spec.name, spec.volume)
     validate_name(spec.name)
     validate_directory(spec.directory)
+    refuse_internal_directory(spec.directory)
     validate_preset(spec)
     validate_changes(blank, spec, node)
     spec = _with_admins_admitted(blank, spec)
@@ -313,7 +315,7 @@ def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
     ignored = {*INTENTION_MARKS, *share_parameters(WorkloadProfile.GENERAL)}
     settings = {name: value for name, value in parameters.items() if name not in ignored}
     settings |= closed_masks(SmbShare("", parameters))
-    return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBE_PARENT_DIRECTORY}/")}
+    return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBES}/")}
 
 
 def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, tuple[Step, ...]]:

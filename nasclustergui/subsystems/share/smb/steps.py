@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import INTERNAL_NAMES
 from nasclustergui.core.plan import FileChange, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import load_script
@@ -19,12 +20,13 @@ Parameters = Mapping[str, str] | None  # None stands for a share that does not e
 
 def directory_step(node: str, mount_point: str, path: str, spec: ShareSpec) -> Step:
     script = load_script("share", "prepare_directory.sh")
-    command = shell(script, mount_point, path, *_group_and_mode(spec), timeout=90.0)
+    internal_names = () if spec.directory else INTERNAL_NAMES
+    command = shell(script, mount_point, path, *_group_and_mode(spec), *internal_names, timeout=90.0)
     exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
     return Step(_("Prepare the directory {path}").format(path=path), node, command, DRIVER).with_postconditions(exists)
 
 
-def _group_and_mode(spec: ShareSpec) -> tuple[str, ...]:
+def _group_and_mode(spec: ShareSpec) -> tuple[str, str]:
     """With five digits, chmod also clears an inherited setgid bit."""
     if spec.purpose is SharePurpose.WINDOWS:
         return "root", "00770"
@@ -35,7 +37,7 @@ def _group_and_mode(spec: ShareSpec) -> tuple[str, ...]:
             COMMON_GROUP,
             "2770" if spec.directory else "2771",
         )  # Other shares and the probes lie below a volume's top.
-    return (COMMON_GROUP if spec.common_group else "",)
+    return COMMON_GROUP if spec.common_group else "", "2775"
 
 
 def global_parameter_step(node: str, name: str, *, old: str, new: str) -> Step:

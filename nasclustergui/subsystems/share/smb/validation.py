@@ -9,11 +9,11 @@ from ipaddress import ip_network
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import SNAPSHOTS, is_internal_name
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.share.model import ShareNode
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
-from nasclustergui.subsystems.share.reserved import PROBE_PARENT_DIRECTORY, is_probe_share
+from nasclustergui.subsystems.share.reserved import is_probe_share
 from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES, MAX_RECYCLE_DAYS, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import ENCRYPTION, SNAPSHOT_DELIMITER, is_required
 
@@ -21,7 +21,6 @@ MAX_NAME_BYTES = 80
 MAX_TEXT_BYTES = 255
 MIN_SIZE_LIMIT = 2**20
 _RESERVED_NAMES = ("global", "globals", "homes", "printers", "print$", "ipc$", "admin$", ".", "..")
-_RESERVED_DIRECTORIES = ("", ".", "..", ".snaps", ".glusterfs", LOCK_DIRECTORY, PROBE_PARENT_DIRECTORY)
 
 
 def validate_name(name: str) -> None:
@@ -35,9 +34,20 @@ def validate_name(name: str) -> None:
 
 def validate_directory(directory: str) -> None:
     _validate_text(directory, field="directory", forbidden='"\\')  # CTDB's check of the path drops both.
-    if directory and any(part in _RESERVED_DIRECTORIES for part in directory.split("/")):
-        text = _("The directory “{directory}” cannot be shared.").format(directory=directory)
-        raise InvalidInput(text, field="directory", hint=_("Enter a path inside the volume, such as projects/2027."))
+    if directory and any(part in ("", ".", "..") for part in directory.split("/")):
+        raise _unshareable_error(directory)
+
+
+def refuse_internal_directory(directory: str) -> None:
+    """Check a new share or export. One that exists may be changed and restored, wherever it lies."""
+    parts = directory.split("/")
+    if is_internal_name(parts[0]) or SNAPSHOTS in parts:
+        raise _unshareable_error(directory)
+
+
+def _unshareable_error(directory: str) -> InvalidInput:
+    text = _("The directory “{directory}” cannot be shared.").format(directory=directory)
+    return InvalidInput(text, field="directory", hint=_("Enter a path inside the volume, such as projects/2027."))
 
 
 def parse_size_limit(text: str) -> int:

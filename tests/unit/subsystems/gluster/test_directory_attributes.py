@@ -1,17 +1,16 @@
 """Which directory attributes count as different, and which copy wins."""
 
-import runpy
 from dataclasses import replace
 
 import pytest
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.gluster.attributes.plans import new_set_consequence, new_set_steps
 from nasclustergui.subsystems.gluster.inspection.attributes import differing_directories
 from nasclustergui.subsystems.gluster.inspection.scripts import BrickOutputs
 from nasclustergui.subsystems.gluster.model import VolumeStatus, VolumeType
 from tests.recorded.pools import volume, with_bricks
+from tests.support.node_scripts import node_script
 
 TWO_SETS = volume(VolumeType.REPLICATE, (1, 2, 3, 4), size=2)
 PLAIN = "# file: a\\012b\ntrusted.gfid=0sAA==\n"
@@ -42,7 +41,8 @@ def test_unavailable_sets_give_a_warning_instead_of_the_step() -> None:
 
 def test_merge_drops_inherited_acls_and_never_chooses_between_windows_acls() -> None:
     pytest.importorskip("resource")
-    program = runpy.run_path(str(bundled_path("gluster") / "directory_attributes.py"))
+    with node_script("gluster", "directory_attributes") as module:
+        program = vars(module)
     old = program["DirectoryCopy"]((5, 6), 0o700, {"security.NTACL": b"1"})
     new = program["DirectoryCopy"]((0, 0), 0o755, {"system.posix_acl_access": b"2", "user.a": b"3"})
     assert program["merge_copies"]([old, new]) == ((5, 6), 0o700, {"security.NTACL": b"1", "user.a": b"3"})

@@ -2,7 +2,6 @@
 
 import io
 import os
-import runpy
 import struct
 import sys
 import uuid
@@ -16,13 +15,13 @@ import pytest
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NotFound, ServiceDown
 from nasclustergui.core.job import Job
-from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinPoolMode, ThinStorage
 from nasclustergui.subsystems.gluster.usage import read
 from nasclustergui.subsystems.gluster.usage.history import load_last_report, scan_and_keep
 from nasclustergui.subsystems.gluster.usage.model import UsageReport, normalize_directory
 from nasclustergui.subsystems.gluster.usage.snapshots import estimate_snapshot_space
+from tests.support.node_scripts import node_script
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="runs a script for the nodes")
 VOLUME_ID = uuid.UUID(int=7)
@@ -42,7 +41,9 @@ def scan(tmp_path: Path, attributes: dict, monkeypatch: pytest.MonkeyPatch) -> S
         output = io.StringIO()
         stand_ins = {"print": lambda line, **_options: output.write(f"{line}\n")}
         try:
-            runpy.run_path(str(bundled_path("gluster", "usage.py")), stand_ins)["main"](*command.argv[-5:])
+            with node_script("gluster", "usage") as program:
+                vars(program).update(stand_ins)
+                program.main(*command.argv[-5:])
         except SystemExit as refusal:
             return Result(1, "", str(refusal))
         handler.received(output.getvalue()[:9].encode())

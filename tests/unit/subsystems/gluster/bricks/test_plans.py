@@ -9,6 +9,7 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.internal_names import CLUSTER_LOCK
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.subsystems.gluster.actions import removal_action_blockers, removal_blocker
 from nasclustergui.subsystems.gluster.bricks.plans import (
@@ -34,7 +35,6 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
 from nasclustergui.subsystems.share.volume_options import FAILOVER_OPTIONS
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 
@@ -77,7 +77,7 @@ def test_lock_of_clustered_smb_moves_before_each_migration() -> None:
     first_try = plan_remove_sets(shared, names(shared, 3, 4), state(shared), "lab")
     for plan in (first_try, plan_retry_removal(failed, state(failed), "lab")):
         *_earlier, move, migrate, _copy, _commit = plan.steps
-        assert move.command.argv[-3:] == ("data", f"{LOCK_DIRECTORY}/lock", "1")
+        assert move.command.argv[-3:] == ("data", f"{CLUSTER_LOCK}/lock", "1")
         assert migrate.title == "Migrate the files"
         assert "Shares may pause for some seconds" in consequence_titles(plan)
 
