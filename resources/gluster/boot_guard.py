@@ -1,4 +1,4 @@
-# nascluster-boot-guard 2
+# nascluster-boot-guard 3
 """Lets glusterd start without a disk or a snapshot, and starts the bricks of a disk that appears late.
 
 Installed by NAS Cluster GUI. The argument is one of:
@@ -20,7 +20,6 @@ import json
 import mmap
 import os
 import re
-import subprocess
 import sys
 import tempfile
 import time
@@ -30,7 +29,11 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-STORE = Path("/var/lib/glusterd")
+sys.path.append("/usr/local/lib/nascluster-boot-guard")  # For `inspect`, it is sent with the library and has no file.
+
+from nascluster_node import glusterd
+from nascluster_node.commands import run_command
+
 DEVICES = Path("/dev")
 RESTART_SCRIPT = Path("/usr/local/lib/nascluster-boot-guard/restart_glusterd_only.sh")
 MOVED_RECORDS_FLAG = Path("/run/nascluster-moved-snapshot-records")
@@ -70,11 +73,13 @@ def log(text: str) -> None:
 
 
 def succeeds(*argv: str) -> bool:
-    return subprocess.run(argv, check=False).returncode == 0
+    result = run_command(*argv, check=False)
+    sys.stderr.write(result.error_text)
+    return result.status == 0
 
 
 def output_of(*argv: str) -> str:
-    return subprocess.run(argv, check=False, capture_output=True, text=True, errors="surrogateescape").stdout.strip()
+    return os.fsdecode(run_command(*argv, check=False).stdout).strip()
 
 
 def is_readable(device: Path) -> bool:
@@ -90,10 +95,9 @@ def is_readable(device: Path) -> bool:
 def read_record(path: Path, required_field: str) -> Record:
     """Read a file of glusterd's store. Return {} if it is missing or lacks the field."""
     try:
-        lines = path.read_text("utf-8", "surrogateescape").split("\n")
+        record = glusterd.read_fields(path)
     except (FileNotFoundError, NotADirectoryError, IsADirectoryError):
         return {}
-    record = dict(line.split("=", 1) for line in lines if "=" in line)
     return record if required_field in record else {}
 
 
@@ -104,12 +108,12 @@ def brick_records(volume: Path) -> list[Record]:
 
 
 def local_brick_records(volume: Path) -> list[Record]:
-    own_uuid = read_record(STORE / "glusterd.info", "UUID").get("UUID", "")
+    own_uuid = read_record(glusterd.STORE / "glusterd.info", "UUID").get("UUID", "")
     return [record for record in brick_records(volume) if record.get("uuid") == own_uuid]
 
 
 def snapshot_directories() -> list[Path]:
-    return sorted(path for path in STORE.glob("snaps/*") if path.name != "missed_snaps_list")
+    return sorted(path for path in glusterd.STORE.glob("snaps/*") if path.name != "missed_snaps_list")
 
 
 def volumes_of(snapshot: Path) -> list[Path]:
@@ -128,7 +132,7 @@ def is_damaged(snapshot: Path) -> bool:
 
 
 def snapshot_bricks() -> Iterator[SnapshotBrick]:
-    for volume in STORE.glob("vols/*"):
+    for volume in glusterd.STORE.glob("vols/*"):
         yield from snapshot_bricks_of(volume, snapshot="")
     for snapshot in snapshot_directories():
         if read_record(snapshot / "info", "status").get("status") == SNAPSHOT_IN_USE:
@@ -162,9 +166,9 @@ def restore_peer_records() -> None:
 
     The peer tells its other addresses when it connects.
     """
-    for volume in STORE.glob("vols/*"):
+    for volume in glusterd.STORE.glob("vols/*"):
         for brick in brick_records(volume):
-            path = STORE / "peers" / brick.get("uuid", "")
+            path = glusterd.STORE / "peers" / brick.get("uuid", "")
             if path.is_file() and "hostname" in brick and not path.read_bytes().strip(b"\0"):
                 with suppress(OSError):  # The snapshots must be handled even if the disk is still full.
                     path.write_text(
@@ -176,7 +180,7 @@ def restore_peer_records() -> None:
 def before_start() -> None:
     restore_peer_records()
     for snapshot in filter(is_damaged, snapshot_directories()):
-        folder = tempfile.mkdtemp(prefix="damaged-snapshot-", dir=STORE)
+        folder = tempfile.mkdtemp(prefix="damaged-snapshot-", dir=glusterd.STORE)
         snapshot.rename(Path(folder, snapshot.name))
         log(f"Moved the damaged record {snapshot} to {folder}")
         MOVED_RECORDS_FLAG.touch()
@@ -201,7 +205,7 @@ def mount_snapshot(brick: SnapshotBrick) -> bool:
 
 def unmount(mount_point: str) -> None:
     """Detach what is mounted there, if anything. The mounts of a failed disk stay, and return errors."""
-    subprocess.run(("umount", "--lazy", mount_point), check=False, capture_output=True)
+    run_command("umount", "--lazy", mount_point, check=False)
 
 
 def put_placeholder(brick: SnapshotBrick) -> None:
@@ -220,7 +224,9 @@ def remove_placeholders() -> None:
 
 def missing_mounts() -> set[tuple[str, str]]:
     """Return source and target of the automatic entries in fstab that hold a brick, but are not mounted."""
-    bricks = [Path(record["path"]) for volume in STORE.glob("vols/*") for record in local_brick_records(volume)]
+    bricks = [
+        Path(record["path"]) for volume in glusterd.STORE.glob("vols/*") for record in local_brick_records(volume)
+    ]
     fstab = json.loads(output_of("findmnt", "--fstab", "--json", "--output", "SOURCE,TARGET,OPTIONS") or "{}")
     return {
         (entry["source"], entry["target"])
@@ -270,7 +276,7 @@ def lists_a_snapshot_twice() -> bool:
 
 
 def is_still_listed(brick: SnapshotBrick) -> bool:
-    return (STORE / "snaps" / brick.snapshot if brick.snapshot else STORE / "vols" / brick.volume).exists()
+    return Path(glusterd.STORE, f"snaps/{brick.snapshot}" if brick.snapshot else f"vols/{brick.volume}").exists()
 
 
 def restart_glusterd(reason: str) -> None:
@@ -279,7 +285,7 @@ def restart_glusterd(reason: str) -> None:
         return
     log(reason)
     for verb in ("stop", "start"):
-        subprocess.run(("sh", str(RESTART_SCRIPT), verb), check=True)
+        run_command("sh", RESTART_SCRIPT, verb)
 
 
 @cache

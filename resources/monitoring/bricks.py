@@ -1,8 +1,7 @@
-"""Tells Prometheus which of this node's bricks run, and how many files wait for a heal there: the node exporter reads
-the file that this writes.
+"""Report which of this node's bricks run, and their pending heals, in a file that the node exporter reads.
 
-GlusterFS isn't asked: that takes the cluster's lock, and what an administrator does meanwhile fails. Written by
-NAS Cluster GUI, which starts it by nascluster-bricks.timer.
+GlusterFS is not asked: that takes the cluster's lock, and an administrator's command would fail meanwhile.
+Written by NAS Cluster GUI, which starts it with nascluster-bricks.timer.
 """
 
 from __future__ import annotations
@@ -10,55 +9,64 @@ from __future__ import annotations
 import json
 import os
 import re
-import subprocess
+import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 from urllib.parse import quote
 
-KNOWN, RUN = Path("/var/lib/glusterd"), Path("/run/gluster/vols")
-FIGURES = Path("/var/lib/prometheus/node-exporter/nascluster-bricks.prom")
+sys.path.insert(0, str(Path(__file__).parent))
+
+from nascluster_node import glusterd
+from nascluster_node.commands import run_command
+from nascluster_node.metrics import format_sample, write_metrics
+from nascluster_node.names import BRICK_METADATA
+
 BLOCK_DEVICES = Path("/sys/block")
 SUSPECT_BRICKS = Path("/var/lib/nascluster/suspect-bricks")
 SCHEDULE_RESULTS = Path("/var/lib/nasclustergui")
 VERIFICATION_REPORTS = Path("/var/lib/nascluster/verify")
 
 
-def fields(file: Path) -> dict[str, str]:
-    """A file of glusterd: a line "NAME=VALUE" for each."""
-    lines = file.read_text("utf-8", "surrogateescape").splitlines()
-    return {name: value for name, _equals, value in (line.partition("=") for line in lines)}
+def started_bricks() -> Iterator[tuple[glusterd.StoredBrick, int]]:
+    """Yield this node's bricks of started volumes, each with the number of its set. A damaged record raises."""
+    if not (glusterd.STORE / "glusterd.info").exists():
+        return  # GlusterFS was never started here.
+    own_uuid = glusterd.read_fields(glusterd.STORE / "glusterd.info")["UUID"]
+    for name in glusterd.read_volume_names():
+        if glusterd.read_volume_settings(name)["status"] == "1":
+            for number, bricks in enumerate(glusterd.read_volume(name).brick_sets, start=1):
+                yield from ((brick, number) for brick in bricks if brick.peer == own_uuid)
 
 
-def bricks() -> Iterator[tuple[str, bool, str]]:
-    """Labels, whether it runs, and its path; of each brick here whose volume wasn't stopped on purpose."""
-    if not (KNOWN / "glusterd.info").exists():
-        return  # GlusterFS was never started here
-    node = fields(KNOWN / "glusterd.info")["UUID"]
-    for info in sorted(KNOWN.glob("vols/*/info")):
-        volume, name = fields(info), info.parent.name
-        size = int(volume["sub_count"]) or 1  # bricks of a set
-        for n in range(int(volume["count"])) if volume["status"] == "1" else ():
-            brick = fields(info.parent / "bricks" / volume[f"brick-{n}"])
-            if brick["uuid"] == node:
-                labels = {"volume": name, "set": str(n // size + 1), "brick": f"{brick['hostname']}:{brick['path']}"}
-                said = ",".join(f'{label}="{escaped(value)}"' for label, value in labels.items())
-                yield f"{{{said}}}", runs(name, brick["hostname"], brick["path"]), brick["path"]
+def brick_metrics(brick: glusterd.StoredBrick, set_number: int) -> Iterator[str]:
+    labels = {"volume": brick.volume, "set": str(set_number), "brick": brick.name}
+    yield format_sample("gluster_brick_up", labels, is_running(brick))
+    if (count := count_pending_heals(brick.path)) is not None:
+        yield format_sample("gluster_volume_heal_count", labels, count)
+    if is_suspect(brick.path):
+        yield format_sample("nascluster_brick_suspect", labels, 1)
 
 
-def runs(volume: str, host: str, path: str) -> bool:
-    """Whether its process has the brick open. The number alone may be another process's by now."""
+def is_running(brick: glusterd.StoredBrick) -> bool:
+    """Return whether its process has the brick open. Another process may have the PID by now."""
     with suppress(OSError):
-        pid = (RUN / volume / f"{host}-{path[1:].replace('/', '-')}.pid").read_text().strip()
-        opened = {target(f"/proc/{pid}/fd/{one}") for one in os.listdir(f"/proc/{pid}/fd")}
-        return path in opened or os.path.realpath(path) in opened
+        pid = brick.pid_file.read_text().strip()
+        opened = {link_target(f"/proc/{pid}/fd/{number}") for number in os.listdir(f"/proc/{pid}/fd")}
+        return brick.path in opened or os.path.realpath(brick.path) in opened
     return False
 
 
-def waiting(path: str) -> int | None:
-    """Files that others of its set lack, or have an old copy of: each has a link there. None: nobody can tell."""
+def link_target(link: str) -> str:
+    with suppress(OSError):  # The file was closed meanwhile.
+        return os.readlink(link)
+    return ""
+
+
+def count_pending_heals(path: str) -> int | None:
+    """Return how many files other bricks of the set lack or have an old copy of, or None if that is unknown."""
     with suppress(OSError):
-        return sum(not name.startswith("xattrop-") for name in os.listdir(f"{path}/.glusterfs/indices/xattrop"))
+        return sum(not name.startswith("xattrop-") for name in os.listdir(f"{path}/{BRICK_METADATA}/indices/xattrop"))
     return None
 
 
@@ -70,18 +78,17 @@ def thin_pool_metrics() -> Iterator[str]:
     """Yield the usage of each LVM thin pool. The kernel is asked without a flush, which hangs on a full pool."""
     if not any(map(is_thin_pool, BLOCK_DEVICES.glob("dm-*"))):
         return
-    argv = ("dmsetup", "status", "--noflush", "--target", "thin-pool")
-    output = subprocess.run(argv, capture_output=True, text=True, timeout=20, check=False).stdout
+    output = run_command("dmsetup", "status", "--noflush", "--target", "thin-pool", timeout=20, check=False).text
     for group, pool, status in re.findall(
         r"^((?:[^-\s]|--)+)-(\S+)-tpool: \d+ \d+ thin-pool (.*)", output, re.MULTILINE
     ):
-        labels = f'{{pool="{group}/{pool}"}}'.replace("--", "-")
+        labels = {"pool": f"{group}/{pool}".replace("--", "-")}
         is_writable = " rw " in status and "needs_check" not in status
-        yield f"nascluster_thin_pool_writable{labels} {is_writable:d}\n"
+        yield format_sample("nascluster_thin_pool_writable", labels, is_writable)
         if usage := re.search(r"(?P<metadata>\d+/\d+) (?P<data>\d+/\d+)", status):
             for kind, fraction in usage.groupdict().items():
                 used, total = map(int, fraction.split("/"))
-                yield f"nascluster_thin_pool_{kind}_percent{labels} {100 * used / total:.2f}\n"
+                yield format_sample(f"nascluster_thin_pool_{kind}_percent", labels, round(100 * used / total, 2))
 
 
 def is_thin_pool(device: Path) -> bool:
@@ -97,15 +104,8 @@ def schedule_metrics() -> Iterator[str]:
             name = re.fullmatch(r"nasclustergui-snapshot-(?P<volume>[\w-]+)-(?P<period>\w+)", file.stem)
             run = re.match(r"(?P<time>\d+)\n(?P<outcome>taken|failed)\n", file.read_text("utf-8", "replace"))
             if name and run:
-                labels = f'volume="{name["volume"]}",period="{name["period"]}",outcome="{run["outcome"]}"'
-                yield f"nascluster_snapshot_run_seconds{{{labels}}} {run['time']}\n"
-
-
-def target(link: str) -> str:
-    """Nothing of a file that was closed meanwhile."""
-    with suppress(OSError):
-        return os.readlink(link)
-    return ""
+                labels = {**name.groupdict(), "outcome": run["outcome"]}
+                yield format_sample("nascluster_snapshot_run_seconds", labels, int(run["time"]))
 
 
 def difference_metrics() -> Iterator[str]:
@@ -114,36 +114,20 @@ def difference_metrics() -> Iterator[str]:
     for path in VERIFICATION_REPORTS.glob("*.report"):
         with suppress(OSError, ValueError), path.open() as file:
             reports.append(json.loads(file.readline()))
-    for info in sorted(KNOWN.glob("vols/*/info")) if reports else ():
-        volume = fields(info)
-        members = (fields(info.parent / "bricks" / volume[f"brick-{n}"]) for n in range(int(volume["count"])))
-        ids = [f"{brick['uuid']}:{brick['path']}" for brick in members]
-        size = int(volume["sub_count"]) or 1
-        sets = [ids[start : start + size] for start in range(0, len(ids), size)]
-        own = (report for report in reports if report["volume_id"] == volume["volume-id"])
+    for volume in map(glusterd.read_volume, glusterd.read_volume_names()) if reports else ():
+        sets = [[f"{brick.peer}:{brick.path}" for brick in bricks] for bricks in volume.brick_sets]
+        own = (report for report in reports if report["volume_id"] == volume.settings["volume-id"])
         if current := [report for report in own if report["bricks"] in sets]:
             count = sum(report["difference_count"] for report in current)
-            yield f'nascluster_replica_differences{{volume="{escaped(info.parent.name)}"}} {count}\n'
-
-
-def escaped(text: str) -> str:
-    text = text.encode("utf-8", "surrogateescape").decode("utf-8", "replace")
-    return text.replace("\\", "\\\\").replace('"', '\\"')
+            yield format_sample("nascluster_replica_differences", {"volume": volume.name}, count)
 
 
 def main() -> None:
-    """The exporter never sees half a file; where this fails, or a disk hangs, the old one stays: its age is told."""
-    found, new = list(bricks()), FIGURES.with_suffix(".new")
-    lines = [f"gluster_brick_up{labels} {up:d}\n" for labels, up, _path in found]
-    pending = {labels: waiting(path) for labels, _up, path in found}
-    lines += [f"gluster_volume_heal_count{labels} {files}\n" for labels, files in pending.items() if files is not None]
-    lines += [f"nascluster_brick_suspect{labels} 1\n" for labels, _up, path in found if is_suspect(path)]
-    if found:
-        lines += sorted(thin_pool_metrics())
-    lines += schedule_metrics()
-    lines += difference_metrics()
-    new.write_text("".join(lines), "utf-8")
-    new.replace(FIGURES)
+    """If this fails or a disk hangs, the old file stays, and an alert reports its age."""
+    samples = [sample for brick, set_number in started_bricks() for sample in brick_metrics(brick, set_number)]
+    if samples:
+        samples += thin_pool_metrics()
+    write_metrics("bricks", [*samples, *schedule_metrics(), *difference_metrics()])
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-# nascluster-exporter 2
+# nascluster-exporter 3
 """Find the services of this node, and serve their metrics to its Prometheus. Written by NAS Cluster GUI.
 
 No service has to be reconfigured or restarted for this. Metrics have the names that the services' own exporters use.
@@ -13,7 +13,6 @@ import os
 import re
 import socket
 import ssl
-import subprocess
 import sys
 import threading
 import time
@@ -28,6 +27,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
+sys.path.insert(0, str(Path(__file__).parent))
+
+from nascluster_node.commands import run_command
+from nascluster_node.files import replace_file
+from nascluster_node.metrics import format_sample, metrics_file
+
 PORT = 19100
 TIMEOUT = 8  # seconds; Prometheus waits for 10
 DISCOVERY_INTERVAL = 15
@@ -35,7 +40,6 @@ FIRST_LOGIN_UID = 1000
 DEBIAN_CEPH_UID = 64045  # Debian reserves it for Ceph, outside the range of the other system users.
 FOLDER = Path(__file__).parent
 TARGETS_FILE = Path("/etc/prometheus/nascluster-prometheus/service-nascluster.json")
-BRICKS_FILE = Path("/var/lib/prometheus/node-exporter/nascluster-bricks.prom")
 HEARTBEAT_CERTIFICATE = ("/etc/nascluster/etcd-client.crt", "/etc/nascluster/etcd-client.key")
 HAPROXY_COLUMNS = {
     "FRONTEND": {"scur": "current_sessions", "bin": "bytes_in_total", "bout": "bytes_out_total"},
@@ -50,26 +54,26 @@ class Listener(NamedTuple):
     port: int
 
 
-def run(*argv: str) -> str:
-    return subprocess.run(argv, capture_output=True, text=True, errors="replace", timeout=TIMEOUT, check=False).stdout
+def output_of(*argv: str) -> str:
+    return run_command(*argv, timeout=TIMEOUT, check=False).text
 
 
 def is_active(unit: str) -> bool:
-    return run("systemctl", "is-active", unit).strip() == "active"
+    return output_of("systemctl", "is-active", unit).strip() == "active"
 
 
 def find_listeners() -> Iterator[Listener]:
     """Yield the TCP listeners of system users. Anybody else could give a process the name of a service."""
-    for host, port, process, pid in re.findall(r'(\S+):(\d+) +\S+ +users:\(\("([^"]+)",pid=(\d+)', run("ss", "-Hltnp")):
+    sockets = output_of("ss", "-Hltnp")
+    for host, port, process, pid in re.findall(r'(\S+):(\d+) +\S+ +users:\(\("([^"]+)",pid=(\d+)', sockets):
         with suppress(OSError):
             uid = os.stat(f"/proc/{pid}").st_uid
             if uid < FIRST_LOGIN_UID or uid == DEBIAN_CEPH_UID:
                 yield Listener(process, int(pid), host.strip("[]"), int(port))
 
 
-def sample(name: str, value: object, **labels: str) -> str:
-    pairs = ",".join(f"{label}={json.dumps(text, ensure_ascii=False)}" for label, text in labels.items())
-    return f"{name}{{{pairs}}} {value}"
+def sample(name: str, value: float, **labels: str) -> str:
+    return format_sample(name, labels, value).removesuffix("\n")
 
 
 def connect(host: str, port: int, tls: ssl.SSLContext | None) -> HTTPConnection:
@@ -158,18 +162,18 @@ def unverified_context() -> ssl.SSLContext:
 
 
 def read_haproxy() -> Iterator[str]:
-    text = run("perl", str(FOLDER / "haproxy.pl"))
+    text = output_of("perl", str(FOLDER / "haproxy.pl"))
     if not text.startswith("# pxname") and is_active("haproxy"):
         raise OSError("no stats socket of HAProxy responds")
     for row in csv.DictReader(text.removeprefix("# ").splitlines()):
         proxy = row["pxname"]
         for column, name in HAPROXY_COLUMNS.get(row["svname"], {}).items():
-            yield sample(f"haproxy_{row['svname'].lower()}_{name}", row[column] or 0, proxy=proxy)
+            yield sample(f"haproxy_{row['svname'].lower()}_{name}", int(row[column] or 0), proxy=proxy)
         if row["svname"] == "BACKEND":
             yield sample("haproxy_backend_response_time_average_seconds", int(row["rtime"] or 0) / 1000, proxy=proxy)
             for code in ("1xx", "2xx", "3xx", "4xx", "5xx", "other"):
                 if count := row[f"hrsp_{code}"]:
-                    yield sample("haproxy_backend_http_responses_total", count, proxy=proxy, code=code)
+                    yield sample("haproxy_backend_http_responses_total", int(count), proxy=proxy, code=code)
 
 
 def query_docker(path: str) -> Any:
@@ -198,7 +202,7 @@ def read_docker() -> Iterator[str]:
 def find_bricks() -> list[tuple[str, str]]:
     """Return the labels and the path of each brick that the brick check found running."""
     with suppress(FileNotFoundError):
-        text = BRICKS_FILE.read_text("utf-8")
+        text = metrics_file("bricks").read_text("utf-8")
         return re.findall(r'^gluster_brick_up(\{.*brick="[^/]*(/.*)"\}) 1$', text, re.MULTILINE)
     return []
 
@@ -249,9 +253,7 @@ def write_targets(names: Iterable[str]) -> None:
     ]
     text = json.dumps(groups)
     if not TARGETS_FILE.exists() or TARGETS_FILE.read_text() != text:
-        new = TARGETS_FILE.with_suffix(".new")
-        new.write_text(text)
-        new.replace(TARGETS_FILE)
+        replace_file(TARGETS_FILE, text)
 
 
 class Exporter(ThreadingHTTPServer):
@@ -287,7 +289,7 @@ class ScrapeHandler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         try:
             text = self.server.scrape(self.path.lstrip("/"))
-        except (OSError, HTTPException, ValueError, LookupError, subprocess.TimeoutExpired) as error:
+        except (OSError, HTTPException, ValueError, LookupError) as error:
             # Prometheus shows the status line as the target's error.
             self.send_error(HTTPStatus.BAD_GATEWAY, re.sub("[^ -~]", " ", str(error)))
             return
@@ -307,7 +309,7 @@ def main() -> None:
         try:
             exporter.sources = discover()
             write_targets(exporter.sources)
-        except (OSError, subprocess.TimeoutExpired) as error:
+        except OSError as error:
             sys.stderr.write(f"The scrape targets were not updated: {error}\n")
         time.sleep(DISCOVERY_INTERVAL)
 

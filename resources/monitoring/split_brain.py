@@ -7,14 +7,17 @@ Written by NAS Cluster GUI, which starts it with nascluster-split-brain.timer.
 from __future__ import annotations
 
 import re
-import subprocess
+import sys
 import time
 from contextlib import suppress
 from pathlib import Path
 
-VOLUMES_DIR = Path("/var/lib/glusterd/vols")
-METRICS_FILE = Path("/var/lib/prometheus/node-exporter/nascluster-split-brain.prom")
-BRICK_METRICS_FILE = METRICS_FILE.with_name("nascluster-bricks.prom")
+sys.path.insert(0, str(Path(__file__).parent))
+
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import read_volume_settings
+from nascluster_node.metrics import format_sample, metrics_file, write_metrics
+
 TIMEOUT_SECONDS = 120
 PAUSE_FACTOR = 4  # After slow queries, pause this many times as long, to leave the disks to a large heal
 
@@ -30,7 +33,7 @@ def read_metric(file: Path, metric: str) -> dict[str, int]:
 
 def is_replicated(volume: str) -> bool:
     with suppress(FileNotFoundError):
-        return b"replica_count=1" not in (VOLUMES_DIR / volume / "info").read_bytes().splitlines()
+        return read_volume_settings(volume).get("replica_count") != "1"
     return False
 
 
@@ -46,22 +49,20 @@ def count_entries(output: bytes, previous: int) -> tuple[int, bool]:
 def query_volume(volume: str) -> bytes:
     # Unlike Python's timeout, this one also ends glfsheal, which gluster starts.
     command = ["timeout", "--kill-after=5", str(TIMEOUT_SECONDS), "gluster", "volume", "heal", volume]
-    result = subprocess.run([*command, "info", "split-brain"], capture_output=True, check=False)
-    return b"" if result.returncode else result.stdout
+    result = run_command(*command, "info", "split-brain", check=False)
+    return b"" if result.status else result.stdout
 
 
 def main() -> None:
     started = time.monotonic()
-    previous = read_metric(METRICS_FILE, "gluster_volume_split_brain_count")
+    previous = read_metric(metrics_file("split-brain"), "gluster_volume_split_brain_count")
     lines = []
-    for volume, pending in read_metric(BRICK_METRICS_FILE, "gluster_volume_heal_count").items():
+    for volume, pending in read_metric(metrics_file("bricks"), "gluster_volume_heal_count").items():
         if is_replicated(volume):
             count, is_complete = count_entries(query_volume(volume), previous.get(volume, 0)) if pending else (0, True)
-            lines.append(f'gluster_volume_split_brain_count{{volume="{volume}"}} {count}\n')
-            lines.append(f'gluster_volume_split_brain_checked{{volume="{volume}"}} {is_complete:d}\n')
-    new_file = METRICS_FILE.with_suffix(".new")
-    new_file.write_text("".join(sorted(lines)), "utf-8")
-    new_file.replace(METRICS_FILE)
+            lines.append(format_sample("gluster_volume_split_brain_count", {"volume": volume}, count))
+            lines.append(format_sample("gluster_volume_split_brain_checked", {"volume": volume}, is_complete))
+    write_metrics("split-brain", lines)
     time.sleep(PAUSE_FACTOR * min(time.monotonic() - started, TIMEOUT_SECONDS))
 
 

@@ -8,15 +8,19 @@ from __future__ import annotations
 import glob
 import json
 import re
-import subprocess
+import sys
 import time
 from collections.abc import Iterator
 from contextlib import suppress
 from ipaddress import ip_interface
 from pathlib import Path
 
+sys.path.insert(0, str(Path(__file__).parent))
+
+from nascluster_node.commands import run_command
+from nascluster_node.metrics import format_sample, write_metrics
+
 CONFIG_FILE = Path("/etc/keepalived/keepalived.conf")
-METRICS_FILE = Path("/var/lib/prometheus/node-exporter/nascluster-virtual-ips.prom")
 ADDRESS_BLOCKS = ("virtual_ipaddress", "virtual_ipaddress_excluded")
 
 
@@ -57,7 +61,7 @@ def configured_addresses(file: Path) -> dict[str, str]:
 
 
 def held_addresses() -> set[str]:
-    interfaces = json.loads(subprocess.check_output(["ip", "-json", "address", "show", "up"]))
+    interfaces = json.loads(run_command("ip", "-json", "address", "show", "up").stdout)
     return {address.get("local", "") for interface in interfaces for address in interface.get("addr_info", ())}
 
 
@@ -65,14 +69,12 @@ def main() -> None:
     addresses = configured_addresses(CONFIG_FILE)
     held = held_addresses() if addresses else set()
     now = int(time.time())
-    lines = [f"nascluster_virtual_ip_report_seconds {now}\n"]
+    lines = [format_sample("nascluster_virtual_ip_report_seconds", {}, now)]
     for address, instance in addresses.items():
-        labels = f'{{address="{address}",vrrp_instance={json.dumps(instance, ensure_ascii=False)}}}'
-        lines.append(f"nascluster_virtual_ip_held{labels} {address in held:d}\n")
-        lines.append(f"nascluster_virtual_ip_configured_seconds{labels} {now}\n")
-    new_file = METRICS_FILE.with_suffix(".new")
-    new_file.write_text("".join(sorted(lines)), "utf-8")
-    new_file.replace(METRICS_FILE)
+        labels = {"address": address, "vrrp_instance": instance}
+        lines.append(format_sample("nascluster_virtual_ip_held", labels, address in held))
+        lines.append(format_sample("nascluster_virtual_ip_configured_seconds", labels, now))
+    write_metrics("virtual-ips", lines)
 
 
 if __name__ == "__main__":

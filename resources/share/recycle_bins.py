@@ -12,12 +12,15 @@ import errno
 import os
 import re
 import stat
-import subprocess
 import sys
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
+
+sys.path.insert(0, str(Path(__file__).parent))
+
+from nascluster_node.commands import CommandError, run_command
 
 BIN_PREFIX = ".recycle-"
 FIRST_SEEN = "trusted.nascluster.recycled"
@@ -26,8 +29,8 @@ MAX_DEPTH = 200
 CHANGED_MEANWHILE = (errno.ENOENT, errno.ENOTEMPTY, errno.ESTALE)
 
 
-def run(*argv: str) -> str:
-    return os.fsdecode(subprocess.run(argv, stdout=subprocess.PIPE, timeout=120, check=True).stdout)
+def output_of(*argv: str) -> str:
+    return os.fsdecode(run_command(*argv, timeout=120).stdout)
 
 
 def ages_by_path(configuration: str) -> dict[str, int]:
@@ -105,10 +108,10 @@ class Cleaner:
 
 
 def main(now: float) -> int:
-    if run("ctdb", "pnn") != run("ctdb", "leader"):
+    if output_of("ctdb", "pnn") != output_of("ctdb", "leader"):
         return 0
     has_failed = False
-    for path, days in ages_by_path(run("net", "conf", "list")).items():
+    for path, days in ages_by_path(output_of("net", "conf", "list")).items():
         cleaner = Cleaner(days, now)
         cleaner.clean_share(path)
         sys.stdout.write(f"{path!r}: deleted {cleaner.deleted_count} files older than {days} days\n")
@@ -119,4 +122,7 @@ def main(now: float) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(time.time()))
+    try:
+        sys.exit(main(time.time()))
+    except CommandError as failure:
+        sys.exit(" ".join(str(failure).split()))  # The status shows the last line of the journal.

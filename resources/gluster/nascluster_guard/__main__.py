@@ -10,6 +10,8 @@ import sys
 from itertools import chain
 from pathlib import Path
 
+from nascluster_node.files import read_json
+
 from nascluster_guard.bricks import read_brick_mounts
 from nascluster_guard.directory_times import DirectoryTimesWatch
 from nascluster_guard.lost_writes import BootRecord, KernelLog, record_clean_shutdown
@@ -17,7 +19,7 @@ from nascluster_guard.pool_guard import PoolGuard
 from nascluster_guard.pool_usage import pool_below
 from nascluster_guard.recovery import Recovery
 from nascluster_guard.symbolic_links import SymbolicLinkWatch
-from nascluster_guard.system import RepeatingThread, logging_errors, read_json, write_json
+from nascluster_guard.system import RepeatingThread, logging_errors, write_state
 
 STATUS_FILE = Path("/run/nascluster-brick-guard/status.json")  # systemd removes it when the service ends.
 INTERVAL = 5.0
@@ -41,7 +43,7 @@ def guard_bricks(guards: dict[str, PoolGuard], kernel_log: KernelLog) -> None:
             guards[pool] = PoolGuard(pool, on_pool)
     status = {"pools": {guard.name: guard.restriction.name.lower() for guard in guards.values() if guard.mounts}}
     if read_json(STATUS_FILE) != status:
-        write_json(STATUS_FILE, status)
+        write_state(STATUS_FILE, status)
     kernel_log.mark_failed_bricks(mounts)
 
 

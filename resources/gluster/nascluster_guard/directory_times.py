@@ -12,9 +12,11 @@ import re
 import struct
 import time
 
-from nascluster_guard.bricks import StoredBrick, StoredVolume, own_bricks, read_volumes
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import StoredBrick, StoredVolume, own_bricks, read_volumes
+
 from nascluster_guard.heal_log import HealLog
-from nascluster_guard.system import log, logging_errors, run
+from nascluster_guard.system import log, logging_errors
 
 ROOT_GFID = "00000000-0000-0000-0000-000000000001"
 RETRY_DELAY = 20.0
@@ -57,7 +59,7 @@ class DirectoryTimesWatch:
         if damaged := [gfid for gfid in batch if any(_has_impossible_times(brick, gfid) for brick in bricks)]:
             self._retry_at[volume.name] = time.monotonic() + RETRY_DELAY
             paths = ("." if gfid == ROOT_GFID else f".gfid/{gfid}" for gfid in damaged)
-            run(*_IN_NAMESPACES, "sh", "-c", _TOUCH, volume.name, *paths)
+            run_command(*_IN_NAMESPACES, "sh", "-c", _TOUCH, volume.name, *paths)
             log.info("Volume %s: directories whose times a heal had destroyed: %d, now set", volume.name, len(damaged))
         self._unchecked[volume.name].difference_update(batch)
 

@@ -11,7 +11,8 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from nascluster_guard.bricks import StoredVolume, own_bricks, read_volumes
+from nascluster_node.glusterd import StoredVolume, own_bricks, read_volumes
+
 from nascluster_guard.system import gluster, log, logging_errors
 
 PID_DIRECTORY = Path("/run/gluster/shd")

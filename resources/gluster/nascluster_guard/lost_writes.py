@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import os
 import re
-import subprocess
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from nascluster_guard.bricks import BrickMount, StoredBrick, own_bricks, read_brick_mounts, read_volumes
+from nascluster_node.commands import run_command
+from nascluster_node.files import read_json
+from nascluster_node.glusterd import StoredBrick, own_bricks, read_volumes
+
+from nascluster_guard.bricks import BrickMount, read_brick_mounts
 from nascluster_guard.marks import CACHE_SECONDS, MarkReason, mark_brick
-from nascluster_guard.system import BOOT_STATE_DIRECTORY, STATE_DIRECTORY, logging_errors, read_json, run, write_json
+from nascluster_guard.system import BOOT_STATE_DIRECTORY, STATE_DIRECTORY, logging_errors, write_state
 
 RUNNING_RECORD = STATE_DIRECTORY / "bricks-in-use.json"
 LOG_POSITION = BOOT_STATE_DIRECTORY / "kernel-log.json"
@@ -48,7 +51,7 @@ class BootRecord:
         self._last_in_use.update(dict.fromkeys(_paths_in_use(), now))
         paths = sorted(path for path, used_at in self._last_in_use.items() if now - used_at < CACHE_SECONDS)
         if paths != self._paths or now - self._written_at >= RECORD_INTERVAL:
-            write_json(RUNNING_RECORD, {"version": 1, "boot": _boot_id(), "alive": time.time(), "bricks": paths})
+            write_state(RUNNING_RECORD, {"version": 1, "boot": _boot_id(), "alive": time.time(), "bricks": paths})
             self._paths = paths
             self._written_at = now
 
@@ -61,10 +64,10 @@ def _paths_in_use() -> list[str]:
 
 def record_clean_shutdown() -> None:
     """Flush the bricks and remove the record, unless only the service is being stopped."""
-    if subprocess.run(("systemctl", "is-system-running"), capture_output=True, check=False).stdout != b"stopping\n":
+    if run_command("systemctl", "is-system-running", check=False).stdout != b"stopping\n":
         return
     for path in {mount.path for mount in read_brick_mounts().values()}:
-        run("sync", "--file-system", path)
+        run_command("sync", "--file-system", path)
     RUNNING_RECORD.unlink(missing_ok=True)
 
 
@@ -96,7 +99,7 @@ class KernelLog:
         for brick, mount in mounts.items():
             if mount.device in self._first_errors:
                 mark_brick(brick.path, MarkReason.WRITE_ERROR, self._first_errors[mount.device])
-        write_json(LOG_POSITION, {"sequence": self._position})
+        write_state(LOG_POSITION, {"sequence": self._position})
         self._first_errors.clear()
 
     def _new_records(self) -> Iterator[str]:

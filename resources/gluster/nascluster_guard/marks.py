@@ -12,7 +12,11 @@ from functools import cache
 from pathlib import Path
 from urllib.parse import quote
 
-from nascluster_guard.system import STATE_DIRECTORY, CommandError, log, opened, read_json, run, write_json
+from nascluster_node.commands import CommandError, run_command
+from nascluster_node.files import read_json
+from nascluster_node.names import BRICK_METADATA
+
+from nascluster_guard.system import STATE_DIRECTORY, log, opened, write_state
 
 MARK_DIRECTORY = STATE_DIRECTORY / "suspect-bricks"
 # How long before an event a lost write may have been acknowledged. Linux normally flushes after 30 s.
@@ -51,7 +55,7 @@ def mark_brick(path: str, reason: MarkReason, event_time: float) -> None:
             mark["since"] = min(since, previous.get("since", 0))
             if previous.get("reason") in (MarkReason.WRITE_ERROR.value, MarkReason.POOL_FULL.value):
                 mark["reason"] = previous["reason"]
-        write_json(mark_file(path), mark)
+        write_state(mark_file(path), mark)
 
 
 def clear_if_refilled(path: str) -> None:
@@ -59,7 +63,7 @@ def clear_if_refilled(path: str) -> None:
     if not mark_file(path).exists():
         return
     with suppress(CommandError):  # The disk is missing or has failed.
-        created = int(run("stat", "--format=%W", f"{path}/.glusterfs"))  # 0 if the file system does not record it
+        created = int(run_command("stat", "--format=%W", f"{path}/{BRICK_METADATA}").text)  # 0 if it is not recorded
         with _locked():
             if created > (read_json(mark_file(path)) or {}).get("marked", created):
                 mark_file(path).unlink()

@@ -9,7 +9,11 @@ import time
 from collections.abc import Mapping
 from pathlib import Path
 
-from nascluster_guard.bricks import BrickMount, StoredBrick, kill_brick, process_of, read_mounts, read_volume
+from nascluster_node.commands import run_command
+from nascluster_node.files import read_json
+from nascluster_node.glusterd import StoredBrick, read_volume
+
+from nascluster_guard.bricks import BrickMount, kill_brick, mounts_of, process_of
 from nascluster_guard.marks import MarkReason, mark_brick
 from nascluster_guard.pool_usage import RELEASE_MARGIN, Restriction, lvm_name, read_unflushed_bytes, read_usage
 from nascluster_guard.reclaim import reclaim_space
@@ -20,9 +24,7 @@ from nascluster_guard.system import (
     log,
     logging_errors,
     opened,
-    read_json,
-    run,
-    write_json,
+    write_state,
 )
 
 CHECK_INTERVAL = 0.25
@@ -80,7 +82,7 @@ class PoolGuard:
         if needed is Restriction.STOPPED:
             for brick in filter(process_of, self.mounts):
                 with logging_errors():
-                    write_json(self._note("stopped", brick.volume), {})
+                    write_state(self._note("stopped", brick.volume), {})
                 kill_brick(brick)
         if not usage.is_writable and self._was_writable:
             reason = MarkReason.WRITE_ERROR if usage.needs_repair else MarkReason.POOL_FULL
@@ -92,7 +94,7 @@ class PoolGuard:
         """Return the mounts that may need a change. They are read again, since one may have been unmounted."""
         devices = {mount.device for mount in self.mounts.values()}
         devices = {device for device in devices if is_restricted or self._note(kind, device).exists()}
-        return {mount for mount in read_mounts(self.mounts).values() if mount.device in devices} if devices else set()
+        return {mount for mount in mounts_of(self.mounts).values() if mount.device in devices} if devices else set()
 
     def _update_write_through(self) -> None:
         """A synchronous mount acknowledges only what the pool has stored, however fast clients write."""
@@ -103,9 +105,9 @@ class PoolGuard:
                 _remount(mount, "async")
                 note.unlink(missing_ok=True)
             elif not mount.is_synchronous:
-                write_json(note, {})
+                write_state(note, {})
                 _remount(mount, "sync")
-                run("sync", "--file-system", mount.path)
+                run_command("sync", "--file-system", mount.path)
 
     def _update_reservations(self) -> None:
         """With all free blocks reserved, XFS refuses new data, but still reads, overwrites and deletes."""
@@ -122,7 +124,7 @@ class PoolGuard:
             original = (read_json(note) or {}).get("blocks", current)
             wanted = os.fstatvfs(root).f_blocks if is_restricted else original
             if current and wanted != current:  # It is 0 while the file system is frozen for a snapshot.
-                write_json(note, {"blocks": original})
+                write_state(note, {"blocks": original})
                 fcntl.ioctl(root, _XFS_IOC_SET_RESBLKS, _XFS_RESBLKS.pack(wanted))
         if current and not is_restricted:
             note.unlink(missing_ok=True)
@@ -151,4 +153,4 @@ class PoolGuard:
 
 
 def _remount(mount: BrickMount, option: str) -> None:
-    run("mount", "--options-source=mtab", "--options", f"remount,{option}", mount.path)
+    run_command("mount", "--options-source=mtab", "--options", f"remount,{option}", mount.path)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from nascluster_guard.bricks import StoredVolume
+from nascluster_node.glusterd import StoredVolume
 
 SUSPECT_PREFIX = "user.nascluster-suspect-"  # followed by the peer's UUID
 SAVED_OPTION = "user.nascluster-reads"  # The administrator's values of READ_OPTIONS

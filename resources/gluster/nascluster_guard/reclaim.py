@@ -5,9 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 
-from nascluster_guard.bricks import GLUSTERD_DIRECTORY, BrickMount, StoredBrick, StoredVolume, read_volume
+from nascluster_node import glusterd
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import StoredBrick, StoredVolume, read_volume
+
+from nascluster_guard.bricks import BrickMount
 from nascluster_guard.pool_usage import PoolUsage, lvm_name, read_usage
-from nascluster_guard.system import gluster, log, logging_errors, run
+from nascluster_guard.system import gluster, log, logging_errors
 
 AUTO_DELETE_OPTION = "user.nascluster-delete-snapshots"
 MAX_METADATA_BYTES = 15 << 30
@@ -26,9 +30,9 @@ def reclaim_space(pool: str, mounts: Mapping[StoredBrick, BrickMount]) -> bool:
     for path in {mount.path for mount in mounts.values()}:
         if not has_space():
             with logging_errors():
-                run("fstrim", path)
+                run_command("fstrim", path)
     volumes = map(read_volume, {brick.volume for brick in mounts})
-    for name in deletable_snapshots(volumes, [path.name for path in GLUSTERD_DIRECTORY.glob("snaps/*")]):
+    for name in deletable_snapshots(volumes, [path.name for path in glusterd.STORE.glob("snaps/*")]):
         usage = read_usage(pool)
         if usage.lacks_data_space and not usage.needs_repair:
             gluster("snapshot", "delete", name)
@@ -38,11 +42,11 @@ def reclaim_space(pool: str, mounts: Mapping[StoredBrick, BrickMount]) -> bool:
 
 def _grow(name: str, usage: PoolUsage) -> None:
     columns = "lv_metadata_size,vg_free,vg_extent_size"
-    output = run("lvm", "lvs", "--noheadings", "--nosuffix", "--units", "b", "-o", columns, name)
+    output = run_command("lvm", "lvs", "--noheadings", "--nosuffix", "--units", "b", "-o", columns, name).text
     metadata_size, group_free, extent = map(int, output.split())
     for option, amount in growth(usage, metadata_size, group_free).items():
         if amount >= extent:
-            run("lvm", "lvextend", option, f"+{amount - amount % extent}b", name)
+            run_command("lvm", "lvextend", option, f"+{amount - amount % extent}b", name)
             log.warning("Extended thin pool %s: %s +%d MiB", name, option, amount >> 20)
 
 

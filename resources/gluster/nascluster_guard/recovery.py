@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import time
 
-from nascluster_guard.bricks import StoredVolume, own_bricks, own_uuid, process_of, read_volume, read_volumes
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import StoredVolume, own_bricks, own_uuid, read_volume, read_volumes
+
+from nascluster_guard.bricks import process_of
 from nascluster_guard.heal_daemon import HealDaemonWatch
 from nascluster_guard.marks import clear_if_refilled, mark_file
 from nascluster_guard.read_routing import is_routed, option_changes
-from nascluster_guard.system import gluster, log, logging_errors, run
+from nascluster_guard.system import gluster, log, logging_errors
 
 VERIFY_UNIT = "nascluster-verify.service"  # Its timer also starts it, but only every few minutes.
 FIRST_RETRY_DELAY = 10.0
@@ -60,7 +63,7 @@ class Recovery:
         if time.monotonic() < due_at:
             return
         self._retries[volume] = (time.monotonic() + delay, 2 * delay)
-        run("systemctl", "start", "--no-block", VERIFY_UNIT)
+        run_command("systemctl", "start", "--no-block", VERIFY_UNIT)
 
 
 def _change_options(volume: str, changes: dict[str, str | None]) -> None:

@@ -11,7 +11,8 @@ import os
 import re
 import time
 
-from nascluster_guard.bricks import StoredVolume, own_bricks, read_volumes
+from nascluster_node.glusterd import StoredVolume, own_bricks, read_volumes
+
 from nascluster_guard.heal_log import HealLog
 from nascluster_guard.system import gluster, log, logging_errors
 

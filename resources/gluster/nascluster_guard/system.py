@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import os
-import subprocess
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+
+from nascluster_node.commands import run_command
+from nascluster_node.files import write_json
 
 STATE_DIRECTORY = Path("/var/lib/nascluster")
 BOOT_STATE_DIRECTORY = Path("/run/nascluster-brick-guard-state")  # Outlasts the service, but not a reboot.
@@ -18,20 +19,8 @@ BOOT_STATE_DIRECTORY = Path("/run/nascluster-brick-guard-state")  # Outlasts the
 log = logging.getLogger("guard")
 
 
-class CommandError(OSError):
-    pass
-
-
-def run(*argv: str) -> str:
-    """Return the command's output. Raises OSError."""
-    result = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, errors="replace", check=False)
-    if result.returncode:
-        raise CommandError(f"{' '.join(argv)}: {(result.stderr or result.stdout).strip()}")
-    return result.stdout
-
-
 def gluster(*words: str) -> str:
-    return run("gluster", "--mode=script", *words)
+    return run_command("gluster", "--mode=script", *words).text
 
 
 @contextmanager
@@ -43,27 +32,9 @@ def logging_errors() -> Iterator[None]:
         log.error("%s: %s", type(error).__name__, error)
 
 
-def read_json(path: Path) -> dict[str, Any] | None:
-    """Return None for a missing file, and {} for a damaged one."""
-    try:
-        return dict(json.loads(path.read_bytes()))
-    except FileNotFoundError:
-        return None
-    except (ValueError, TypeError):
-        return {}
-
-
-def write_json(path: Path, data: dict[str, Any]) -> None:
-    """Replace the file atomically and durably."""
+def write_state(path: Path, data: dict[str, Any]) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_suffix(".new")
-    with temporary.open("w", encoding="ascii") as file:
-        file.write(json.dumps(data) + "\n")
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.replace(path)
-    with opened(path.parent) as directory:
-        os.fsync(directory)
+    write_json(path, data)
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-# nascluster-announce 2
+# nascluster-announce 3
 """Run wsdd2 or wsdd, and Avahi under the cluster's name while this node holds the lowest floating IPv4 address.
 
 Usage: announce.py run|check
@@ -10,11 +10,14 @@ import html
 import ipaddress
 import re
 import shlex
-import subprocess
 import sys
 import time
 import uuid
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).parent))
+
+from nascluster_node.commands import CommandError, run_command
 
 DIRECTORY = Path("/run/nascluster-announce")
 PORTS_BY_UNIT = {"nascluster-announce-wsd.service": 3702, "nascluster-announce-mdns.service": 5353}
@@ -36,7 +39,7 @@ publish-workstation=no
 
 
 def run(*argv: str) -> str:
-    return subprocess.run(argv, capture_output=True, timeout=30, check=True, encoding="utf-8", errors="replace").stdout
+    return run_command(*argv, timeout=30).text
 
 
 def own_address() -> tuple[str, str] | None:
@@ -95,7 +98,7 @@ def supervise() -> None:
         try:
             files = wanted_files()
             last_error = ""
-        except (subprocess.SubprocessError, LookupError) as error:
+        except (CommandError, LookupError) as error:
             files = {}
             if str(error) != last_error:
                 last_error = str(error)

@@ -1,6 +1,5 @@
 """The boot guard on a store in a temporary folder, and the rules about lost snapshots."""
 
-import runpy
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -10,12 +9,12 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.gluster.boot_guard.health import snapshot_store_problems
 from nasclustergui.subsystems.gluster.boot_guard.model import SnapshotStore
 from nasclustergui.subsystems.gluster.boot_guard.plans import plan_boot_guard
 from tests.recorded.gluster_troubles import DATA, LOST_SNAPSHOT_BRICK, SNAPSHOT_BRICK
 from tests.recorded.pools import state
+from tests.support.node_scripts import node_script
 
 STORE_FILES = {
     "glusterd.info": "UUID=own\n",
@@ -29,15 +28,17 @@ Program = dict[str, Any]
 
 
 @pytest.fixture
-def guard(tmp_path: Path) -> Program:
+def guard(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Program:
     """The globals of the program, which can run no commands."""
     if sys.platform != "linux":
         pytest.skip("runs on the nodes")
     for name, text in STORE_FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    program = runpy.run_path(str(bundled_path("gluster", "boot_guard.py")))["inspect"].__globals__
-    program.update(STORE=tmp_path, DEVICES=tmp_path / "dev", POLL_SECONDS=0, subprocess=None)
+    with node_script("gluster", "boot_guard") as module:
+        program = vars(module)
+    monkeypatch.setattr(module.glusterd, "STORE", tmp_path)
+    program.update(DEVICES=tmp_path / "dev", POLL_SECONDS=0, run_command=None)
     program["MOVED_RECORDS_FLAG"] = tmp_path / "moved"
     return program
 

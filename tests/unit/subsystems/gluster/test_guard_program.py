@@ -11,10 +11,11 @@ from nasclustergui.subsystems.gluster.guard import model
 
 pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
+    patch.syspath_prepend(bundled_path("node"))
     patch.syspath_prepend(bundled_path("gluster"))
     patch.setattr(sys, "dont_write_bytecode", True)
     from nascluster_guard import heal_daemon, lost_writes, marks, pool_usage, read_routing, reclaim
-    from nascluster_guard.bricks import StoredBrick, StoredVolume
+    from nascluster_node.glusterd import StoredBrick, StoredVolume
 
 GIB = 1 << 30
 PEERS = ("a", "b", "c")

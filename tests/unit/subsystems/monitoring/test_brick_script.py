@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import json
 import os
-import runpy
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 
-from nasclustergui.core.resources import bundled_path
+from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_linux
 
 pytestmark = needs_linux("the tools of a node")
@@ -27,7 +25,7 @@ class FakeGlusterNode:
     def __init__(self, folder: Path) -> None:
         self.state_dir = folder / "lib"
         self.run = folder / "run"
-        self.metrics_file = folder / "bricks.prom"
+        self.metrics_file = folder / "nascluster-bricks.prom"
         self.state_dir.mkdir()
         (self.state_dir / "glusterd.info").write_text(f"UUID={NODE}\noperating-version=100000\n")
 
@@ -55,11 +53,12 @@ class FakeGlusterNode:
 
     def run_script(self) -> list[str]:
         """Run the script and return the metrics it wrote."""
-        script: dict[str, Any] = runpy.run_path(str(bundled_path("monitoring", "bricks.py")))
-        script["main"].__globals__.update(VERIFICATION_REPORTS=self.state_dir)
-        script["main"].__globals__.update(KNOWN=self.state_dir, RUN=self.run, FIGURES=self.metrics_file)
-        script["main"].__globals__.update(SUSPECT_BRICKS=self.state_dir)
-        script["main"]()
+        with node_script("monitoring", "bricks") as script, pytest.MonkeyPatch.context() as patch:
+            vars(script).update(VERIFICATION_REPORTS=self.state_dir, SUSPECT_BRICKS=self.state_dir)
+            patch.setattr("nascluster_node.glusterd.STORE", self.state_dir)
+            patch.setattr("nascluster_node.glusterd.PID_DIRECTORY", self.run)
+            patch.setattr("nascluster_node.metrics.DIRECTORY", self.metrics_file.parent)
+            script.main()
         return self.metrics_file.read_text().splitlines()
 
 

@@ -1,24 +1,31 @@
 """The allowlist of Prometheus, and how the service exporter finds its sources."""
 
 import json
-import runpy
 import threading
+from collections.abc import Iterator
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
+from types import ModuleType
 
 import pytest
 
 from nasclustergui.core.dashboards import MetricsEndpoint
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState, ScrapingFacts
 from nasclustergui.subsystems.monitoring.scraping.access import allowlist_drift, allowlist_steps, parse_allowed_sources
 from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
+from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_posix
 
-EXPORTER = runpy.run_path(str(bundled_path("monitoring", "exporter.py")))
 FACTS = ScrapingFacts(("10.0.0.1",), allowed_node_addresses=("10.0.0.1", "10.0.0.2"))
+
+
+@pytest.fixture
+def exporter() -> Iterator[ModuleType]:
+    pytest.importorskip("fcntl")
+    with node_script("monitoring", "exporter") as module:
+        yield module
 
 
 def test_offline_node_keeps_its_access_until_it_leaves() -> None:
@@ -58,24 +65,24 @@ def test_sources_are_addresses_or_networks() -> None:
     ],
     ids=["environment", "flags", "file"],
 )
-def test_certificates_of_etcd_are_found(tmp_path: Path, environment: str, arguments: str) -> None:
+def test_certificates_of_etcd_are_found(exporter: ModuleType, tmp_path: Path, environment: str, arguments: str) -> None:
     (tmp_path / "environ").write_text(environment)
     (tmp_path / "cmdline").write_text(f"etcd\0{arguments}")
     (tmp_path / "root").mkdir()
     config = "peer-transport-security:\n  cert-file: '/b'\nclient-transport-security:\r\n  cert-file: /a # new\n"
     (tmp_path / "root/etcd.yml").write_text(config)
-    settings = EXPORTER["etcd_settings"](tmp_path)
+    settings = exporter.etcd_settings(tmp_path)
     assert (settings["cert-file"], settings["peer-cert-file"]) == ("/a", "/b")
 
 
 @needs_posix("POSIX paths and file modes")
-def test_endpoint_of_a_subsystem_is_filtered(tmp_path: Path) -> None:
+def test_endpoint_of_a_subsystem_is_filtered(exporter: ModuleType, tmp_path: Path) -> None:
     (tmp_path / "metrics").write_text("# HELP toy_up Up\ntoy_up 1\ngo_threads 9\n")
     with HTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
         threading.Thread(target=server.handle_request, daemon=True).start()
         endpoint = MetricsEndpoint("toy", process="toyd", port=server.server_port, metric_prefixes=("toy_",))
-        listener = EXPORTER["Listener"]("toyd", pid=1, host="*", port=server.server_port)
-        assert EXPORTER["read_endpoint"](json.loads(json.dumps(endpoint._asdict())), listener) == ["toy_up 1"]
+        listener = exporter.Listener("toyd", pid=1, host="*", port=server.server_port)
+        assert exporter.read_endpoint(json.loads(json.dumps(endpoint._asdict())), listener) == ["toy_up 1"]
 
 
 def test_released_exporter_is_updated() -> None:
@@ -84,8 +91,10 @@ def test_released_exporter_is_updated() -> None:
 
 
 @needs_posix("statvfs")
-def test_unreadable_brick_does_not_hide_the_others(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    read_bricks = EXPORTER["read_bricks"]
+def test_unreadable_brick_does_not_hide_the_others(
+    exporter: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    read_bricks = exporter.read_bricks
     bricks = [('{brick="failed"}', str(tmp_path / "missing")), ('{brick="good"}', str(tmp_path))]
     monkeypatch.setitem(read_bricks.__globals__, "find_bricks", lambda: bricks)
     assert {line.split('"')[1] for line in read_bricks()} == {"good"}

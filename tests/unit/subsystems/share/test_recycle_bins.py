@@ -1,21 +1,25 @@
 """The age of files in recycle bins: its setting, and the script that applies it."""
 
 import os
-import runpy
 import time
 from pathlib import Path
 
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
+from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_linux
 from tests.support.shares import NODES
 from tests.unit.subsystems.share.test_share_plans import create, stored
 
-SCRIPT = runpy.run_path(str(bundled_path("share", "recycle_bins.py")))
 DAY = 86400
+
+
+@pytest.fixture
+def script():
+    with node_script("share", "recycle_bins") as module:
+        yield module
 
 
 def test_only_an_age_installs_the_timer() -> None:
@@ -32,17 +36,17 @@ def test_invalid_age_is_refused(recycle_bin: bool, days: int) -> None:
 
 
 @needs_linux("the tools of a node")
-def test_longest_age_of_a_directory_wins() -> None:
+def test_longest_age_of_a_directory_wins(script) -> None:
     shares = [("/a", "7"), ("/a/", "30"), ("/b", "7"), ("/b", ""), ("/c", "-1")]
     text = "".join(
         f"[x]\n\tpath = {path}\n\trecycle:repository = .recycle-%U\n\t{RECYCLE_DAYS} = {days}\n"
         for path, days in shares
     )
-    assert SCRIPT["ages_by_path"](text) == {"/a": 30}
+    assert script.ages_by_path(text) == {"/a": 30}
 
 
 @needs_linux("the tools of a node")
-def test_only_old_files_in_bins_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_old_files_in_bins_are_deleted(script, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     attributes: dict[int, bytes] = {}
     monkeypatch.setattr(os, "getxattr", lambda file, _name: attributes.get(os.fstat(file).st_ino, b""))
     monkeypatch.setattr(os, "setxattr", lambda file, _name, value: attributes.update({os.fstat(file).st_ino: value}))
@@ -54,7 +58,7 @@ def test_only_old_files_in_bins_are_deleted(tmp_path: Path, monkeypatch: pytest.
         (tmp_path / name).symlink_to(tmp_path / "live")
 
     def deleted_on(day: int) -> int:
-        cleaner = SCRIPT["Cleaner"](days=7, now=time.time() + day * DAY)
+        cleaner = script.Cleaner(days=7, now=time.time() + day * DAY)
         cleaner.clean_share(str(tmp_path.resolve()))
         assert not cleaner.errors
         return cleaner.deleted_count

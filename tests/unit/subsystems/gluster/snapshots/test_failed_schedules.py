@@ -26,6 +26,7 @@ def test_problem_names_the_cause_and_matches_its_alert() -> None:
 
 
 def test_metrics_leave_out_skipped_and_damaged_results(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    pytest.importorskip("fcntl")
     results = {"my-data-daily": b"100\nfailed\n\xff", "a-hourly": b"200\nleft\n", "b-weekly": b""}
     for name, content in results.items():
         (tmp_path / f"nasclustergui-snapshot-{name}.result").write_bytes(content)

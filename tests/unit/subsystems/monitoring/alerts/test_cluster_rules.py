@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import runpy
 import shutil
 import subprocess
 from pathlib import Path
@@ -11,11 +10,11 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.resources import bundled_path
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
 from nasclustergui.subsystems.monitoring.model import Silence
+from tests.support.node_scripts import node_script
 
 UP = 'up{node="a"}'
 CONFIGURED = 'nascluster_virtual_ip_configured_seconds{node="a",address="x"}'
@@ -117,13 +116,17 @@ def test_virtual_ips_are_found_in_included_files(tmp_path: Path) -> None:
         b'vrrp_instance web\r\n{ ! caf\xe9 }\r\nnotify "a } b"\r\nunicast_peer { 10.0.0.2 }\r\n'
         b"virtual_ipaddress {\r\n10.0.0.9/24 dev eth0\r\n# 10.0.0.8\r\nFD00:0::9/64\r\n$OTHER\r\n}}\r\n"
     )
-    read = runpy.run_path(str(bundled_path("monitoring", "virtual_ips.py")))["configured_addresses"]
+    pytest.importorskip("fcntl")
+    with node_script("monitoring", "virtual_ips") as script:
+        read = script.configured_addresses
     assert read(tmp_path / "main.conf") == {"10.0.0.9": "web", "fd00::9": "web"}
     assert read(tmp_path / "absent.conf") == {}
 
 
 def test_split_brain_is_not_resolved_by_an_incomplete_answer() -> None:
-    count = runpy.run_path(str(bundled_path("monitoring", "split_brain.py")))["count_entries"]
+    pytest.importorskip("fcntl")
+    with node_script("monitoring", "split_brain") as script:
+        count = script.count_entries
     clean = b"Number of entries in split-brain: 0\n"
     assert count(clean * 2, previous=3) == (0, True)
     assert count(clean + clean.replace(b"0", b"-"), previous=3) == (3, False)
