@@ -1,4 +1,4 @@
-# nascluster-probes 3
+# nascluster-probes 4
 """Run the probes in `probes.json`, and write their results to a file that the node exporter reads.
 
 Written by NAS Cluster GUI, which starts it with nascluster-probes.timer.
@@ -14,8 +14,13 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path(__file__).resolve().parent
+sys.path.insert(0, str(FOLDER))
+
+from nascluster_node.files import write_json  # noqa: E402
+from nascluster_node.metrics import format_sample, write_metrics  # noqa: E402
+from probe_runner import run_probes  # noqa: E402
+
 MEMORY_FILE = Path("/var/lib/nascluster-probes/memory.json")
-METRICS_FILE = Path("/var/lib/prometheus/node-exporter/nascluster-probes.prom")
 TIMEOUT = 14.0  # As long as both attempts of the application.
 INCONCLUSIVE = ("not-set-up", "cannot-run")
 NEVER_OPENED = ("unreachable", "denied", "missing")  # How a service looks that is closed to this node on purpose.
@@ -42,25 +47,7 @@ def is_conclusive(probe: dict[str, Any], report: dict[str, Any], reached: set[st
     return failure not in INCONCLUSIVE
 
 
-def sample(name: str, labels: dict[str, str], value: float) -> str:
-    pairs = ",".join(f"{label}={quote(text)}" for label, text in labels.items())
-    return f"nascluster_probe_{name}{{{pairs}}} {value}\n"
-
-
-def quote(text: str) -> str:
-    return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n") + '"'
-
-
-def replace_file(path: Path, text: str) -> None:
-    new_file = path.with_suffix(".new")
-    new_file.write_text(text, "utf-8", "replace")
-    new_file.replace(path)
-
-
 def main() -> None:
-    sys.path.insert(0, str(FOLDER))
-    from probe_runner import run_probes
-
     probes = json.loads((FOLDER / "probes.json").read_text("utf-8"))
     memory = read_memory()
     now = time.time()
@@ -69,14 +56,16 @@ def main() -> None:
     for index, report in enumerate(run_probes([probe["request"] for probe in due], TIMEOUT)):
         reports[due[index]["id"]] = {**report, "at": now}
     reached = {*memory["reached"], *(probe["service"] for probe in probes if "failure" not in reports[probe["id"]])}
-    lines = [f"nascluster_probe_report_seconds {now:.0f}\n"]
+    lines = [format_sample("nascluster_probe_report_seconds", {}, round(now))]
     for probe in probes:
         report = reports[probe["id"]]
         if is_conclusive(probe, report, reached):
-            lines.append(sample("success", probe["labels"], int("failure" not in report)))
-            lines.append(sample("duration_seconds", probe["labels"], round(report["seconds"], 4)))
-    replace_file(METRICS_FILE, "".join(sorted(lines)))
-    replace_file(MEMORY_FILE, json.dumps({"reached": sorted(reached), "reports": reports}))
+            lines.append(format_sample("nascluster_probe_success", probe["labels"], int("failure" not in report)))
+            lines.append(
+                format_sample("nascluster_probe_duration_seconds", probe["labels"], round(report["seconds"], 4))
+            )
+    write_metrics("probes", lines)
+    write_json(MEMORY_FILE, {"reached": sorted(reached), "reports": reports})
 
 
 if __name__ == "__main__":

@@ -1,3 +1,4 @@
+# nascluster-follow 2
 """Keeps an HAProxy backend in step with a registered service.
 
     follower.py run BACKEND        reads /etc/nascluster-follow/BACKEND.json, and reports in /run/nascluster-follow
@@ -18,8 +19,9 @@ import time
 from pathlib import Path
 
 from cluster_store import ConsulStore, EtcdStore, StoreError
-from haproxy_backend import AddedServers, Backend, Endpoint, HaproxyError, RuntimeApi, write_json
+from haproxy_backend import AddedServers, Backend, Endpoint, HaproxyError, RuntimeApi
 from instances import ConsulInstances, EtcdInstances, Resolver
+from nascluster_node.files import write_json
 
 RUNTIME_FOLDER = Path("/run/nascluster-follow")
 SYNC_SECONDS = 0.5

@@ -10,10 +10,12 @@ from __future__ import annotations
 import csv
 import json
 import socket
-import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
+
+from nascluster_node.commands import run_command
+from nascluster_node.files import write_json
 
 ADDED_PREFIX = "discovered-"
 SOCKET_TIMEOUT = 3.0
@@ -79,7 +81,7 @@ class RuntimeApi:
     def _connect(self) -> socket.socket:
         if not self._address:
             script = Path(__file__).with_name("find_socket.pl")
-            self._address = subprocess.run(("perl", script), capture_output=True, text=True, check=False).stdout
+            self._address = run_command("perl", script, check=False).text
         family, _at, address = self._address.rpartition("@")
         if family == "abns":
             address = f"\0{address}".ljust(108, "\0")
@@ -116,13 +118,6 @@ class AddedServers:
         if data != self._saved:
             write_json(self._file, data)
             self._saved = data
-
-
-def write_json(file: Path, data: object) -> None:
-    """Replace the file atomically."""
-    new_file = file.with_suffix(".new")
-    new_file.write_text(json.dumps(data))
-    new_file.replace(file)
 
 
 class Backend:

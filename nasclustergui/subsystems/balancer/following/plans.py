@@ -9,14 +9,14 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeeping, in_parallel
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import Postcondition, unit_is_enabled
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.machines.files import replace_file_step
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ETCD_ROLE
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.programs.catalog import BACKEND_SYNC_AGENT
+from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.subsystems.balancer import plans, postconditions
 from nasclustergui.subsystems.balancer.following import commands
 from nasclustergui.subsystems.balancer.following.health import service_follower_problems
@@ -57,7 +57,7 @@ def plan_follow_service(
     if state.service_follower_settings(balancer) == settings and not has_problem:
         raise AlreadyInEffect(_("{balancer} already follows {service}.").format(balancer=balancer, service=service))
     nodes = (host.node for host in state.hosts if host.node not in prerequisites.nodes_with_newer_agent)
-    files = (step for node in nodes for step in _program_steps(node))
+    files = (program_step(BACKEND_SYNC_AGENT, node) for node in nodes)
     return Plan(
         title=_("Keep the servers of {balancer} in sync with service {service}").format(
             balancer=balancer, service=service
@@ -87,14 +87,8 @@ def copy_followers_steps(source: HaproxyNode, host: HaproxyNode) -> Iterator[Ste
         if follower.settings and follower.balancer not in running
     }
     if missing:
-        yield from _program_steps(host.node)
+        yield program_step(BACKEND_SYNC_AGENT, host.node)
     yield from (_start_step(host, balancer, settings) for balancer, settings in missing.items())
-
-
-def _program_steps(node: str) -> Iterator[Step]:
-    for path, text in BACKEND_SYNC_AGENT.files().items():
-        title = _("Write {file}").format(file=path.rpartition("/")[2])
-        yield as_bookkeeping(replace_file_step(node, title, path, text))
 
 
 def _require_changeable(host: HaproxyNode) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import runpy
 import socket
-import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from nasclustergui.core.resources import bundled_path
 from nasclustergui.remote.probes import probe_from_workstation
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, ScrapingFacts
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes, probe_steps
+from tests.support.node_scripts import node_script
 from tests.support.probe_states import directory_probe
 
 NODES = ("node1", "node2", "node3", "node4")
@@ -52,10 +52,7 @@ def test_neither_a_failover_nor_the_language_outdates_the_probes() -> None:
 def test_the_collector_reports_a_closed_port_only_once_it_was_reached(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    main = runpy.run_path(str(bundled_path("probes", "collector.py")))["main"]
-    metrics = tmp_path / "probes.prom"
-    main.__globals__.update(FOLDER=tmp_path, MEMORY_FILE=tmp_path / "memory.json", METRICS_FILE=metrics)
-    monkeypatch.setattr(sys, "path", list(sys.path))
+    metrics = tmp_path / "nascluster-probes.prom"
 
     def successes() -> list[str]:
         main()
@@ -65,6 +62,10 @@ def test_the_collector_reports_a_closed_port_only_once_it_was_reached(
         server.bind(("127.0.0.1", 0))
         probe = port_probe(server.getsockname()[1])
         probe_from_workstation([probe], 20.0)  # Loads the modules.
+        with node_script("node", "nascluster_node.metrics") as library:
+            monkeypatch.setattr(library, "DIRECTORY", tmp_path)
+            main = runpy.run_path(str(bundled_path("probes", "collector.py")))["main"]
+        main.__globals__.update(FOLDER=tmp_path, MEMORY_FILE=tmp_path / "memory.json")
         (tmp_path / "probes.json").write_text(monitored_probes(endpoint(probe), NODES).entries)
         assert successes() == []
         server.listen()
