@@ -25,6 +25,8 @@ from nasclustergui.core.text import printable_lines
 FRESH_SECONDS = 2.0  # Seconds for which a state that was read for a plan counts as fresh.
 # The `driver_args` of a step whose standard input is a file without secrets, which the plan then shows.
 SHOW_STDIN: Mapping[str, str] = {"input": "shown"}
+# The same for a script of the application, which the plan folds like one in the arguments.
+SCRIPT_ON_STDIN: Mapping[str, str] = {"input": "script"}
 # A key of `driver_args`: if the command fails with this text, the step's task and postconditions still decide.
 TOLERATED_FAILURE = "tolerated_failure"
 LIST_MARKER = "• "
@@ -117,7 +119,7 @@ class Step:
         precondition: The name of a precondition that the driver checks against fresh state just before the step.
         background_task: The name of the background work that the command starts and the driver waits for.
         auto_confirmed_prompts: The confirmation prompts that the tool's script mode answers with yes.
-        driver_args: Plain data for `precondition` and `background_task`, or `SHOW_STDIN`.
+        driver_args: Plain data for `precondition` and `background_task`, or `SHOW_STDIN` or `SCRIPT_ON_STDIN`.
         export_success_marker: Text that the output must contain, as some tools fail with status 0. Only the exported
             shell script uses it; a driver parses the output itself.
         is_cleanup: Whether it undoes an earlier, temporary step. If that step was done, it runs
@@ -179,18 +181,20 @@ class Step:
 
     @property
     def shows_stdin(self) -> bool:
-        """Whether its standard input is marked with `SHOW_STDIN`."""
-        return self.driver_args.get("input") == "shown"
+        """Whether its standard input is marked with `SHOW_STDIN` or `SCRIPT_ON_STDIN`."""
+        return self.driver_args.get("input") in ("shown", "script")
 
     @property
     def command_text(self) -> str:
         """The command for display, with a key-value transaction or file content as a here-document.
 
-        File content is included only if `driver_args` is `SHOW_STDIN`. Other input is never shown, as it may be a
-        password.
+        File content is included only if `driver_args` is `SHOW_STDIN`, and a script if it is `SCRIPT_ON_STDIN`. Other
+        input is never shown, as it may be a password.
         """
         if self.command.stdin_file:
             return f"{self.command} < {shlex.quote(self.command.stdin_file.location)}"
+        if self.driver_args.get("input") == "script":
+            return f"printf '%s' {shlex.quote(self.command.stdin.decode())} | {self.command}"
         argv = self.command.argv
         transaction = not self.node and (argv[-1:] == ("txn",) or argv[1:3] == ("consul", "txn"))
         if not transaction and not self.shows_stdin:

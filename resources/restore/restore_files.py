@@ -9,9 +9,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
-STAGING_DIRECTORY = ".nascluster-restore"
-# Never listed or restored. Replacing the lock file of CTDB, for example, would break clustered SMB.
-RESERVED_NAMES = (STAGING_DIRECTORY, ".ctdb", ".nascluster-probe", ".trashcan", ".snaps", ".meta")
+from nascluster_node.names import is_internal_name
+
 KINDS = {stat.S_IFDIR: "folder", stat.S_IFREG: "file", stat.S_IFLNK: "link", stat.S_IFSOCK: "socket"}
 DIRECTORY_FLAGS = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
@@ -44,7 +43,8 @@ class Entry(NamedTuple):
 
     @property
     def is_restorable(self) -> bool:
-        return self.kind != "socket" and self.path.partition("/")[0] not in RESERVED_NAMES
+        """Whether it is listed and restored. Replacing CTDB's lock file, for example, would break clustered SMB."""
+        return self.kind != "socket" and not is_internal_name(self.path.partition("/")[0])
 
 
 def components(path: str) -> list[str]:

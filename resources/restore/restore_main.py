@@ -17,7 +17,7 @@ from itertools import count, islice
 from pathlib import Path
 from typing import Any
 
-from nascluster_backup.isolation import SEARCH_PATH
+from nascluster_node.commands import SEARCH_PATH
 from restore_access import changed_folders, restrict_copies
 from restore_files import Entry, Failure, descriptor_path, find_entry, open_directory, read_directory
 from restore_mounts import RUN_DIRECTORY, mounted
@@ -266,3 +266,7 @@ def main() -> None:
     result = answer_restore(request) if command == "restore" else answer(command, request)
     sys.stdout.write(json.dumps(result) + "\n")
     sys.exit(1 if "cause" in result else 0)
+
+
+if __name__ == "__main__":
+    main()

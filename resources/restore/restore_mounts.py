@@ -7,8 +7,8 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from nascluster_backup.isolation import enter_private_namespace
-from nascluster_backup.volume_mount import IncompleteMount, MountFailed, UnreadableMount, VolumeMount, mount_volume
+from nascluster_node.isolation import enter_private_namespace
+from nascluster_node.volume_mount import IncompleteMount, MountFailed, UnreadableMount, VolumeMount, mount_volume
 from restore_files import DIRECTORY_FLAGS, Entry, Failure, read_directory
 
 RUN_DIRECTORY = "/run/nascluster-restore"

@@ -12,8 +12,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 
+from nascluster_node.names import RESTORE_STAGING
 from restore_files import (
-    STAGING_DIRECTORY,
     Entry,
     Failure,
     attribute_names,
@@ -110,11 +110,11 @@ def require_room(top: int, manifest: Manifest, destinations: list[str], collisio
 def staging_area(top: int) -> Iterator[int]:
     """Yield a root-only directory that has an empty folder "files". Its lock excludes restores on all nodes."""
     with suppress(FileExistsError):
-        os.mkdir(STAGING_DIRECTORY, 0o700, dir_fd=top)
-    with open_directory(top, STAGING_DIRECTORY) as staging:
+        os.mkdir(RESTORE_STAGING, 0o700, dir_fd=top)
+    with open_directory(top, RESTORE_STAGING) as staging:
         status = os.fstat(staging)
         if status.st_uid != os.geteuid() or status.st_mode & 0o077:
-            raise Failure("unsafe-staging", STAGING_DIRECTORY)
+            raise Failure("unsafe-staging", RESTORE_STAGING)
         if "system.posix_acl_default" in attribute_names(staging):
             os.removexattr(staging, "system.posix_acl_default")
         files = descriptor_path(staging, "files")

@@ -14,8 +14,9 @@ from itertools import islice
 from pathlib import Path
 from typing import IO, Any
 
-from nascluster_backup.isolation import child_process, last_output
-from nascluster_backup.restic_syntax import escape_pattern, parse_time
+from nascluster_node.commands import run_command
+from nascluster_node.isolation import child_process, last_output
+from nascluster_node.restic_syntax import escape_pattern, parse_time
 from restore_files import Entry, Failure
 
 RUNNER = "/usr/local/sbin/nascluster-backup"
@@ -70,7 +71,7 @@ class BackupSource:
 
     def limitations(self) -> list[str]:
         """Return what this version of restic cannot restore."""
-        output = subprocess.run(["restic", "version"], capture_output=True, text=True, check=True).stdout
+        output = run_command("restic", "version").text
         version = tuple(map(int, re.findall(r"\d+", output)[:2]))
         return [name for name, fixed_in in FIXED_IN_VERSION.items() if version < fixed_in]
 

@@ -1,33 +1,41 @@
 """Install the backup runner and its jobs on a lab's nodes without the application, and run them."""
 
+import io
 import itertools
 import json
 import subprocess
+import tarfile
 import time
-from pathlib import Path
 from typing import Any
 
+from nasclustergui.machines.programs.catalog import BACKUP_RUNNER
 from tests.lab import inside
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
 from tests.lab.restic import copy_program, debian13_program
 from tests.lab.roots import NodeOS
 
-RESOURCES = Path(__file__).resolve().parents[2] / "resources/backup"
 PASSWORD = "lab repository password"
 WAIT_SECONDS = 300
-_INSTALL = """mkdir -p /usr/local/lib/nascluster-backup
-cd /usr/local/lib/nascluster-backup
-tar -x
-install -D nascluster-backup /usr/local/sbin/nascluster-backup
-cp ./*.service ./*.timer /etc/systemd/system
+_INSTALL = """tar -x --touch -C /
 systemctl daemon-reload
 systemctl enable --quiet nascluster-backup-refresh.timer"""
 _job_numbers = itertools.count(1)
 
 
+def _runner_archive() -> bytes:
+    output = io.BytesIO()
+    with tarfile.open(fileobj=output, mode="w") as archive:
+        for path, text in BACKUP_RUNNER.files().items():
+            member = tarfile.TarInfo(path.lstrip("/"))
+            member.size = len(text.encode())
+            member.mode = 0o755 if path == BACKUP_RUNNER.main_file else 0o644
+            archive.addfile(member, io.BytesIO(text.encode()))
+    return output.getvalue()
+
+
 def install_runner(lab: Lab) -> None:
-    archive = subprocess.check_output(["tar", "-c", "-C", RESOURCES, "."])
+    archive = _runner_archive()
     for n in lab.spec.numbers:
         subprocess.run(inside.node_command(lab.spec, n, ["sh", "-ec", _INSTALL]), input=archive, check=True)
         if lab.spec.system is not NodeOS.HOST:

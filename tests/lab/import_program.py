@@ -23,7 +23,7 @@ _LAUNCHER = """
 import contextlib, os, pathlib, sys, types
 sys.path.insert(0, sys.argv.pop(1))
 exec(sys.argv.pop(1))
-from nascluster_backup import volume_mount
+from nascluster_node import volume_mount
 mount = types.SimpleNamespace(directory=pathlib.Path("/srv/data"), require_complete=lambda: None)
 volume_mount.mount_volume = lambda *arguments, **options: contextlib.nullcontext(mount)
 from nascluster_import.main import main
@@ -55,7 +55,7 @@ class ImportProgram:
     def call(self, action: str, *options: str, before: str = "") -> str:
         """`before` is Python code that runs first in the program's process."""
         return self._nas.run(
-            "python3", "-ISXutf8", "-c", _LAUNCHER, str(self._library), before, action, "test", *options
+            "python3", "-ISBXutf8", "-c", _LAUNCHER, str(self._library), before, action, "test", *options
         )
 
     def status(self) -> FileImport:

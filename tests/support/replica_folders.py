@@ -19,9 +19,10 @@ from urllib.parse import quote
 from nasclustergui.core.resources import bundled_path
 
 with (
-    patch.object(sys, "path", [str(bundled_path("verify")), str(bundled_path("backup")), *sys.path]),
+    patch.object(sys, "path", [str(bundled_path("verify")), str(bundled_path("node")), *sys.path]),
     patch.object(sys, "dont_write_bytecode", True),
 ):
+    from nascluster_node.glusterd import StoredBrick
     from nascluster_verify import (
         agent,
         channel,
@@ -60,7 +61,10 @@ VOLUME_ID = "ab" * 16
 
 
 def brick_set_of(paths: list[str], **settings: str) -> Any:
-    bricks = tuple(volumes.Brick(f"node{n + 1}", path, f"peer{n}", f"data-client-{n}") for n, path in enumerate(paths))
+    bricks = tuple(
+        StoredBrick("data", f"peer{n}", f"node{n + 1}", path, real_path=path, position=n, client=f"data-client-{n}")
+        for n, path in enumerate(paths)
+    )
     return volumes.BrickSet("data", 0, bricks, {"volume-id": VOLUME_ID, **settings})
 
 

@@ -10,7 +10,7 @@ from nasclustergui.cluster.restore.program import program_command
 from nasclustergui.cluster.restore.texts import amount_text, point_source
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import SCRIPT_ON_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.units import format_count, format_day_and_time, format_size
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.plans.steps import volume_resources
@@ -40,6 +40,7 @@ def plan_restore_files(
         node=spec.point.node,
         command=command,
         driver=DRIVER,
+        driver_args=SCRIPT_ON_STDIN,
         risk=Risk.DESTRUCTIVE if preview.replaced else risk,
     )
     verified = FilesVerified(preview.files).as_postcondition(

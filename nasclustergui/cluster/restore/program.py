@@ -11,6 +11,7 @@ from nasclustergui.cluster.restore.model import RestorePoint
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, NasError, NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.text import printable
 from nasclustergui.machines.scripts import shell, unexpected_output_error
@@ -18,28 +19,21 @@ from nasclustergui.subsystems.backup.causes import fault_error
 from nasclustergui.subsystems.backup.model import RunFault
 
 T = TypeVar("T")
-RUNNER_MODULES = ("isolation", "restic_syntax", "client_graph", "volume_mount")  # Shared with the backup runner
-MODULES = (
+_MODULES = (
     "restore_files",
     "restore_mounts",
     "restore_snapshot",
     "restore_restic",
     "restore_placing",
     "restore_access",
-    "restore_main",
 )
-MAX_REQUEST_BYTES = 62_000  # Linux limits the command line, which includes the program, to 128 KiB.
+MAX_REQUEST_BYTES = 62_000  # The request is quoted for one or two shells, and Linux limits an argument to 128 KiB.
 
 
 @cache
-def program_text() -> str:
-    sources = {
-        f"nascluster_backup.{name}": resource_text("backup", "nascluster_backup", f"{name}.py")
-        for name in RUNNER_MODULES
-    }
-    sources |= {name: resource_text("restore", f"{name}.py") for name in MODULES}
-    loads = (f"load(\"{name}\", r'''{source}''')" for name, source in sources.items())
-    return "\n".join((resource_text("restore", "restore_loader.py"), *loads, 'sys.modules["restore_main"].main()'))
+def program_source() -> bytes:
+    modules = {name: resource_text("restore", f"{name}.py") for name in _MODULES}
+    return bundle_script(resource_text("restore", "restore_main.py"), modules).encode()
 
 
 def program_command(verb: str, point: RestorePoint, **arguments: object) -> Command:
@@ -51,8 +45,8 @@ def program_command(verb: str, point: RestorePoint, **arguments: object) -> Comm
     request = json.dumps({"volume": point.volume, "job": point.job, "point": point.id, **arguments})
     if len(request) > MAX_REQUEST_BYTES:
         raise InvalidInput(_("Too many files are selected."), hint=_("Select fewer files, or their folder."))
-    argv = ("python3", "-I", "-X", "utf8", "-c", program_text(), verb, request)
-    return Command(argv, timeout=None, include_in_recording=False)
+    argv = ("python3", "-I", "-X", "utf8", "-", verb, request)
+    return Command(argv, timeout=None, stdin=program_source(), include_in_recording=False)
 
 
 def playback_command(command: Command) -> Command:

@@ -35,7 +35,6 @@ _VERIFY_UNITS = (
     *("nascluster-verify-agent@.service", "nascluster-verify.service", "nascluster-verify@.service"),
     *("nascluster-verify-agent.socket", "nascluster-verify.timer"),
 )
-_VOLUME_MOUNT_MODULES = ("__init__.py", "client_graph.py", "isolation.py", "volume_mount.py")
 _RECYCLE_UNITS = ("nascluster-recycle.service", "nascluster-recycle.timer")
 _ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.service", "nascluster-announce-mdns.service")
 _DNS_UNITS = ("nascluster-dns.service", "nascluster-dns.timer")
@@ -91,7 +90,7 @@ CONSUL_HEARTBEAT = NodeProgram(
 BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
-    version=4,
+    version=5,
     own_files=lambda: {
         **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),
@@ -107,10 +106,9 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=3,
+    version=4,
     own_files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
-        **_copies(f"{_VERIFY}/nascluster_backup", "backup/nascluster_backup", "__init__.py", "isolation.py"),
         **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),
     },
     main_file=f"{_VERIFY}/nascluster-verify",
@@ -123,7 +121,7 @@ REPLICA_VERIFICATION = NodeProgram(
 BOOT_GUARD = NodeProgram(
     name="boot-guard",
     title=N_("Boot guard"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(_BOOT_GUARD, "gluster", "boot_guard.py", "restart_glusterd_only.sh"),
         **_copies(UNITS_DIR, "gluster", "nascluster-late-disks.service"),
@@ -148,7 +146,7 @@ SNAPSHOT_SCRIPT = NodeProgram(
 RECYCLE_BIN_CLEANER = NodeProgram(
     name="recycle",
     title=N_("Recycle bin cleaner"),
-    version=1,
+    version=2,
     own_files=lambda: _copies(_RECYCLE, "share", "recycle_bins.py") | _copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
     main_file=f"{_RECYCLE}/recycle_bins.py",
     paths=(_RECYCLE,),
@@ -159,7 +157,7 @@ RECYCLE_BIN_CLEANER = NodeProgram(
 ANNOUNCEMENTS = NodeProgram(
     name="announce",
     title=N_("Network announcements"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(_ANNOUNCE, "share/announcements", "announce.py"),
         **_copies(UNITS_DIR, "share/announcements", *_ANNOUNCE_UNITS),
@@ -199,9 +197,8 @@ NFS_EVENTS = NodeProgram(
 FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
-    version=2,
+    version=3,
     own_files=lambda: {
-        **_copies(f"{_IMPORT}/nascluster_backup", "backup/nascluster_backup", *_VOLUME_MOUNT_MODULES),
         **_copies(_IMPORT, "share/permissions", "accounts.py"),
         **_copies(_IMPORT, "share_import", "nascluster_import/*.py", "nascluster-import"),
     },
@@ -215,7 +212,7 @@ FILE_IMPORT = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=4,
+    version=5,
     own_files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),
@@ -232,7 +229,7 @@ BACKUP_RUNNER = NodeProgram(
 BACKEND_SYNC_AGENT = NodeProgram(
     name="follow",
     title=N_("Backend sync agent"),
-    version=1,
+    version=2,
     own_files=lambda: {
         **_copies(_FOLLOW, "services", "follower.py", "haproxy_backend.py", "health_checks.py", "instances.py"),
         **_store_module(_FOLLOW),
@@ -262,7 +259,7 @@ SCALING_ENGINE = NodeProgram(
 SERVICE_EXPORTER = NodeProgram(
     name="exporter",
     title=N_("Service exporter"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(_EXPORTER, "monitoring", "exporter.py"),
         f"{_EXPORTER}/haproxy.pl": _haproxy_script('print send_command "show stat -1 3 -1";\n'),
@@ -277,7 +274,7 @@ SERVICE_EXPORTER = NodeProgram(
 INSTALLED_PROBES = NodeProgram(
     name="probes",
     title=N_("Probes"),
-    version=3,
+    version=4,
     own_files=lambda: (
         _copies(_PROBES, "probes", "collector.py", "probe_*.py") | _copies(UNITS_DIR, "probes", *_PROBES_UNITS)
     ),
@@ -290,7 +287,7 @@ INSTALLED_PROBES = NodeProgram(
 METRICS_COLLECTORS = NodeProgram(
     name="collectors",
     title=N_("Metrics of bricks and virtual IPs"),
-    version=1,
+    version=2,
     own_files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "virtual_ips.py"),
     main_file=f"{_COLLECTORS}/bricks.py",
     paths=(_COLLECTORS,),

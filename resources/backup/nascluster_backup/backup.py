@@ -8,18 +8,19 @@ from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any, NamedTuple
 
+from nascluster_node.isolation import enter_private_namespace
+from nascluster_node.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
+
 from nascluster_backup import gluster, system
 from nascluster_backup.changes import Changes, count_changes, is_unchanged, is_unusual
 from nascluster_backup.configuration import collect_configuration, count_staged_directories
 from nascluster_backup.errors import BackupError, Cause
-from nascluster_backup.isolation import enter_private_namespace
 from nascluster_backup.job import Job, Source
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
 from nascluster_backup.retention import reasons_to_keep
 from nascluster_backup.snapshots import GOOD, HOST, SUSPECT, UNUSUAL, Snapshot
 from nascluster_backup.sources import exclude_options, has_files
-from nascluster_backup.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
 
 _SNAPSHOT_START_SECONDS = 30
 

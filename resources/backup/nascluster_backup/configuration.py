@@ -5,11 +5,13 @@ The copy has secrets. It exists only in the private tmpfs of the run, and in the
 
 from __future__ import annotations
 
-import json
 import os
 import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+
+from nascluster_node import glusterd
+from nascluster_node.files import replace_file, write_json
 
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
@@ -29,7 +31,7 @@ _PATHS = (
     "/etc/hosts",
     "/etc/keepalived",
     "/etc/samba",
-    "/var/lib/glusterd",
+    str(glusterd.STORE),
 )
 _LISTINGS = {
     "volumes.txt": ("gluster", "--mode=script", "volume", "info"),
@@ -67,7 +69,7 @@ def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list
         _save_listings(_SMB_SERVER_LISTINGS, warn)
         _save_listings(_ALLOCATION_LISTINGS, warn=lambda _error: None)
     with _optional_part("quota", warn):
-        system.replace_file(DIRECTORY / "quotas.json", json.dumps(list(read_quotas(job))))
+        write_json(DIRECTORY / "quotas.json", list(read_quotas(job)), mode=system.FILE_MODE)
     with _optional_part("etcd", warn):
         save_etcd_snapshot(DIRECTORY / "etcd.db")
     return [path.stat().st_size for path in DIRECTORY.rglob("*") if not path.is_symlink() and path.is_file()]
@@ -77,7 +79,8 @@ def _save_listings(listings: Mapping[str, Sequence[str]], warn: Callable[[Backup
     for name, argv in listings.items():
         if shutil.which(argv[0], path=system.ENVIRONMENT["PATH"]):
             with _optional_part(argv[0], warn):
-                system.replace_file(DIRECTORY / name, system.run_program(*argv, timeout=60, prints_secrets=True))
+                listing = system.run_program(*argv, timeout=60, prints_secrets=True)
+                replace_file(DIRECTORY / name, listing, mode=system.FILE_MODE)
 
 
 def count_staged_directories() -> int:

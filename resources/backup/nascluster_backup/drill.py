@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import math
 import random
 import shutil
@@ -12,12 +11,14 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from nascluster_node.files import write_json
+from nascluster_node.restic_syntax import escape_pattern
+
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
 from nascluster_backup.restic import Restic
-from nascluster_backup.restic_syntax import escape_pattern
 from nascluster_backup.snapshots import DRILL_FAILED, DRILL_PASSED, Snapshot
 
 _SCHEDULED_READ_SECONDS = 6 * 3600  # Backups wait meanwhile, so no further part is begun after this time.
@@ -101,13 +102,13 @@ def count_parts(percent: int, size: int) -> int:
 def _check_next_parts(repository: Repository, percent: int, parts: int, deadline: float) -> int:
     """Continue after the part that this node read last, and return the percentage read. Random parts leave gaps."""
     record = system.STATE / repository.job.name / "drill-part.json"
-    part = int((system.read_json(record) or {}).get("part", 0))
+    part = int((system.read_if_intact(record) or {}).get("part", 0))
     done = 0
     while 100 * done < percent * parts and (not done or time.monotonic() < deadline):
         part = part % parts + 1
         cache = ["--with-cache"] if done else []  # The first check has read the index and the trees from the target.
         repository.run_exclusive("check", f"--read-data-subset={part}/{parts}", *cache)
-        system.replace_file(record, json.dumps({"part": part}))
+        write_json(record, {"part": part}, mode=system.FILE_MODE)
         done += 1
     return 100 * done // parts
 

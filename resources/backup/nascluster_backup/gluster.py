@@ -7,8 +7,9 @@ import re
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from pathlib import Path
 from xml.etree import ElementTree
+
+from nascluster_node import glusterd
 
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Job
@@ -48,10 +49,9 @@ def _run_once(arguments: tuple[str, ...], volume: str) -> ElementTree.Element:
 
 def own_name(job: Job) -> str:
     """Return this node's name in the job, or else its host name."""
-    lines = []
-    with suppress(OSError):
-        lines = Path("/var/lib/glusterd/glusterd.info").read_text("utf-8").splitlines()
-    return next((name for uuid, name in job.nodes.items() if f"UUID={uuid}" in lines), os.uname().nodename)
+    with suppress(OSError, KeyError):
+        return job.nodes[glusterd.own_uuid()]
+    return os.uname().nodename
 
 
 def lost_nodes(job: Job) -> list[str]:

@@ -11,6 +11,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from nascluster_node.files import write_json
+
 from nascluster_backup import system
 from nascluster_backup.restic import Restic
 
@@ -25,14 +27,14 @@ def read_listing(restic: Restic) -> list[dict[str, Any]]:
     except OSError:  # restic names the cause.
         return _query_listing(restic)
     cache_file = restic.cache / "listing.json"
-    cached = system.read_json(cache_file) or {}
+    cached = system.read_if_intact(cache_file) or {}
     if cached.get("access") == access:
         remaining = [entry for entry in cached["snapshots"] if digests.get(entry["id"]) == entry["id"]]
         if len(remaining) == len(digests):
             return remaining
     listing = _query_listing(restic)
     with suppress(OSError):
-        system.replace_file(cache_file, json.dumps({"access": access, "snapshots": listing}))
+        write_json(cache_file, {"access": access, "snapshots": listing}, mode=system.FILE_MODE)
     return listing
 
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from pathlib import Path
 from typing import Any
 
-from nascluster_backup import system
+from nascluster_node.metrics import format_sample, metrics_file, write_metrics
+
 from nascluster_backup.errors import BackupError
 from nascluster_backup.job import Job, job_names, load_job
 from nascluster_backup.records import KINDS, Records
 
-METRICS_FILE = Path("/var/lib/prometheus/node-exporter/nascluster-backup.prom")
+_METRICS_NAME = "backup"
 
 
 def publish_metrics() -> None:
@@ -23,10 +23,9 @@ def publish_metrics() -> None:
         with suppress(BackupError):  # The next run reports a job that cannot be read.
             lines += deadline_samples(load_job(name), status)
     if lines:
-        METRICS_FILE.parent.mkdir(parents=True, exist_ok=True)
-        system.replace_file(METRICS_FILE, "".join(sorted(lines)), mode=0o644)
+        write_metrics(_METRICS_NAME, lines, sync=True)
     else:
-        METRICS_FILE.unlink(missing_ok=True)
+        metrics_file(_METRICS_NAME).unlink(missing_ok=True)
 
 
 def result_samples(status: dict[str, Any]) -> Iterator[str]:
@@ -58,5 +57,4 @@ def _success_time(status: dict[str, Any], kind: str) -> int:
 
 
 def _sample(name: str, moment: int, **labels: str) -> str:
-    pairs = ",".join(f'{label}="{value}"' for label, value in labels.items())
-    return f"nascluster_backup_{name}_seconds{{{pairs}}} {moment}\n"
+    return format_sample(f"nascluster_backup_{name}_seconds", labels, moment)

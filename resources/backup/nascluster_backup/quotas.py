@@ -3,24 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
+
+from nascluster_node import glusterd
 
 from nascluster_backup.errors import BackupError
 from nascluster_backup.gluster import gluster
 from nascluster_backup.job import Job
 from nascluster_backup.sources import is_saved
 
-_VOLUMES = Path("/var/lib/glusterd/vols")
-_LISTINGS = {"list": "features.quota=on", "list-objects": "features.inode-quota=on"}
+_LISTINGS = {"list": "features.quota", "list-objects": "features.inode-quota"}
 
 
 def read_quotas(job: Job) -> Iterator[dict[str, Any]]:
     for volume in sorted({source.volume for source in job.sources}):
-        info = _VOLUMES / volume / "info"
-        options = info.read_text("utf-8", "replace").splitlines() if info.exists() else []
+        try:
+            settings = glusterd.read_volume_settings(volume)
+        except FileNotFoundError:  # The run reports the missing volume.
+            continue
         for listing, option in _LISTINGS.items():
-            if option in options:
+            if settings.get(option) == "on":
                 yield from _read_limits(job, volume, listing)
 
 

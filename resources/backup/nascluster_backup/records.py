@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import fcntl
-import json
 import os
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+
+from nascluster_node.files import write_json
 
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
@@ -37,7 +38,7 @@ class Records:
 
     def status(self) -> dict[str, Any]:
         results, progress = self._read_results()
-        definition = system.read_json(system.JOBS / self._name / "job.json")
+        definition = system.read_if_intact(system.JOBS / self._name / "job.json")
         repository = self._read("repository")
         if repository and system.is_future(repository["time"]):
             repository = None
@@ -78,11 +79,11 @@ class Records:
         return _with_result(results, {**running["result"], **error.to_json()}), None
 
     def _read(self, name: str) -> dict[str, Any] | None:
-        return system.read_json(self._directory / f"{name}.json")
+        return system.read_if_intact(self._directory / f"{name}.json")
 
     def _write(self, name: str, value: dict[str, Any]) -> None:
         self._directory.mkdir(parents=True, exist_ok=True)
-        system.replace_file(self._directory / f"{name}.json", json.dumps(value))
+        write_json(self._directory / f"{name}.json", value, mode=system.FILE_MODE)
 
 
 def _without_future_results(results: dict[str, Any]) -> dict[str, Any]:

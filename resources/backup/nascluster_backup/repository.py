@@ -10,11 +10,12 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from nascluster_node.restic_syntax import parse_time
+
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Job
 from nascluster_backup.records import Records
 from nascluster_backup.restic import Restic
-from nascluster_backup.restic_syntax import parse_time
 from nascluster_backup.snapshots import Snapshot, good_snapshots, list_snapshots, summarize, unusual_snapshots
 
 _LOCK_WAIT_SECONDS = 12 * 3600

@@ -17,6 +17,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO, Any, NoReturn, TypeVar
 
+from nascluster_node.commands import CommandError, run_command
+
 from nascluster_backup import system
 from nascluster_backup.diagnosis import condense, find_cause, shows_wrong_content
 from nascluster_backup.errors import BackupError, Cause
@@ -207,9 +209,7 @@ class Restic:
 def _ssh_error(command: tuple[str, ...]) -> str:
     """Connect again and return why that fails. restic can exit before it has passed on all of ssh's message."""
     try:
-        result = subprocess.run(
-            command, input=b"", capture_output=True, env=system.ENVIRONMENT, timeout=_SSH_SECONDS, check=False
-        )
-    except (OSError, subprocess.TimeoutExpired):
+        result = run_command(*command, check=False, timeout=_SSH_SECONDS, environment=system.ENVIRONMENT)
+    except CommandError:
         return ""
-    return condense(result.stderr.decode("utf-8", "replace").splitlines())
+    return condense(result.error_text.splitlines())

@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from nascluster_node.restic_syntax import parse_time
+
 from nascluster_backup.job import Job, Source
 from nascluster_backup.listing import read_listing
 from nascluster_backup.restic import Restic
-from nascluster_backup.restic_syntax import parse_time
 from nascluster_backup.system import SOURCE_ROOT, is_future
 
 HOST = "nascluster"

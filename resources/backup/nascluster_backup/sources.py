@@ -6,16 +6,25 @@ import os
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 
+from nascluster_node import names
+from nascluster_node.restic_syntax import escape_pattern
+
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Job, Source
-from nascluster_backup.restic_syntax import escape_pattern
 
-_OWN_FILES = ("/.nascluster-restore",)
+# Of the internal names, only these are left out. The trash and the shards hold users' data, and a client that lists
+# another of GlusterFS's names shows a user's folder. Without CTDB's lock, its volume would fail as an empty source.
+_TEMPORARY_FOLDERS = (names.RESTORE_STAGING, f"{names.IMPORT_STAGING}*", names.PROBES, f"{names.BENCHMARK}*")
+
+
+def _all_excludes(source: Source, excludes: Sequence[str]) -> Sequence[str]:
+    """Add the node programs' temporary folders. Below the top of a volume, their names are the users'."""
+    return excludes if source.path else (*excludes, *(f"/{name}" for name in _TEMPORARY_FOLDERS))
 
 
 def exclude_options(source: Source, excludes: Sequence[str]) -> Iterator[str]:
     """Anchor each pattern at the source, so that one such as `run` cannot match a directory above it."""
-    for entry in (*excludes, *_OWN_FILES):
+    for entry in _all_excludes(source, excludes):
         negation = "!" if entry.startswith("!") else ""
         pattern = entry.removeprefix("!")
         separator = "" if pattern.startswith("/") else "/**/"
@@ -28,6 +37,7 @@ def has_files(source: Source, excludes: Sequence[str]) -> bool:
         raise BackupError(Cause.SOURCE_IS_LINK, subject=source.name)
     if not source.directory.is_dir():
         raise BackupError(Cause.SOURCE_UNAVAILABLE, "The folder is missing.", subject=source.name)
+    excludes = _all_excludes(source, excludes)
     pending = [str(source.directory)]
     while pending:
         try:
@@ -52,13 +62,14 @@ def is_saved(job: Job, tree_path: str) -> bool:
     for source in job.outermost_sources:
         if source.contains(tree_path):
             parts = tree_path.removeprefix(source.tree_path).rstrip("/").split("/")[1:]
-            return not any(_is_excluded(parts[: depth + 1], job.excludes) for depth in range(len(parts)))
+            excludes = _all_excludes(source, job.excludes)
+            return not any(_is_excluded(parts[: depth + 1], excludes) for depth in range(len(parts)))
     return False
 
 
 def _is_excluded(parts: Sequence[str], excludes: Sequence[str]) -> bool:
     """As in restic, the last matching pattern decides, and one that starts with "!" keeps the file."""
-    matching = [entry for entry in (*excludes, *_OWN_FILES) if _matches(parts, entry.removeprefix("!"))]
+    matching = [entry for entry in excludes if _matches(parts, entry.removeprefix("!"))]
     return bool(matching) and not matching[-1].startswith("!")
 
 

@@ -7,9 +7,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import quote
 
+from nascluster_node.isolation import enter_private_namespace
+
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
-from nascluster_backup.isolation import enter_private_namespace
 from nascluster_backup.job import Job, relative_path
 
 _SYSTEM_DIRECTORIES = ("/", "/boot", "/usr", "/var")

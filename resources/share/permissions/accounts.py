@@ -11,11 +11,12 @@ import os
 import pwd
 import re
 import shutil
-import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
+
+from nascluster_node.commands import run_command
 
 SID = r"S-1-\d+(?:-\d+)+"
 UNIX_USER = "S-1-22-1-"
@@ -34,10 +35,10 @@ os.environ["LC_ALL"] = "C.UTF-8"
 
 @cache
 def run(*argv, required=True):
-    result = subprocess.run(argv, capture_output=True, encoding="utf-8", errors="replace", check=False)
-    if result.returncode and required:
-        sys.exit(f"{' '.join(argv)}: {result.stderr or result.stdout}")
-    return "" if result.returncode else result.stdout
+    result = run_command(*argv, check=False)
+    if result.status and required:
+        sys.exit(f"{' '.join(argv)}: {result.error_text or result.text}")
+    return "" if result.status else result.text
 
 
 def find(lookup, *keys):

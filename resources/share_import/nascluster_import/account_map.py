@@ -7,6 +7,8 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
+from nascluster_node.commands import run_command
+
 from nascluster_import.model import Cause, Finding, RunFailed, Skipped
 from nascluster_import.permissions import (
     MASK,
@@ -19,7 +21,6 @@ from nascluster_import.permissions import (
     pack_posix,
     unpack_posix,
 )
-from nascluster_import.tools import run_tool
 from nascluster_import.windows_acl import DENY, pack_acl, unpack_acl
 
 _LOOKUP_SCRIPT = Path(__file__).parent.parent / "accounts.py"
@@ -49,7 +50,8 @@ def accounts_in(permissions: Permissions) -> set[str]:
 def _look_up(action: str, names: set[str]) -> dict[str, str]:
     if not names:
         return {}
-    output = run_tool([sys.executable, "-I", str(_LOOKUP_SCRIPT), action, *names])
+    # Unlike -I, these options let the script find the library beside it.
+    output = run_command(sys.executable, "-EsB", "-Xutf8", _LOOKUP_SCRIPT, action, *names).text
     return {name: value for name, value in json.loads(output.splitlines()[-1]).items() if value}
 
 

@@ -14,14 +14,15 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from nascluster_backup.isolation import enter_private_namespace
-from nascluster_backup.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
+from nascluster_node.commands import CommandError, run_command
+from nascluster_node.isolation import enter_private_namespace
+from nascluster_node.names import IMPORT_STAGING
+from nascluster_node.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
 
 from nascluster_import.model import Cause, Finding, RunFailed, Settings, Skipped
 from nascluster_import.permissions import Permissions, write_permissions
-from nascluster_import.tools import ToolFailed, run_tool
+from nascluster_import.tools import tool_environment
 
-STAGING_PREFIX = ".nascluster-import-"
 _MOUNTS = Path("/run/nascluster-import")
 _FOLDER_FLAGS = os.O_DIRECTORY | os.O_NOFOLLOW
 _RESERVE_FRACTION = 0.02
@@ -107,7 +108,7 @@ class Destination:
 
         Unlike its name, the path cannot be redirected by a user who may write to the top of the volume.
         """
-        name = STAGING_PREFIX + import_id
+        name = IMPORT_STAGING + import_id
         with suppress(FileExistsError):
             os.mkdir(name, 0o700, dir_fd=self._volume.private)
         with opened(name, _FOLDER_FLAGS, self._volume.private) as fd:
@@ -146,10 +147,12 @@ class Destination:
             if time.monotonic() > self._open_files_expiry:
                 try:
                     # Three spaces separate the share's path, the name and the time. The JSON output can crash.
-                    table = run_tool(["timeout", "120", "smbstatus", "--locks", "--numeric"])
-                except ToolFailed as error:
-                    raise RunFailed(Cause.SHARE_UNAVAILABLE, f"smbstatus: {error}") from error
-                self._open_files = _without_separators(table)
+                    table = run_command(
+                        "smbstatus", "--locks", "--numeric", timeout=120, environment=tool_environment()
+                    )
+                except CommandError as error:
+                    raise RunFailed(Cause.SHARE_UNAVAILABLE, str(error)) from error
+                self._open_files = _without_separators(os.fsdecode(table.stdout))
                 self._open_files_expiry = time.monotonic() + _OPEN_FILES_SECONDS
             if _without_separators(f"/{self.directory}/{target}/") in self._open_files:
                 raise Skipped(Finding.IN_USE)

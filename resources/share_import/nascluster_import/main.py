@@ -15,9 +15,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from nascluster_node.files import write_json
+from nascluster_node.names import IMPORT_STAGING
+
 from nascluster_import.metrics import RunDeadline
 from nascluster_import.progress import Progress
-from nascluster_import.state_files import write_json_lines
 
 STATE = Path("/var/lib/nascluster-import")
 RUN_KINDS = ("check", "copy", "verify")
@@ -51,6 +53,7 @@ def main() -> int:
 
 
 def _read_json(file: Path) -> Any:
+    """Return any JSON value, or None. A damaged record raises, since skipping it could hide a failed run."""
     try:
         return json.loads(file.read_bytes())
     except FileNotFoundError:
@@ -128,7 +131,7 @@ def _mark_cancelled(directory: Path) -> None:
     run = _read_runs(directory)[-1]
     if run["state"] == "running":
         run.update(state="interrupted", cause="cancelled", seconds_left=None)
-        write_json_lines(directory / f"{run['kind']}.json", [run])
+        write_json(directory / f"{run['kind']}.json", run)
         if run["kind"] != "check":
             RunDeadline(directory).remove()
 
@@ -145,7 +148,7 @@ def _print_report(file: Path, limit: int) -> None:
 
 def _finish(directory: Path) -> None:
     """Keep only the settings, results and reports. The volume may no longer exist."""
-    from nascluster_import.destination import STAGING_PREFIX, is_private_to_root
+    from nascluster_import.destination import is_private_to_root
 
     _lock_until_exit(directory)
     with suppress(FileNotFoundError):
@@ -153,8 +156,8 @@ def _finish(directory: Path) -> None:
     RunDeadline(directory).remove()
     for file in directory.glob("index.sqlite*"):
         file.unlink()
-    write_json_lines(directory / "finished.json", [time.time()])
-    staging = Path(_read_json(directory / "settings.json")["destination"]["mount"], STAGING_PREFIX + directory.name)
+    write_json(directory / "finished.json", time.time())
+    staging = Path(_read_json(directory / "settings.json")["destination"]["mount"], IMPORT_STAGING + directory.name)
     with suppress(FileNotFoundError):
         if is_private_to_root(staging.lstat()):
             shutil.rmtree(staging)

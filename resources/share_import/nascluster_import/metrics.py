@@ -7,9 +7,8 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from nascluster_import.state_files import replace_file
+from nascluster_node.metrics import format_sample, metrics_file, write_metrics
 
-_TEXT_FILES = Path("/var/lib/prometheus/node-exporter")
 _SILENCE_SECONDS = 300
 
 
@@ -18,7 +17,7 @@ class RunDeadline:
 
     def __init__(self, directory: Path) -> None:
         self._share = json.loads((directory / "settings.json").read_bytes())["share"]
-        self._file = _TEXT_FILES / f"nascluster-import-{directory.name}.prom"
+        self._metrics_name = f"import-{directory.name}"
 
     def postpone(self) -> None:
         self._publish(time.time() + _SILENCE_SECONDS, cause="interrupted")
@@ -28,11 +27,10 @@ class RunDeadline:
 
     def remove(self) -> None:
         with suppress(OSError):
-            self._file.unlink()
+            metrics_file(self._metrics_name).unlink()
 
     def _publish(self, deadline: float, cause: str) -> None:
-        share = json.dumps(self._share, ensure_ascii=False)
-        sample = f'nascluster_import_deadline_seconds{{share={share},cause="{cause}"}} {int(deadline)}\n'
+        labels = {"share": self._share, "cause": cause}
+        sample = format_sample("nascluster_import_deadline_seconds", labels, int(deadline))
         with suppress(OSError):
-            _TEXT_FILES.mkdir(parents=True, exist_ok=True)
-            replace_file(self._file, [sample])
+            write_metrics(self._metrics_name, [sample], sync=True)

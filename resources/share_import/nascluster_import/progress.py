@@ -9,8 +9,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from nascluster_node.files import write_json
+
 from nascluster_import.metrics import RunDeadline
-from nascluster_import.state_files import write_json_lines
 
 _SAVE_SECONDS = 2.0
 _ESTIMATE_AFTER_SECONDS = 10.0
@@ -49,7 +50,7 @@ class Progress:
         self._save({**self._record, "ended_at": time.time(), **result})
 
     def _save(self, record: dict[str, Any]) -> None:
-        write_json_lines(self._file, [record])
+        write_json(self._file, record)
         if self._deadline is None:
             return
         if record["state"] == "running":

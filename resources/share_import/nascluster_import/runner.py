@@ -8,6 +8,8 @@ import shutil
 import traceback
 from pathlib import Path
 
+from nascluster_node.files import replace_file
+
 from nascluster_import.changes import settle_interrupted_changes
 from nascluster_import.comparison import compare_all
 from nascluster_import.deletion import handle_deleted
@@ -19,7 +21,6 @@ from nascluster_import.model import Cause, Finding, RunFailed, Settings
 from nascluster_import.progress import Progress
 from nascluster_import.run import Run, stopping_on_volume_errors
 from nascluster_import.sources import open_source
-from nascluster_import.state_files import write_json_lines
 from nascluster_import.survey import MIN_FREE_BYTES, Survey
 
 _BLOCKED = f"findings.kind IN ('{Finding.CONFLICT.value}', '{Finding.NO_FOLDER.value}')"
@@ -85,5 +86,5 @@ def _write_report(index: Index, file: Path) -> dict[str, int]:
     """Return the number of findings of each kind."""
     rows = index.stream("SELECT kind, path, detail FROM findings ORDER BY kind, path")
     items = ({"kind": kind, "path": os.fsdecode(path), "detail": os.fsdecode(detail)} for kind, path, detail in rows)
-    write_json_lines(file, items)
+    replace_file(file, (json.dumps(item) + "\n" for item in items))
     return dict(index.execute("SELECT kind, count(*) FROM findings GROUP BY kind"))

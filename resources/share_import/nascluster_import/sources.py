@@ -13,11 +13,13 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from nascluster_backup.client_graph import read_graph
+from nascluster_node.client_graph import read_graph
+from nascluster_node.commands import run_command
+from nascluster_node.mounts import GLUSTERFS, mount_at
 
 from nascluster_import import source_reader
 from nascluster_import.model import FILE, FOLDER, NANOSECONDS, Cause, Entry, FileState, RunFailed, storable_time
-from nascluster_import.tools import ToolFailed, run_tool, tool_lines
+from nascluster_import.tools import ToolFailed, tool_lines
 
 _OWN_VOLUMES = "/srv/gluster/"
 _SSH_OPTIONS = (
@@ -140,7 +142,7 @@ class RsyncSource(Source):
         # Without the prefix, a name that starts with # or ; would be a comment.
         paths = b"".join(b"./" + entry.path + b"\0" for entry in entries)
         try:
-            run_tool([*argv, "--", top, f"{directory}/"], paths)
+            list(tool_lines([*argv, "--", top, f"{directory}/"], paths))
         except ToolFailed as error:
             if error.status not in _RSYNC_SOME_FILES_FAILED:
                 raise _explain(error) from error
@@ -155,8 +157,8 @@ class RsyncSource(Source):
 
 def _require_all_files_visible(mount_point: str) -> None:
     """GlusterFS hides the files of a lost brick set without an error, so they would count as deleted."""
-    escaped = os.fsencode(mount_point).replace(b" ", rb"\040")
-    if b" %s fuse.glusterfs " % escaped in Path("/proc/self/mounts").read_bytes():
+    mount = mount_at(mount_point)
+    if mount and mount.file_system == GLUSTERFS:
         graph = read_graph(Path(mount_point))
         if not graph.is_complete:
             raise RunFailed(Cause.SOURCE_INCOMPLETE, ", ".join(sorted(graph.disconnected)))
@@ -177,7 +179,7 @@ class SmbSource(Source):
             "RCLONE_SMB_PORT": str(address["port"]),
             "RCLONE_SMB_USER": user,
             "RCLONE_SMB_DOMAIN": domain or "WORKGROUP",
-            "RCLONE_SMB_PASS": run_tool(["rclone", "--config=/dev/null", "obscure", "-"], password).strip(),
+            "RCLONE_SMB_PASS": run_command("rclone", "--config=/dev/null", "obscure", "-", stdin=password).text.strip(),
             "RCLONE_SMB_ENCODING": self._UNCHANGED_NAMES,
             "RCLONE_LOCAL_ENCODING": self._UNCHANGED_NAMES,
         }

@@ -10,15 +10,19 @@ from collections.abc import Iterator
 from itertools import islice
 from typing import Any
 
+from nascluster_node.files import write_json
+from nascluster_node.names import CLIENT_METADATA, INTERNAL_NAMES
+
 from nascluster_import.account_map import AccountMap, accounts_in
 from nascluster_import.index import IS_FOLDER
 from nascluster_import.model import FOLDER, SYMLINK, Cause, Entry, Finding, RunFailed, Skipped, digest, storable_time
 from nascluster_import.names import assign_names
 from nascluster_import.permissions import ACL_ATTRIBUTES, WINDOWS_ACL, Permissions, build_permissions
 from nascluster_import.run import Run
-from nascluster_import.state_files import write_json_lines
 
-_INTERNAL_NAMES = [".snaps", ".zfs", ".glusterfs", ".trashcan", ".shard", ".ctdb", ".nascluster-*", "lost+found"]
+_OTHER_FILE_SYSTEMS_NAMES = (".zfs", "lost+found", ".nascluster-round-trips")  # The last is that of CephFS's probes.
+# They apply at every depth, since a source may contain volumes or bricks. No client lists .meta, so one is a user's.
+_EXCLUDED_NAMES = [name for name in (*INTERNAL_NAMES, *_OTHER_FILE_SYSTEMS_NAMES) if name != CLIENT_METADATA]
 _LEFT_OUT = {"excluded": Finding.EXCLUDED, "special": Finding.SPECIAL_FILE}
 _INTERNAL_ATTRIBUTES = ("user.SAMBA_PAI", "user.glusterfs", "user.nascluster")  # The first holds the source's IDs.
 MIN_FREE_BYTES = 256 * 1024**2
@@ -65,7 +69,7 @@ class Survey:
             "accounts": self._accounts,
             **self._features,
         }
-        write_json_lines(self._run.directory / "survey.json", [summary])
+        write_json(self._run.directory / "survey.json", summary)
 
     def _require_separate_folders(self) -> None:
         settings = self._run.settings
@@ -76,7 +80,7 @@ class Survey:
                 raise RunFailed(Cause.SOURCE_OVERLAPS)
 
     def _list_source(self) -> None:
-        items = self._run.source.list_tree(_INTERNAL_NAMES + self._run.settings.excludes)
+        items = self._run.source.list_tree(_EXCLUDED_NAMES + self._run.settings.excludes)
         insert = f"INSERT OR IGNORE INTO listed VALUES ({'?, ' * len(Entry._fields)}?, ?)"
         while chunk := list(islice(items, 1000)):
             if shutil.disk_usage(self._run.directory).free < MIN_FREE_BYTES:

@@ -1,4 +1,4 @@
-"""Run other programs, and several tasks at once."""
+"""Run the programs that read a source, and several tasks at once."""
 
 from __future__ import annotations
 
@@ -20,6 +20,10 @@ class ToolFailed(Exception):
         self.errors = errors
 
 
+def tool_environment() -> dict[str, str]:
+    return {**os.environ, "LC_ALL": "C.UTF-8"}
+
+
 def _memory_file(content: bytes = b"") -> IO[bytes]:
     file = os.fdopen(os.memfd_create("tool"), "w+b")
     file.write(content)
@@ -29,7 +33,7 @@ def _memory_file(content: bytes = b"") -> IO[bytes]:
 
 def tool_lines(argv: list[str], stdin: bytes = b"", environment: dict[str, str] | None = None) -> Iterator[bytes]:
     """Yield a program's output. Raises ToolFailed after the last line."""
-    variables = {**os.environ, "LC_ALL": "C.UTF-8", **(environment or {})}
+    variables = tool_environment() | (environment or {})
     with _memory_file(stdin) as request, _memory_file() as errors:
         with subprocess.Popen(argv, stdin=request, stdout=subprocess.PIPE, stderr=errors, env=variables) as process:
             _running.add(process)
@@ -42,10 +46,6 @@ def tool_lines(argv: list[str], stdin: bytes = b"", environment: dict[str, str] 
         if process.returncode:
             errors.seek(0)
             raise ToolFailed(process.returncode, errors.read().decode(errors="replace"))
-
-
-def run_tool(argv: list[str], stdin: bytes = b"", environment: dict[str, str] | None = None) -> str:
-    return os.fsdecode(b"".join(tool_lines(argv, stdin, environment)))
 
 
 def run_in_parallel(task: Callable[[T], None], items: Iterable[T], workers: int = WORKERS) -> None:

@@ -9,8 +9,10 @@ import socket
 from contextlib import suppress
 from typing import Any
 
+from nascluster_node.glusterd import read_peer_hosts
+
 from nascluster_verify.model import SetBusy, VerifyError
-from nascluster_verify.volumes import BrickSet, find_set, is_local, read_peer_hosts
+from nascluster_verify.volumes import BrickSet, find_set, is_local
 
 PORT = 60997  # In the range of brick ports, so firewalls admit it. glusterd skips a port that is taken.
 PROTOCOL = 1

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from itertools import chain, islice
 
+from nascluster_node.names import ANONYMOUS_INODES, BRICK_METADATA, PROBES, TRASH
+
 from nascluster_verify.model import VerifyError
 
 OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NOATIME | os.O_NONBLOCK
@@ -16,10 +18,12 @@ MAX_NAMES_IN_MEMORY = 10_000
 
 
 def is_internal(top_level_name: str) -> bool:
-    """Return whether each brick manages this directory on its own, or it holds no data."""
-    return top_level_name in (".glusterfs", ".trashcan", ".nascluster-probe") or top_level_name.startswith(
-        ".glusterfs-anonymous-inode"
-    )
+    """Return whether each brick manages this directory on its own, or it holds no data.
+
+    The other internal names are compared: shards are file contents, and staged files are renamed into place.
+    The agents of a set must agree on this also during an upgrade, or a name would seem to be missing.
+    """
+    return top_level_name in (BRICK_METADATA, TRASH, PROBES) or top_level_name.startswith(ANONYMOUS_INODES)
 
 
 @contextmanager
@@ -51,7 +55,7 @@ def entry_path(parent: int, name: str) -> str:
 
 def handle_path(root: int, gfid: str) -> str:
     """Return the path of the link by which GlusterFS finds a GFID, which is given in hexadecimal."""
-    return entry_path(root, f".glusterfs/{gfid[:2]}/{gfid[2:4]}/{format_gfid(gfid)}")
+    return entry_path(root, f"{BRICK_METADATA}/{gfid[:2]}/{gfid[2:4]}/{format_gfid(gfid)}")
 
 
 def format_gfid(gfid: str) -> str:

@@ -11,20 +11,23 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+from nascluster_node.glusterd import StoredBrick
+from nascluster_node.names import BRICK_METADATA
+
 from nascluster_verify.directories import entry_path, format_gfid, handle_path, open_entry, open_parents
 from nascluster_verify.model import CONTENT, DIRECTORY, FILE, METADATA, MISSING, Copy, VerifyError
 from nascluster_verify.reader import BrickReader, read_attribute
 from nascluster_verify.throttle import HEARTBEAT_SECONDS
-from nascluster_verify.volumes import Brick, BrickSet
+from nascluster_verify.volumes import BrickSet
 
-KEPT_DIRECTORY = ".glusterfs/nascluster-replaced"
+KEPT_DIRECTORY = f"{BRICK_METADATA}/nascluster-replaced"
 _PENDING_COUNTERS = struct.Struct(">III")  # data, metadata, entries
 _RESERVED_FRACTION = 0.02  # A brick refuses writes below 1 %.
 
 
 class BrickEditor:
     def __init__(
-        self, brick_set: BrickSet, brick: Brick, root: int, reader: BrickReader, heartbeat: Callable[[], None]
+        self, brick_set: BrickSet, brick: StoredBrick, root: int, reader: BrickReader, heartbeat: Callable[[], None]
     ) -> None:
         self._set = brick_set
         self._root = root
@@ -72,7 +75,7 @@ class BrickEditor:
             )
             counters = _PENDING_COUNTERS.pack(data + (aspect == CONTENT), metadata + (aspect == METADATA), entries)
             os.setxattr(location, attribute, counters, follow_symlinks=False)
-        index = Path(entry_path(self._root, ".glusterfs/indices/xattrop"))
+        index = Path(entry_path(self._root, f"{BRICK_METADATA}/indices/xattrop"))
         with suppress(FileExistsError):
             if base := next(index.glob("xattrop-*"), None):
                 os.link(base, index / format_gfid(gfid))

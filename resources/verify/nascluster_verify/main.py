@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import socket
-import subprocess
 import sys
 import time
 from collections.abc import Iterator
@@ -12,13 +11,16 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from urllib.parse import unquote
 
+from nascluster_node.commands import run_command
+from nascluster_node.glusterd import read_volume_names
+
 from nascluster_verify import agent, scan
 from nascluster_verify.channel import Channel, accept
 from nascluster_verify.model import NAME, SetBusy, VerifyError
 from nascluster_verify.records import BrickRecords
 from nascluster_verify.repair import Repair
 from nascluster_verify.replicas import Replicas, lock_replicas
-from nascluster_verify.volumes import BrickSet, find_set, is_local, read_sets, read_volume_names
+from nascluster_verify.volumes import BrickSet, find_set, is_local, read_sets
 
 _LOCK_SECONDS = 30
 _HOLD_SECONDS = 120
@@ -101,7 +103,7 @@ def _stop(options: argparse.Namespace) -> None:
     """Stop this node's unit, and keep the timer from taking over until the pause is recorded."""
     _hold_file(options.set).touch()
     if brick_set := find_set(options.set):
-        subprocess.run(["systemctl", "stop", brick_set.unit], check=True)
+        run_command("systemctl", "stop", brick_set.unit)
 
 
 def _hold_file(set_name: str) -> Path:
@@ -180,4 +182,4 @@ def _local_records(brick_set: BrickSet) -> dict[int, BrickRecords]:
 
 
 def _start_unit(brick_set: BrickSet, verb: str = "start") -> None:
-    subprocess.run(["systemctl", verb, "--no-block", brick_set.unit], check=True)
+    run_command("systemctl", verb, "--no-block", brick_set.unit)

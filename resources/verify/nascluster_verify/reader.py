@@ -9,6 +9,8 @@ import stat
 from collections.abc import Generator, Iterator
 from contextlib import suppress
 
+from nascluster_node.glusterd import StoredBrick
+
 from nascluster_verify.directories import (
     OPEN_FLAGS,
     VANISHED,
@@ -32,7 +34,7 @@ from nascluster_verify.model import (
 )
 from nascluster_verify.read_ahead import drop_from_cache, open_ahead
 from nascluster_verify.throttle import Throttle
-from nascluster_verify.volumes import Brick, BrickSet
+from nascluster_verify.volumes import BrickSet
 
 # The path, its identity and metadata, its size, and its checksum or "" if the content was not asked for
 ManifestRow = tuple[str, str, int, str]
@@ -69,7 +71,7 @@ def read_attribute(path: str, name: str) -> bytes:
 class BrickReader:
     """`root` is the open directory of the brick."""
 
-    def __init__(self, brick_set: BrickSet, brick: Brick, root: int, throttle: Throttle) -> None:
+    def __init__(self, brick_set: BrickSet, brick: StoredBrick, root: int, throttle: Throttle) -> None:
         volume_id = read_attribute(entry_path(root, "."), "trusted.glusterfs.volume-id").hex()
         if volume_id != brick_set.settings["volume-id"].replace("-", ""):
             raise VerifyError("The directory is not a brick of this volume. Is its disk mounted?")

@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 import fcntl
-import json
 import os
 from pathlib import Path
 from typing import IO
 from urllib.parse import quote
 
+from nascluster_node.files import read_json, replace_file, write_json
+from nascluster_node.glusterd import StoredBrick
+
 from nascluster_verify.model import Mark, Report, SetBusy
-from nascluster_verify.volumes import Brick, BrickSet
+from nascluster_verify.volumes import BrickSet
 
 STATE_DIRECTORY = Path("/var/lib/nascluster")
 
 
 class BrickRecords:
-    def __init__(self, brick_set: BrickSet, brick: Brick) -> None:
+    def __init__(self, brick_set: BrickSet, brick: StoredBrick) -> None:
         name = quote(os.fsencode(brick.path), safe="")
         directory = STATE_DIRECTORY / "verify"
         directory.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -46,7 +48,7 @@ class BrickRecords:
         return report if (report.volume_id, report.bricks) == (empty.volume_id, empty.bricks) else empty
 
     def write_report(self, text: str) -> None:
-        _replace_file(self._report, text)
+        replace_file(self._report, text)
         self._error.unlink(missing_ok=True)
 
     def has_error(self) -> bool:
@@ -54,15 +56,14 @@ class BrickRecords:
 
     def write_error(self, message: str) -> None:
         record = {"volume_id": self._set.settings["volume-id"], "bricks": self._set.brick_ids, "error": message}
-        _replace_file(self._error, json.dumps(record) + "\n")
+        write_json(self._error, record)
 
     def read_mark(self) -> Mark:
-        try:
-            return {"since": 0, **json.loads(self._mark.read_text())}
-        except FileNotFoundError:
+        """Return the mark, or {} if there is none. A damaged one makes all of the brick suspect."""
+        mark = read_json(self._mark)
+        if mark is None:
             return {}
-        except (ValueError, TypeError):
-            return {"since": 0, "marked": self._mark.stat().st_mtime}
+        return {"since": 0, **(mark or {"marked": self._mark.stat().st_mtime})}
 
     def clear_mark(self, expected: Mark) -> None:
         """Delete the mark unless another event has renewed it."""
@@ -73,12 +74,3 @@ class BrickRecords:
                 self._mark.unlink()
         finally:
             os.close(directory)
-
-
-def _replace_file(path: Path, text: str) -> None:
-    temporary = path.with_name(path.name + "~")
-    with temporary.open("w") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.replace(path)

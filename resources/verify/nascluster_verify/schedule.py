@@ -10,7 +10,7 @@ from typing import NamedTuple
 from nascluster_verify.volumes import BrickSet, is_local
 
 OPTION = "user.nascluster-verify"
-_ROOT_HANDLE = ".glusterfs/00/00/00000000-0000-0000-0000-000000000001"  # created when a brick first starts
+_ROOT_GFID = "00000000-0000-0000-0000-000000000001"  # Its handle is created when a brick first starts.
 _FORMAT = re.compile(r"(daily|weekly|monthly),(1?[0-9]|2[0-3]),(all|recent|none),([0-9]{1,6})")
 
 
@@ -41,6 +41,6 @@ def due_schedule(brick_set: BrickSet, last_start: float) -> Schedule | None:
 
 def _read_creation_time(brick_set: BrickSet) -> float:
     try:
-        return min(os.lstat(f"{brick.path}/{_ROOT_HANDLE}").st_mtime for brick in brick_set.bricks if is_local(brick))
+        return min(os.lstat(brick.handle_path(_ROOT_GFID)).st_mtime for brick in brick_set.bricks if is_local(brick))
     except (OSError, ValueError):
         return 0.0

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from nasclustergui.cluster.restore.program import playback_command, program_text
+from nasclustergui.cluster.restore.program import playback_command, program_source
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, NasError
 from nasclustergui.core.job import Job
@@ -46,7 +46,7 @@ class QueryRecorder(Recorder):
         self.disturbed_queries: set[tuple[str, Command]] = set()
 
     def record_result(self, node: str, command: Command, answer: Result | NasError) -> None:
-        if program_text() in command.argv:
+        if command.stdin == program_source():
             command = playback_command(command)
         elif not command.has_declared_secret and (command.read_only or not command.stdin):
             self.queries[node, command] = None

@@ -16,10 +16,12 @@ from nasclustergui.core.resources import bundled_path
 pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
+    patch.syspath_prepend(bundled_path("node"))
     patch.setattr(sys, "dont_write_bytecode", True)
     from nascluster_backup import backup, commands, configuration, restic, snapshots, system
     from nascluster_backup.listing import read_listing
     from nascluster_backup.target import Target
+    from nascluster_node.files import replace_file
 
 DEFINITION = {"version": 1, "created": 0, "nodes": [], "sources": [{"volume": "data"}], "target": {}}
 RUN = Namespace(command="run", job="nightly", scheduled=False)
@@ -29,7 +31,7 @@ LISTING = [{"id": SNAPSHOT_ID}]
 
 def write_file(file: Path, text: str) -> None:
     file.parent.mkdir(parents=True, exist_ok=True)
-    system.replace_file(file, text)
+    replace_file(file, text)
 
 
 def stage_configuration(*_arguments: object) -> list[int]:

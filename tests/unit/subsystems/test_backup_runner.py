@@ -1,6 +1,7 @@
 """The decisions of the program that runs backups on the nodes."""
 
 import itertools
+import os
 import random
 import subprocess
 import sys
@@ -16,21 +17,24 @@ from nasclustergui.core.resources import bundled_path
 pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("backup"))
+    patch.syspath_prepend(bundled_path("node"))
     patch.setattr(sys, "dont_write_bytecode", True)
     from nascluster_backup import commands, drill, etcd_snapshot, gluster, quotas, restic, system, watchdog
     from nascluster_backup.changes import Changes, count_changes, is_unchanged, is_unusual
-    from nascluster_backup.client_graph import ClientGraph, Translator, find_fault
     from nascluster_backup.diagnosis import condense, find_cause
     from nascluster_backup.errors import BackupError, Cause
     from nascluster_backup.file_errors import has_vanished
     from nascluster_backup.job import RETENTION_RULES, Source, parse_job
+    from nascluster_backup.metrics import publish_metrics
     from nascluster_backup.records import Records
     from nascluster_backup.repository import Lock, Repository
     from nascluster_backup.retention import reasons_to_keep
     from nascluster_backup.snapshots import Snapshot, summarize
-    from nascluster_backup.sources import is_saved
+    from nascluster_backup.sources import exclude_options, has_files, is_saved
     from nascluster_backup.takeover import explain_lock
     from nascluster_backup.target import Target
+    from nascluster_node import glusterd, metrics
+    from nascluster_node.client_graph import ClientGraph, Translator, find_fault
 
 DAY = 86400
 NOW = 1_800_000_000
@@ -386,6 +390,55 @@ def test_only_saved_folders_keep_their_quotas() -> None:
     assert is_saved(job, "/volumes/data/team")
     assert not is_saved(job, "/volumes/data/scratch/anna")
     assert not is_saved(job, "/volumes/database")
+
+
+@pytest.mark.parametrize(
+    "name", [".nascluster-restore", ".nascluster-import-0a1b", ".nascluster-probe", ".nascluster-benchmark-node1"]
+)
+def test_temporary_folders_are_left_out_only_at_the_top_of_a_volume(
+    name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Source, "directory", tmp_path)
+    (tmp_path / name).mkdir()
+    (tmp_path / name / "file").touch()
+    assert not has_files(Source("data"), ())
+    assert not is_saved(JOB, f"/volumes/data/{name}")
+    assert has_files(Source("data", "team"), ())
+    assert is_saved(JOB, f"/volumes/data/team/{name}")
+    assert not list(exclude_options(Source("data", "team"), ()))
+
+
+@pytest.mark.parametrize("name", [".trashcan", ".shard", ".snaps", ".ctdb"])
+def test_other_internal_names_are_saved(name: str) -> None:
+    assert is_saved(JOB, f"/volumes/data/{name}")
+
+
+def test_records_and_metrics_are_synced(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(system, "STATE", tmp_path)
+    monkeypatch.setattr(system, "JOBS", tmp_path)
+    monkeypatch.setattr(metrics, "DIRECTORY", tmp_path / "metrics")
+    synced = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(os.fstat(descriptor).st_ino))
+    Records("nightly").save_damage({"target": {}})
+    (tmp_path / "nightly/job.json").write_text("damaged")
+    publish_metrics()
+    record = tmp_path / "nightly/damage.json"
+    samples = tmp_path / "metrics/nascluster-backup.prom"
+    assert synced == [path.stat().st_ino for path in (record, record.parent, samples, samples.parent)]
+    assert (record.stat().st_mode & 0o777, samples.stat().st_mode & 0o777) == (0o600, 0o644)
+    assert 'nascluster_backup_success_seconds{backup="nightly",kind="drill"} 0\n' in samples.read_text()
+    assert Records("nightly").status()["job"] is None
+
+
+def test_own_name_and_quota_options_come_from_glusterd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(glusterd, "STORE", tmp_path)
+    monkeypatch.setattr(quotas, "_read_limits", lambda _job, _volume, listing: [listing])
+    job = replace(JOB, nodes={"a": "nas1", "b": "nas2"})
+    assert (gluster.own_name(job), list(quotas.read_quotas(job))) == (os.uname().nodename, [])
+    (tmp_path / "glusterd.info").write_text("UUID=b\n")
+    (tmp_path / "vols/data").mkdir(parents=True)
+    (tmp_path / "vols/data/info").write_text("features.quota=on\nfeatures.inode-quota=off\n")
+    assert (gluster.own_name(job), list(quotas.read_quotas(job))) == ("nas2", ["list"])
 
 
 @pytest.mark.parametrize(("listing", "kind"), [("list", "quota"), ("list-objects", "inode quota")])

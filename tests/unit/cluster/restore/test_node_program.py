@@ -29,7 +29,7 @@ class LocalNode:
         self.log_file = folder / "log"
         self.log_file.touch()
         self.job = job
-        self._client = import_module("nascluster_backup.volume_mount").VolumeMount(folder, self.log_file)
+        self._client = import_module("nascluster_node.volume_mount").VolumeMount(folder, self.log_file)
 
     @contextmanager
     def mounted(self, volume, snapshot="", *, writable=False):
@@ -65,7 +65,8 @@ def saved(tmp_path_factory) -> Path:
     top = tmp_path_factory.mktemp("saved") / "volumes/data"
     create(top / "team/odd")
     (top / "team").chmod(0o2770)
-    (top / ".ctdb").mkdir()
+    for name in (".ctdb", ".nascluster-import-0a1b", ".nascluster-benchmark-node1"):
+        (top / name).mkdir()
     (top / "bad-link").symlink_to("target\udcff")
     return top
 
@@ -90,7 +91,7 @@ def back_up(saved: Path) -> Path:
 @pytest.fixture
 def node(request, saved, tmp_path, monkeypatch) -> LocalNode:
     monkeypatch.syspath_prepend(bundled_path("restore"))
-    monkeypatch.syspath_prepend(bundled_path("backup"))
+    monkeypatch.syspath_prepend(bundled_path("node"))
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     local = LocalNode(saved, tmp_path, job="job" if getattr(request, "param", "") == "backup" else "")
     monkeypatch.setattr("restore_main.mounted", local.mounted)

@@ -3,6 +3,8 @@
 import json
 import re
 import shlex
+import subprocess
+import sys
 from dataclasses import replace
 from unittest.mock import Mock
 
@@ -11,12 +13,15 @@ import pytest
 from nasclustergui.cluster.restore.driver import FileRestoreDriver
 from nasclustergui.cluster.restore.model import FileRestoreSpec, RestoreLocation, default_point
 from nasclustergui.cluster.restore.plans import plan_restore_files
-from nasclustergui.cluster.restore.program import MAX_REQUEST_BYTES, parse_answer, program_text
+from nasclustergui.cluster.restore.program import MAX_REQUEST_BYTES, parse_answer, program_command, program_source
 from nasclustergui.console.plan_command import plan_lines
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError, UnexpectedOutput
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
+from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.core.script import to_script
+from nasclustergui.core.text import elide_scripts
 from tests.plans.file_restore import examples
 from tests.support.restore_scenes import BACKUP, INACTIVE, PREVIEW, SHARE, SNAPSHOT
 
@@ -75,13 +80,30 @@ def test_impossible_requests_are_refused(point, path):
         plan_restore_files(FileRestoreSpec(SHARE, point, (path,)), PREVIEW, "lab")
 
 
-def test_program_compiles_and_fits_into_a_command_line():
-    compile(program_text(), "program", "exec")
-    assert len(shlex.quote(shlex.quote(program_text()))) + MAX_REQUEST_BYTES < 120_000
+def test_program_is_sent_on_standard_input_and_folded_in_the_plan():
+    (step,) = next(examples()).steps
+    assert step.command.stdin == program_source()
+    assert elide_scripts(step.command_text) == f"printf '%s' … | {step.command}"
+    assert shlex.split(step.command_text)[2] == program_source().decode()
+
+
+def test_exported_script_carries_the_program():
+    plan = next(examples())
+    profile = Profile(name="lab", nodes=(NodeProfile(name=plan.steps[0].node, host="192.0.2.1"),))
+    assert f"printf '%s' {shlex.quote(program_source().decode())} | ssh " in to_script(plan, profile)
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="the program runs on Linux")
+def test_sent_program_needs_nothing_installed():
+    command = program_command("list", BACKUP, path="", limit=0, search="")
+    source = command.stdin.replace(b"/usr/local/sbin/nascluster-backup", b"/nonexistent/nascluster-backup")
+    process = subprocess.run([sys.executable, *command.argv[1:]], input=source, capture_output=True, check=False)
+    assert (process.returncode, process.stderr) == (1, b"")
+    assert "/nonexistent/nascluster-backup" in json.loads(process.stdout)["detail"]
 
 
 def test_each_cause_has_a_sentence_of_its_own():
-    causes = {"unheard-of", *re.findall(r'Failure\("([a-z-]+)"', program_text())}
+    causes = {"unheard-of", *re.findall(r'Failure\("([a-z-]+)"', program_source().decode())}
     sentences = set()
     for cause in causes:
         with pytest.raises(NasError) as raised:

@@ -243,7 +243,7 @@ def test_copy_that_two_bricks_have_lost_is_needed(folders: FolderReplicas) -> No
 
 def test_with_an_arbiter_only_a_current_signature_breaks_the_tie(folders: FolderReplicas) -> None:
     *data_bricks, arbiter = folders.brick_set.bricks
-    folders.brick_set = replace(folders.brick_set, bricks=(*data_bricks, replace(arbiter, is_arbiter=True)))
+    folders.brick_set = replace(folders.brick_set, bricks=(*data_bricks, arbiter._replace(is_arbiter=True)))
     folders.brick_set.settings["features.bitrot"] = "on"
     for file in filter(Path.is_file, Path(arbiter.path).rglob("*")):
         os.truncate(file, 0)
@@ -384,3 +384,9 @@ def test_timer_repeats_a_failed_run_until_one_works(folders: FolderReplicas, mon
     folders.verify(content=None)
     assert node.main.main() == 0
     assert start_unit.call_count == 1
+
+
+def test_only_what_each_brick_manages_on_its_own_is_not_compared() -> None:
+    left_out = [".glusterfs", ".glusterfs-anonymous-inode-0a1b", ".trashcan", ".nascluster-probe"]
+    compared = [".shard", ".ctdb", ".snaps", ".meta", ".nascluster-restore", ".nascluster-import-0a1b"]
+    assert list(filter(node.directories.is_internal, left_out + compared)) == left_out

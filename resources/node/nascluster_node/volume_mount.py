@@ -1,4 +1,4 @@
-"""Mount a volume or its snapshot, and notice if files are hidden. Also part of the restore program."""
+"""Mount a volume or its snapshot, and notice if files are hidden."""
 
 from __future__ import annotations
 
@@ -9,8 +9,10 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from nascluster_backup.client_graph import find_fault, read_graph
-from nascluster_backup.isolation import SEARCH_PATH, child_process, detach_mount, last_output
+from nascluster_node.client_graph import find_fault, read_graph
+from nascluster_node.commands import SEARCH_PATH
+from nascluster_node.isolation import child_process, detach_mount, last_output
+from nascluster_node.mounts import mount_at
 
 _MOUNT_SECONDS = 120
 
@@ -73,6 +75,7 @@ def mount_volume(
 ) -> Iterator[VolumeMount]:
     """Yield a complete mount. The bricks of a snapshot that was just activated get some time to start."""
     options = [f"--volfile-id=/snaps/{snapshot}/{volume}" if snapshot else f"--volfile-id=/{volume}"]
+    options += ["--volfile-server=/run/glusterd.socket", "--volfile-server-transport=unix", "--acl"]
     # INFO logs disconnections, but also every rename.
     options += ["--log-level=ERROR"] if writable else ["--log-level=INFO", "--read-only"]
     deadline = time.monotonic() + (snapshot_start_seconds if snapshot else 0)
@@ -93,10 +96,10 @@ def mount_volume(
 
 @contextmanager
 def run_client(options: list[str], directory: Path, log: Path) -> Iterator[None]:
+    """Keep a GlusterFS client mounted at `directory` during the block. Raises MountFailed."""
     directory.mkdir(parents=True, exist_ok=True)
     log.write_bytes(b"")
-    argv = ["glusterfs", "--no-daemon", "--acl", f"--log-file={log}", *options]
-    argv += ["--volfile-server=/run/glusterd.socket", "--volfile-server-transport=unix", str(directory)]
+    argv = ["glusterfs", "--no-daemon", f"--log-file={log}", *options, str(directory)]
     with ExitStack() as stack:
         errors = stack.enter_context(log.open("a+b"))
         stack.callback(detach_mount, directory)
@@ -106,7 +109,7 @@ def run_client(options: list[str], directory: Path, log: Path) -> Iterator[None]
             )
         )
         deadline = time.monotonic() + _MOUNT_SECONDS
-        while f" {directory} ".encode() not in Path("/proc/self/mounts").read_bytes():
+        while mount_at(directory) is None:
             if client.poll() is not None or time.monotonic() > deadline:
                 raise MountFailed(last_output(errors))
             time.sleep(0.02)

@@ -1,7 +1,4 @@
-"""Whether a GlusterFS client sees all files. It hides those of a lost brick without any error.
-
-Also part of the restore program.
-"""
+"""Whether a GlusterFS client sees all files. It hides those of a lost brick without any error."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The patterns and times of restic. Also part of the restore program."""
+"""The patterns and times of restic."""
 
 import re
 from datetime import datetime
