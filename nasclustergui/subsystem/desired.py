@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum, auto
 from functools import cached_property
 from typing import Generic
 
+from nasclustergui.core.drift import DriftPlanner
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.resource_paths import resources_overlap
@@ -37,6 +38,7 @@ class NodeNeed:
         title: The feature, such as "Log collection".
         steps: Each can be repeated, and none is destructive.
         reveals_more: Whether further needs may show once it is met.
+        setup_planner: The feature's own setup, if Drift is to offer that because it also adjusts the other nodes.
     """
 
     key: str
@@ -46,6 +48,7 @@ class NodeNeed:
     steps: tuple[Step, ...]
     consequences: tuple[Consequence, ...] = ()
     reveals_more: bool = False
+    setup_planner: DriftPlanner | None = field(default=None, compare=False)
 
 
 class DesiredStateHooks(Generic[S, M]):

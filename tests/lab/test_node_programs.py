@@ -47,9 +47,9 @@ def test_life_of_a_program(cluster: Lab, session: Session) -> None:
     assert statuses()["verify"] == "current"
 
     cluster.sh(1, f"sed -i '1a # nascluster-verify 999' {main_file}")
-    for plan in (install, update):
-        with pytest.raises(InvalidInput, match="has version 999"):
-            run(plan)
+    with pytest.raises(InvalidInput, match="has version 999"):
+        run(update)
+    run(install)  # It leaves the program alone.
     assert statuses()["verify"] == "newer"
 
     cluster.sh(1, f"sed -i 2d {main_file}")

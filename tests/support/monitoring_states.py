@@ -107,7 +107,8 @@ PROBLEM_STATES = {
         for name in default_rules()
     },
     "an older Prometheus knows no bricks": replace(
-        healthy_monitoring(), receivers=Receivers(webhooks=("https://example.org/",))
+        _central_node_with(scraping_facts=ScrapingFacts(programs=())),
+        receivers=Receivers(webhooks=("https://example.org/",)),
     ),
     "Prometheus runs outdated probes": replace(
         _central_node_with(scraping_facts=ScrapingFacts(probes_checksum="old")),

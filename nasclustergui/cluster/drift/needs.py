@@ -49,5 +49,5 @@ def _drift(needs: Sequence[NodeNeed]) -> Drift:
         desired_value=_("up to date"),
         file_value=_("missing or outdated"),
         explanation=summarize_names(step.title for need in needs for step in need.steps),
-        enforce_plan_factory=partial(plan_needs, needs),
+        enforce_plan_factory=needs[0].setup_planner or partial(plan_needs, needs),
     )

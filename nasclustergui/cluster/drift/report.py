@@ -134,8 +134,11 @@ def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     drifts: list[Drift] = []
     for name, answer in results.items():
         drifts += (not_compared_drift(name, answer),) if isinstance(answer, NasError) else answer
-    if session.playback is None:
-        drifts += read_need_drifts(session, state, drifts, job)
+    needs = read_need_drifts(session, state, drifts, job) if session.playback is None else []
+    for need in needs:  # A need is ignored by its key alone. Earlier releases have stored other values for some.
+        if need.key in ignored and need.severity is not Severity.UNKNOWN:
+            ignored[need.key] = ignored[need.key]._replace(values=need.values)
+    drifts += needs
     since = _first_seen(session, drifts)
     annotated = [
         item._replace(first_seen_at=since.get(item.key), ignore_entry=_ignore_entry(item, ignored)) for item in drifts

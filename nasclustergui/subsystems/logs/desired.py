@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
@@ -27,6 +28,7 @@ def read_node_needs(_state: object, _manager: object, cluster: Cluster, job: Job
     if (collector := state.collector) is None:
         return
     steps = _read_collection_steps(cluster, state, collector.node, collector.retention_days, job)
+    setup = partial(plan_collect, state, collector.node, address_of(state, collector.node), collector.retention_days)
     for node in dict.fromkeys(step.node for step in steps):
         yield NodeNeed(
             key=f"logs/collect/{node}",
@@ -34,6 +36,7 @@ def read_node_needs(_state: object, _manager: object, cluster: Cluster, job: Job
             node=node,
             cause=NeedCause.MEMBERS if node == collector.node else NeedCause.NEW_NODE,
             steps=tuple(step for step in steps if step.node == node),
+            setup_planner=setup,
         )
 
 

@@ -1,4 +1,4 @@
-"""Configuration drift: nodes that do not forward their logs to the collector as configured."""
+"""Configuration drift: nodes that do not send their logs to Loki as configured."""
 
 from __future__ import annotations
 
@@ -11,14 +11,6 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.machines.grafana_packages import key_drift
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.logs.collect.model import (
-    LogCollectionState,
-    address_of,
-    allowlist_matches,
-    digest,
-    sender_config,
-)
-from nasclustergui.subsystems.logs.collect.plans import plan_collect
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.logs.loki_setup.config_files import alloy_files, loki_files
 from nasclustergui.subsystems.logs.loki_setup.model import LokiSetupState
@@ -27,12 +19,11 @@ from nasclustergui.subsystems.logs.loki_setup.read import read_loki_setup
 
 
 def drifts(_state: object, _manager: object, cluster: Cluster, job: Job) -> Iterator[Drift]:
-    """Yield each difference from the configured log collection.
+    """Yield each difference from the configured Loki setup. What the log collection lacks is among the needs.
 
     Raises NasError at the end if logs are collected and a node was unreachable.
     """
     state = read_log_collection(cluster.nodes, job)
-    yield from collection_drifts(state)
     uses_loki = any(setup.has_managed_loki_or_alloy for setup in state.setups)
     if uses_loki:
         yield from loki_drifts(read_loki_setup(cluster.nodes, job))
@@ -71,34 +62,3 @@ def loki_drifts(state: LokiSetupState) -> Iterator[Drift]:
                     explanation=_("Logs may be missing in Loki."),
                     enforce_plan_factory=partial(plan_set_up_loki, state, spec),
                 )
-
-
-def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:
-    collector = state.collector
-    if collector is None or not (address := address_of(state, collector.node)):
-        return
-    desired = _("collected on {node}")
-    reason = _("If this node goes offline, its most recent logs will be unavailable.")
-    enforce = partial(plan_collect, state, collector.node, address, collector.retention_days)
-    for setup in state.setups:
-        matches = setup.config_digest == digest(sender_config(setup.node, address))
-        if setup is collector:
-            if state.node_errors:  # it must accept their logs too, but their addresses are unknown
-                continue
-            matches = allowlist_matches(collector, [other for other in state.setups if other is not collector])
-        stopped_text = "" if setup.service_active else _("Stopped")
-        if not matches or stopped_text:
-            mismatch = _("different configuration") if setup.role else _("not configured")
-            on_disk = "" if matches else mismatch
-            key = f"logs/collect/{setup.node}"
-            subject = _("Log collection")
-            yield Drift(
-                key=key,
-                setting=subject,
-                node=setup.node,
-                desired_value=desired.format(node=collector.node),
-                file_value=on_disk,
-                running_value=stopped_text,
-                explanation=reason,
-                enforce_plan_factory=enforce,
-            )

@@ -7,14 +7,21 @@ from dataclasses import replace
 from itertools import groupby
 
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Step, in_parallel
+from nasclustergui.core.plan import Consequence, Step, in_parallel
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.monitoring.alerts import spare_secrets
-from nasclustergui.subsystems.monitoring.alerts.delivery import find_alerting_nodes, needs_receiver_sync
+from nasclustergui.subsystems.monitoring.alerts.delivery import (
+    central_and_standby,
+    find_alerting_nodes,
+    needs_receiver_sync,
+)
 from nasclustergui.subsystems.monitoring.alerts.receivers import sync_receivers_steps
+from nasclustergui.subsystems.monitoring.alerts.standby import LIST_NFT_RULES_COMMAND, restrict_ports_step
+from nasclustergui.subsystems.monitoring.drift import setup_planner
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, NODE_EXPORTER, MonitoringState
 from nasclustergui.subsystems.monitoring.plans import member_list_steps, member_steps
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes, probe_steps
@@ -24,8 +31,9 @@ from nasclustergui.subsystems.monitoring.scraping.smartd import runs_smartd, sma
 def read_node_needs(state: MonitoringState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
     if not state.has_managed_exporter:
         return
-    yield from _server_needs(replace(state, pending_probes=None))
+    yield from _server_needs(state)
     yield from _smartd_needs(state)
+    yield from _read_port_filter_needs(state, cluster, job)
     yield from _read_receiver_needs(state, cluster, job)
     endpoints = cluster.known_endpoints()
     if endpoints is None:
@@ -42,12 +50,15 @@ def read_node_needs(state: MonitoringState, _manager: object, cluster: Cluster, 
 
 
 def _server_needs(state: MonitoringState) -> Iterator[NodeNeed]:
-    def need(node: str, cause: NeedCause, steps: Iterable[Step]) -> NodeNeed:
-        return NodeNeed(f"monitoring/setup/{node}", "Prometheus", node, cause, tuple(steps))
-
     alerting_nodes = find_alerting_nodes(state)
     if not alerting_nodes or alerting_nodes[0].error:  # Its settings are the desired ones.
         return
+    setup = setup_planner(state, alerting_nodes[0])
+    state = replace(state, pending_probes=None)  # They are needs of their own.
+
+    def need(node: str, cause: NeedCause, steps: Iterable[Step]) -> NodeNeed:
+        return NodeNeed(f"monitoring/setup/{node}", "Prometheus", node, cause, tuple(steps), setup_planner=setup)
+
     for node_state in state.nodes:
         managed = [component for component in node_state.components if component.is_managed_by_app]
         is_running = bool(managed) and all(component.running for component in managed)
@@ -55,6 +66,26 @@ def _server_needs(state: MonitoringState) -> Iterator[NodeNeed]:
         yield replace(need(node_state.node, cause, member_steps(state, node_state)), reveals_more=not managed)
     for step in member_list_steps(state):
         yield need(step.node, NeedCause.MEMBERS, [step])
+
+
+def _read_port_filter_needs(state: MonitoringState, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    for node_state in find_alerting_nodes(state) if central_and_standby(state) else ():
+        if not node_state.error and cluster.nodes[node_state.node].run(LIST_NFT_RULES_COMMAND, job).status:
+            yield port_filter_need(state, node_state.node)
+
+
+def port_filter_need(state: MonitoringState, node: str) -> NodeNeed:
+    """Return the need of a central or standby node that has lost its nftables table, as after `nft flush ruleset`."""
+    peer = next(other for other in find_alerting_nodes(state) if other.node != node)
+    reason = _("The nftables table for Alertmanager is missing, so other hosts may be able to silence alerts.")
+    return NodeNeed(
+        key=f"monitoring/alertmanager-access/{node}",
+        title=_("Access to Alertmanager"),
+        node=node,
+        cause=NeedCause.NEW_NODE,
+        steps=(restrict_ports_step(node, peer),),
+        consequences=(Consequence(Severity.INFO, reason),),
+    )
 
 
 def _smartd_needs(state: MonitoringState) -> Iterator[NodeNeed]:

@@ -1,4 +1,4 @@
-"""Configuration drift of the managed Prometheus setup: missing components, and differing rules or silences.
+"""Configuration drift of the managed Prometheus setup: differing rules, silences or receivers. See also `desired.py`.
 
 The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
 application.
@@ -19,9 +19,9 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.http import NodeHttpClient
-from nasclustergui.subsystem import Cluster, LifecycleEvent
+from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.monitoring import parse
-from nasclustergui.subsystems.monitoring.alerts import standby, webhooks
+from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_rules, rule_digests_in_file
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
     central_and_standby,
@@ -42,7 +42,7 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringNode,
     MonitoringState,
 )
-from nasclustergui.subsystems.monitoring.plans import ICON, LOCKED_RESOURCES, lifecycle_steps, plan_setup
+from nasclustergui.subsystems.monitoring.plans import ICON, LOCKED_RESOURCES, plan_setup
 from nasclustergui.subsystems.monitoring.scraping.access import allowlist_drift
 
 _READ_RULES_FILE = shell('stat -c %Y "$1" && cat "$1"', RULES_FILE)
@@ -55,18 +55,13 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
     """
     central = find_central_node(state)
     if central is not None and not central.error:
-        yield from _setup_drift(state, central)
+        yield from _webhooks_drift(state, central)
     for node_state in find_alerting_nodes(state):
         if node_state.error:
             continue
         yield from read_rules_drift(state, node_state, cluster, job)
         yield from silences_drift(state, node_state)
         yield from _receivers_drift(state, node_state)
-        if (
-            central_and_standby(state)
-            and cluster.nodes[node_state.node].run(standby.LIST_NFT_RULES_COMMAND, job).status
-        ):
-            yield port_filter_drift(state, node_state.node)
     yield from allowlist_drift(state)
     if state.has_prometheus:
         yield from grafana_drift(read_grafana(cluster, state, job), cluster.profile)
@@ -77,28 +72,7 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
             raise NasError(join_sentences(*reasons, state.store_error))
 
 
-def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Drift]:
-    plan_again = setup_planner(state, central)
-    for node_state in state.nodes:
-        component = node_state.component(PROMETHEUS_SERVER)
-        steps = lifecycle_steps(state, node_state.node, LifecycleEvent.JOIN).steps
-        if missing := summarize_names(step.title for step in steps if step.node == node_state.node):
-            running = "" if component.running else _("Stopped")
-            if not component.version:
-                running = _("not installed")
-            key = f"monitoring/setup/{node_state.node}"
-            is_central = node_state.node == central.node
-            desired = _("as configured") if is_central else _("same as on {node}").format(node=central.node)
-            yield Drift(
-                key=key,
-                setting="Prometheus",
-                node=node_state.node,
-                desired_value=desired,
-                file_value="",
-                running_value=running,
-                explanation=missing,
-                enforce_plan_factory=plan_again,
-            )
+def _webhooks_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Drift]:
     if (
         webhooks.unstored_secret_refs(state.receivers)
         and central.component(ALERTMANAGER).is_managed_by_app
@@ -114,7 +88,7 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
                 "An earlier release stored them where others can read them. "
                 "A webhook URL often contains a secret token."
             ),
-            enforce_plan_factory=plan_again,
+            enforce_plan_factory=setup_planner(state, central),
         )
 
 
@@ -188,23 +162,6 @@ def _receivers_drift(state: MonitoringState, node_state: MonitoringNode) -> Iter
             explanation=_("Alertmanager on {node} has outdated receivers").format(node=node_state.node),
             enforce_plan_factory=setup_planner(state, node_state),
         )
-
-
-def port_filter_drift(state: MonitoringState, node: str) -> Drift:
-    """Describe that the central or standby node has lost its nftables table, as after `nft flush ruleset`."""
-    peer = next(other for other in find_alerting_nodes(state) if other.node != node)
-    step = standby.restrict_ports_step(node, peer)
-    return Drift(
-        key=f"monitoring/alertmanager-access/{node}",
-        setting=_("Access to Alertmanager"),
-        node=node,
-        desired_value=_("as configured"),
-        running_value=_("not restricted"),
-        explanation=_("The nftables table for Alertmanager is missing, so other hosts may be able to silence alerts."),
-        enforce_plan_factory=lambda cluster: Plan(
-            step.title, cluster, (step,), locked_resources=LOCKED_RESOURCES, icon=ICON
-        ),
-    )
 
 
 def _describe_differences(*, missing: Sequence[str], extra: Sequence[str], changed: Sequence[str] = ()) -> str:

@@ -442,9 +442,9 @@ def _is_outdated(
 
 
 def _helper_steps(node_state: MonitoringNode, component: MonitoringComponent) -> Iterator[Step]:
-    """Install the program that the component's configuration starts, unless the node has it."""
+    """Install the program that the component's configuration starts, unless it is known to work."""
     helper = _HELPERS.get(component.name)
-    if helper and (node_state.lacks_program(helper) or not component.is_managed_by_app):
+    if helper and (node_state.lacks_program(helper) or not (component.is_managed_by_app and component.running)):
         yield program_step(helper, node_state.node)
 
 

@@ -6,8 +6,10 @@ import json
 import re
 import subprocess
 from argparse import Namespace
+from collections import Counter
 from dataclasses import replace
 from fnmatch import fnmatch
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -17,6 +19,7 @@ import pytest
 from nasclustergui.cluster.backup.services import declared_services
 from nasclustergui.cluster.programs import cli
 from nasclustergui.cluster.programs.plans import plan_remove_program, plan_update_programs
+from nasclustergui.cluster.update.plans import UpdateFacts, plan_update_cluster
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
@@ -36,9 +39,19 @@ from nasclustergui.machines.programs.model import (
     ProgramStatus,
 )
 from nasclustergui.machines.programs.read import read_programs
-from nasclustergui.machines.programs.steps import update_steps
+from nasclustergui.machines.programs.steps import program_step, update_steps
 from nasclustergui.registry import subsystems
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.backup.steps import runner_steps
+from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
+from nasclustergui.subsystems.gluster.guard.plans import install_guard_steps
+from nasclustergui.subsystems.gluster.replicas.program import install_steps as verification_steps
+from nasclustergui.subsystems.gluster.snapshots.schedule import SchedulePeriod, SnapshotSchedule
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import install_schedule_step
+from nasclustergui.subsystems.monitoring.model import MonitoredProbes, MonitoringState, ScrapingFacts
+from nasclustergui.subsystems.monitoring.plans import plan_setup
+from nasclustergui.subsystems.monitoring.scraping.probes import probe_steps
+from nasclustergui.subsystems.monitoring.scraping.read import SETUP_PROGRAMS
 from tests.recorded.node_programs import files_digest, known_digests
 from tests.support.monitoring_states import healthy_monitoring
 from tests.support.platforms import needs_linux
@@ -148,7 +161,10 @@ def test_update_leaves_out_newer_and_busy_programs_and_says_so() -> None:
     newer = replace(runner, node="node3", version=99)
     plan = plan_update_programs(inventory_of(runner, busy, newer), None, "lab")
     assert plan.nodes == ("node1",)
-    assert [consequence.title for consequence in plan.consequences] == ["Not updated on node2: Backup runner"]
+    assert [consequence.title for consequence in plan.consequences] == [
+        "Not updated on node2: Backup runner",
+        "Backup runner on node3 is from a later release. Update the application on this workstation.",
+    ]
     with pytest.raises(AlreadyInEffect):
         plan_update_programs(inventory_of(newer), None, "lab")
     with pytest.raises(InvalidInput, match="Not checked: node4"):
@@ -161,11 +177,62 @@ def test_program_in_use_is_not_removed() -> None:
     assert "backup delete" in caught.value.hint
 
 
+def outdated_monitoring() -> MonitoringState:
+    facts = ScrapingFacts(programs=tuple((program.name, ProgramStatus.OUTDATED) for program in SETUP_PROGRAMS))
+    state = healthy_monitoring()
+    return replace(state, nodes=tuple(replace(node, scraping_facts=facts) for node in state.nodes))
+
+
+def test_cluster_upgrade_writes_each_program_once_per_node() -> None:
+    """Corrections, the setup of Prometheus, the update of the programs and the needs all install some."""
+    monitoring = outdated_monitoring()
+    nodes = [node.node for node in monitoring.nodes]
+    programs = [program for program in NODE_PROGRAMS if not program.setup_command]
+    inventory = inventory_of(*(InstalledProgram(program, node, 0) for node in nodes for program in programs))
+    guards = tuple(step for node in nodes for step in (*install_guard_steps(node), *boot_guard_steps(node)))
+    schedule = SnapshotSchedule("data", SchedulePeriod.DAILY, keep=7)
+    needed = (
+        *verification_steps("node1"),
+        *runner_steps("node1"),
+        *probe_steps(monitoring.nodes[0], MonitoredProbes("new", (), '[{"nodes": []}]')),
+        install_schedule_step(schedule, "node1", ("uuid",), is_new=True, keeps_fewer=False),
+    )
+    facts = UpdateFacts(
+        corrections=(lambda name: Plan("Guards", name, guards), partial(plan_update_programs, inventory, monitoring)),
+        needs=(NodeNeed("nodes/all/node1", "Everything", "node1", NeedCause.NEW_NODE, needed),),
+    )
+    steps = plan_update_cluster(facts, "lab").steps
+    writes = Counter((step.node, program.name) for step in steps for program in programs_installed_by(step.command))
+    assert writes == {(node, program.name): 1 for node in nodes for program in programs}
+
+
+@pytest.mark.parametrize("program", SETUP_PROGRAMS, ids=lambda program: program.name)
+def test_setup_of_prometheus_installs_all_files(program: NodeProgram) -> None:
+    state = replace(outdated_monitoring(), pending_probes=MonitoredProbes("new", (), '[{"nodes": []}]'))
+    commands = (step.command for step in plan_setup(state, "node1", 15, "lab").steps if step.node == "node1")
+    (command,) = (command for command in commands if program in programs_installed_by(command))
+    assert set(program.files()) <= set(command.argv)
+    assert len(command.unmasked_command_line()) < 30_000
+
+
+@needs_linux("GNU coreutils")
+def test_update_deletes_former_modules_and_keeps_settings(tmp_path: Path) -> None:
+    files = {f"{tmp_path}/main.py": "# nascluster-demo 2\n", f"{tmp_path}/new/module.py": "new\n"}
+    program = NodeProgram("demo", "Demo", 2, lambda: files, main_file=f"{tmp_path}/main.py", paths=(str(tmp_path),))
+    for name in ("main.py", "gone.py", "settings.json", "old/a.py", "old/.a.py.old~", "old/__pycache__/a.pyc"):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text("earlier\n")
+    step = program_step(program, "node1")
+    assert [run_here(each.command).status for each in (*step.postconditions, step, *step.postconditions)] == [1, 0, 0]
+    left = {path.relative_to(tmp_path).as_posix() for path in tmp_path.rglob("*")}
+    assert left == {"main.py", ".main.py.old~", "settings.json", "new", "new/module.py"}
+
+
 def test_monitoring_programs_are_updated_after_the_setup_of_prometheus() -> None:
     probes = InstalledProgram(
         catalog.INSTALLED_PROBES, "node1", 1, differing_files=(catalog.INSTALLED_PROBES.main_file,)
     )
-    *setup, update = plan_update_programs(inventory_of(probes), healthy_monitoring(), "lab").steps
+    *setup, update = plan_update_programs(inventory_of(probes), outdated_monitoring(), "lab").steps
     assert any(catalog.METRICS_COLLECTORS in programs_installed_by(step.command) for step in setup)
     assert update.title == "Update: Probes"
     with pytest.raises(InvalidInput, match="Not updated on node1: Probes"):

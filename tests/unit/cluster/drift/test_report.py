@@ -42,13 +42,13 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer import drift as balancer
 from nasclustergui.subsystems.gluster import drift as gluster
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
-from nasclustergui.subsystems.logs.drift import collection_drifts
 from nasclustergui.subsystems.monitoring import drift as monitoring
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file
 from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
 from nasclustergui.subsystems.scaling import drift as scaling
 from tests.recorded import pools
 from tests.support import balancer_scenes, monitoring_states, scaling_states
+from tests.support.log_needs import collection_needs
 from tests.support.platforms import needs_linux
 from tests.unit.subsystems.gluster.peers.test_plans import survey_with_node3_rejected
 from tests.unit.subsystems.logs.collect.test_plans import UNCONFIGURED, done
@@ -134,17 +134,15 @@ def test_prometheus_rules_that_differ() -> None:
 
 
 def test_drift_of_log_collection_scaling_engines_and_volumes() -> None:
-    assert list(collection_drifts(UNCONFIGURED)) == []
+    assert collection_needs(UNCONFIGURED) == []
     collected = done(UNCONFIGURED)
-    assert list(collection_drifts(collected)) == []
+    assert collection_needs(collected) == []
     stopped = replace(collected.setups[2], service_active=False)
     late = replace(UNCONFIGURED.setups[0], node="node4", addresses=("10.0.0.4",))
-    found = list(collection_drifts(replace(collected, setups=(*collected.setups[:2], stopped, late))))
-    assert keys(found) == ["logs/collect/node1", "logs/collect/node3", "logs/collect/node4"]
-    assert [(each.file_value, each.running_value) for each in found[1:]] == [
-        ("", "Stopped"),
-        ("not configured", "Stopped"),
-    ]
+    found = collection_needs(replace(collected, setups=(*collected.setups[:2], stopped, late)))
+    assert [need.key for need in found] == ["logs/collect/node1", "logs/collect/node3", "logs/collect/node4"]
+    assert len(found[1].steps) < len(found[2].steps)  # The stopped service keeps its configuration.
+    assert found[2].setup_planner("lab").nodes == ("node1", "node3", "node4")
 
     state = scaling_states.active_scaling()
     old = state.engines[1]._replace(up_to_date=False)
@@ -265,6 +263,21 @@ def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> No
     FilesDriver().run("", plan_unignore(ignored, one.key, "lab").steps[0].command, JOB)
     toy.found = (one,)
     assert keys(read_drift(session, state, JOB).unignored_drifts) == [one.key]
+
+
+def test_need_stays_ignored_with_the_values_of_an_earlier_release(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    session, toy = cluster
+    state = ClusterState(session.profile)
+    earlier = Drift("logs/collect/node1", "Log collection", "node1", "collected on node2", running_value="Stopped")
+    toy.found = (earlier,)
+    plan = plan_ignore(read_drift(session, state, JOB), earlier.key, "anna", "on purpose", "lab")
+    FilesDriver().run("", plan.steps[0].command, JOB)
+    toy.found = ()
+    need = Drift(earlier.key, earlier.setting, earlier.node, "up to date", "missing or outdated")
+    monkeypatch.setattr(looking, "read_need_drifts", lambda *_arguments: [need])
+    assert read_drift(session, state, JOB).get(need.key).ignore_entry.reason == "on purpose"
 
 
 def test_recent_comparison_is_played_back_with_its_plans_and_without_secrets(cluster: Cluster, tmp_path: Path) -> None:

@@ -23,9 +23,9 @@ from nasclustergui.subsystems.logs.collect.model import (
 )
 from nasclustergui.subsystems.logs.collect.plans import plan_collect, plan_promtail, plan_stop_collecting
 from nasclustergui.subsystems.logs.commands.listing import parse_log_sources
-from nasclustergui.subsystems.logs.drift import collection_drifts
 from nasclustergui.subsystems.logs.model import JOURNAL_SOURCE_ID, LogSeverity, SourceKind
 from nasclustergui.subsystems.logs.read.journal import parse_collected_journal_header
+from tests.support.log_needs import collection_needs
 
 UNCONFIGURED = LogCollectionState(tuple(NodeLogSetup(f"node{n}", (f"10.0.0.{n}",)) for n in (1, 2, 3)))
 
@@ -183,10 +183,10 @@ def test_moved_virtual_ip_is_not_drift() -> None:
     collector = replace(state.setups[0], allowed_senders=("10.0.0.2", "10.9.0.1", "10.0.0.3"))
     second = replace(state.setups[1], addresses=("10.0.0.2",), source_address="10.0.0.2")
     third = replace(state.setups[2], addresses=("10.0.0.3", "10.9.0.1"), source_address="10.0.0.3")
-    assert list(collection_drifts(LogCollectionState((collector, second, third)))) == []
+    assert collection_needs(LogCollectionState((collector, second, third))) == []
     renumbered = replace(second, addresses=("10.0.0.2", "10.0.1.2"), source_address="10.0.1.2")
     for machines in ((collector, renumbered, third), (collector, third)):
-        assert [entry.node for entry in collection_drifts(LogCollectionState(machines))] == ["node1"]
+        assert [entry.node for entry in collection_needs(LogCollectionState(machines))] == ["node1"]
 
 
 def test_replacing_configuration_is_not_undone_by_deleting_it() -> None:

@@ -20,7 +20,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import plan_data
 from nasclustergui.recording.answers import dump_masked
-from nasclustergui.subsystems.monitoring import columns, drift, health
+from nasclustergui.subsystems.monitoring import columns, desired, drift, health
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.alertmanager_config import render_alertmanager_config
 from nasclustergui.subsystems.monitoring.alerts.config_files import render_rules_file, rule_digests_in_file
@@ -159,11 +159,11 @@ def test_drift_names_what_is_missing_and_what_was_not_compared() -> None:
             list(drift.drifts(state, None, without_grafana, Job("test")))
 
 
-def test_central_node_is_not_compared_with_itself(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(drift, "lifecycle_steps", lambda _state, node, _event: Mock(steps=[Mock(node=node, title="a")]))
-    state = MonitoringState((station(1), station(2)))
-    desired = [each.desired_value for each in drift._setup_drift(state, state.nodes[0])]
-    assert desired == ["as configured", "same as on node1"]
+def test_missing_setup_is_a_need_whose_drift_offers_the_whole_setup() -> None:
+    state = MonitoringState((replace(configured_node(1, is_central=True), is_central=True), station(2)))
+    (need,) = (need for need in desired._server_needs(state) if need.steps)
+    assert need.key == "monitoring/setup/node2"
+    assert set(need.setup_planner("lab").nodes) == {"node1", "node2"}
 
 
 def test_port_465_is_encrypted_without_starttls() -> None:

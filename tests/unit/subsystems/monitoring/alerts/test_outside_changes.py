@@ -7,7 +7,7 @@ import pytest
 
 from nasclustergui.core.impact import Harm
 from nasclustergui.subsystems.monitoring.alerts.readiness import notification_problem
-from nasclustergui.subsystems.monitoring.drift import port_filter_drift
+from nasclustergui.subsystems.monitoring.desired import port_filter_need
 from nasclustergui.subsystems.monitoring.model import Receivers
 from nasclustergui.subsystems.monitoring.parse import unsupported_silence_comments
 from nasclustergui.subsystems.monitoring.reboot import notification_effects, parse_disabled_units
@@ -48,7 +48,7 @@ def test_active_regex_silence_is_unlisted(is_regex: bool, state: str, expected: 
 
 
 def test_lost_port_filter_is_restored_for_the_peer() -> None:
-    (step,) = port_filter_drift(with_standby(), "node2").enforce_plan_factory("lab").steps
+    (step,) = port_filter_need(with_standby(), "node2").steps
     assert (step.node, step.command.argv[-1]) == ("node2", "10.20.0.11")
 
 
