@@ -282,7 +282,6 @@ INSTALLED_PROBES = NodeProgram(
     paths=(_PROBES,),
     units=_PROBES_UNITS,
     removal_command="monitoring remove",
-    is_modular=True,
 )
 METRICS_COLLECTORS = NodeProgram(
     name="collectors",
@@ -293,7 +292,6 @@ METRICS_COLLECTORS = NodeProgram(
     paths=(_COLLECTORS,),
     units=("nascluster-bricks.*", "nascluster-split-brain.*", "nascluster-virtual-ips.*"),
     removal_command="monitoring remove",
-    is_modular=True,
 )
 SMARTD = NodeProgram(
     name="smartd",

@@ -37,7 +37,6 @@ class NodeProgram:
             way to remove the program.
         setup_command: If set, its files are generated from settings, and only this command updates them. `files` are
             then the templates.
-        is_modular: Whether a node gets only those of its files that it needs.
     """
 
     name: str
@@ -55,7 +54,6 @@ class NodeProgram:
     in_use_test: str = "true"
     removal_command: str = ""
     setup_command: str = ""
-    is_modular: bool = False
 
     @property
     def label(self) -> str:
