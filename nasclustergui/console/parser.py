@@ -49,6 +49,15 @@ class CommandParser(argparse.ArgumentParser):
         self.register("type", int, whole_number)  # for error messages without Python's type names
         self.register("type", float, decimal_number)
 
+    def add_argument(self, *names: str, **options: Any) -> argparse.Action:
+        """Add the argument directly to its default group.
+
+        The parser's own method also creates a help formatter for each argument, just to try its metavar. That takes
+        a third of the time to build all commands.
+        """
+        group = self._optionals if names and names[0].startswith("-") else self._positionals
+        return group.add_argument(*names, **options)
+
     def add_subparsers(self, **options: Any) -> Any:
         self.commands = super().add_subparsers(**options)
         return self.commands

@@ -36,6 +36,16 @@ def from_json_data(kind: Any, data: Any) -> Any:
 
     Raises TypeError, KeyError or ValueError if it does not fit.
     """
+    if kind in SCALAR_TYPES:
+        if not isinstance(data, (int, float) if kind is float else kind):
+            raise TypeError(data)
+        return data
+    if isinstance(kind, type) and issubclass(kind, Enum):
+        return kind(data)
+    if isinstance(kind, type) and (fields := stored_fields(kind)):
+        field_types = type_hints(kind)
+        values = {fields[stored]: value for stored, value in data.items() if stored in fields}
+        return kind(**{name: from_json_data(field_types[name], value) for name, value in values.items()})
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (Union, UnionType):
@@ -47,14 +57,6 @@ def from_json_data(kind: Any, data: Any) -> Any:
         return origin(from_json_data(item, value) for item, value in zip(kinds, data, strict=True))
     if origin is Mapping:
         return {name: from_json_data(arguments[1], value) for name, value in data.items()}
-    if isinstance(kind, type) and issubclass(kind, Enum):
-        return kind(data)
-    if isinstance(kind, type) and (fields := stored_fields(kind)):
-        field_types = type_hints(kind)
-        values = {fields[stored]: value for stored, value in data.items() if stored in fields}
-        return kind(**{name: from_json_data(field_types[name], value) for name, value in values.items()})
-    if kind in SCALAR_TYPES and not isinstance(data, (int, float) if kind is float else kind):
-        raise TypeError(data)
     return data.encode("utf-8", "surrogateescape") if kind is bytes else data
 
 

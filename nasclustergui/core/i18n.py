@@ -5,6 +5,8 @@ from __future__ import annotations
 import gettext
 import os
 from collections.abc import Iterable
+from functools import cache
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
@@ -20,7 +22,13 @@ _source_texts: dict[str, str] = {}  # Translation → the English text that most
 
 def languages() -> tuple[str, ...]:
     """Return the codes of the supported languages, such as "en" and "de"."""
-    return ("en", *sorted(folder.name for folder in LOCALES.glob("[a-z][a-z]")))
+    return _languages_in(LOCALES)
+
+
+@cache
+def _languages_in(locales: Path) -> tuple[str, ...]:
+    """List the folder only once, since the parser of every command asks for the languages."""
+    return ("en", *sorted(folder.name for folder in locales.glob("[a-z][a-z]")))
 
 
 def set_language(language: str | None = None) -> None:
