@@ -7,6 +7,8 @@ import gc
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
+import nasclustergui.ui.pyside_features  # noqa: F401  # Otherwise PySide reads the source of every imported module.
+
 # Use the same cases in every run, and do not fail on a busy machine.
 settings.register_profile("seeded", derandomize=True, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("seeded")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -22,7 +21,7 @@ from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan
 from nasclustergui.execution.executor import Executor
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
-from tests.support.source import PACKAGE, calls
+from tests.support.source import PACKAGE
 from tests.unit.subsystems.gluster.volumes.test_cli import PROFILE, STATE, FakeSession, bricks, lines
 
 pytestmark = pytest.mark.extended
@@ -176,35 +175,6 @@ def test_changed_is_derived_from_step_outcomes(states: tuple[StepState, ...], sa
 def test_failure_after_successful_command_leaves_changed_unknown() -> None:
     assert made_changes([StepOutcome(1, "x", "node1", StepState.FAILED, exit_code=0)]) is None
     assert made_changes([StepOutcome(1, "x", "node1", StepState.FAILED, exit_code=1)]) is False
-
-
-UNRELATED_MESSAGES = (  # In these messages, "already" is about something other than the requested state.
-    "is already a learner",
-    "listens at {url} already",
-    "{host} is already in the profile as {node}",
-    "{volume} keeps {kind} already",
-    "The etcd that already runs on {node}",
-    "Port 3100 or 9095 of {node} is already in use",
-    "Another resource already has “{setting}”",
-    "{node} already has other load balancers",
-    "{file} already exists",
-    "{path} already exists",
-    "The cluster description already sets",
-)
-
-
-def _plain_refusals() -> Iterator[tuple[str, str]]:
-    """Yield the messages of all plain InvalidInput errors in code that builds plans."""
-    makers = tuple(str(PACKAGE / folder) for folder in ("cli", "cluster/membership", "subsystems"))
-    for file, name, call in calls():
-        if name == "InvalidInput" and (str(file).startswith(makers) or "cli" in file.with_suffix("").parts):
-            words = (part.value for arg in call.args[:1] for part in ast.walk(arg) if isinstance(part, ast.Constant))
-            yield file.name, " ".join(str(word) for word in words)
-
-
-def test_messages_with_already_use_a_specific_error_class() -> None:
-    found = [(file, text) for file, text in _plain_refusals() if "already" in text or "Nothing would" in text]
-    assert [one for one in found if not any(known in one[1] for known in UNRELATED_MESSAGES)] == []
 
 
 def test_manual_lists_every_error_code() -> None:

@@ -16,7 +16,7 @@ from nasclustergui.core import i18n
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.subsystems.gluster.status_text import print_volume_table
 from tests.recorded.pools import volume
-from tests.support.source import PACKAGE, trees
+from tests.support.source import PACKAGE, child_nodes, trees
 from tests.tools import catalogue
 
 
@@ -92,7 +92,7 @@ def test_no_text_is_translated_before_the_language_is_known() -> None:
                 continue
             if isinstance(node, ast.Call) and getattr(node.func, "id", "") in {*catalogue.MARKERS} - {"N_"}:
                 early.append(f"{path}:{node.lineno}")
-            waiting += ast.iter_child_nodes(node)
+            waiting += child_nodes(node)
     assert not early
 
 
@@ -119,11 +119,13 @@ def unmarked(node: ast.AST, call: str = "") -> Iterator[ast.Constant]:
         call = getattr(node.func, "attr", getattr(node.func, "id", ""))
         if call in catalogue.MARKERS:
             return
-    pattern = WORD if call in DISPLAY_CALLS else SENTENCE
-    if isinstance(node, ast.Constant) and isinstance(node.value, str) and pattern.match(node.value):
-        yield node
-    for child in ast.iter_child_nodes(node):
-        yield from unmarked(child, call)
+    for child in child_nodes(node):
+        if isinstance(child, ast.Constant):
+            pattern = WORD if call in DISPLAY_CALLS else SENTENCE
+            if isinstance(child.value, str) and pattern.match(child.value):
+                yield child
+        elif not isinstance(child, ast.Name):
+            yield from unmarked(child, call)
 
 
 def contains_ui_text(path: Path) -> bool:
@@ -189,6 +191,8 @@ def test_updating_the_catalogue_keeps_existing_translations(tmp_path, monkeypatc
 
 def test_a_language_can_have_other_plural_rules(tmp_path, monkeypatch) -> None:
     monkeypatch.setattr(catalogue, "LOCALES", tmp_path)
+    texts = [text for text in catalogue.source_texts() if text.plurals or text.singular == "Cancel"]
+    monkeypatch.setattr(catalogue, "source_texts", lambda: texts)
     monkeypatch.setattr(i18n, "LOCALES", tmp_path)
     monkeypatch.setattr(i18n, "_language", "en")
     monkeypatch.setattr(i18n, "_translations", gettext.NullTranslations())

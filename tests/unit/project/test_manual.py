@@ -73,6 +73,7 @@ def is_ui_text(folder: str, words: str) -> bool:
     return words in quotable or any(
         words.startswith(parts[0])
         and words.endswith(parts[-1])
+        and all(part in words for part in parts)  # saves compiling the pattern
         and re.fullmatch(NAME.join(map(re.escape, parts)), words)
         for parts in templates
     )
