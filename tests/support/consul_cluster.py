@@ -73,6 +73,8 @@ class ConsulCluster:
         directory.mkdir(parents=True, exist_ok=True)
         settings = agent_settings(f"node{n}", address="127.0.0.1", data_directory=str(directory / "data"))
         settings |= acl_settings() if self._acl else {}
+        if len(self.numbers) == 1:  # It cannot lose an election, and with short timers it holds the first one sooner.
+            settings["performance"]["raft_multiplier"] = 1
         settings |= {
             "server": True,
             "bootstrap_expect": len(self.numbers),

@@ -142,7 +142,7 @@ def port(tmp_path: Path) -> Iterator[int]:
     context.load_cert_chain(tmp_path / "server.pem")
     with HTTPServer(("127.0.0.1", 0), GatewayStub) as server:
         server.socket = context.wrap_socket(server.socket, server_side=True)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         yield server.server_port
         server.shutdown()
 

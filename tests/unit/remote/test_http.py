@@ -63,7 +63,7 @@ def nodes(sshd: FakeSshd, tmp_path: Path) -> Iterator[SshNodes]:
 def service(nodes: SshNodes) -> Iterator[NodeHttpClient]:
     EchoHandler.release.clear()
     with ThreadingHTTPServer(("127.0.0.1", 0), EchoHandler) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         yield NodeHttpClient(nodes["nas-1"], server.server_port)
         EchoHandler.release.set()
         server.shutdown()

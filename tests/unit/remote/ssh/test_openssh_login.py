@@ -40,6 +40,8 @@ def keygen(path: Path, *args: str, kind: str = "ed25519", passphrase: str = "") 
     """Generate a key pair and return the public key line."""
     if kind == "rsa":
         args = ("-b", "2048", *args)  # longer keys take seconds to generate
+    if passphrase:
+        args = ("-a", "1", *args)  # one round of key derivation instead of 16
     subprocess.run(["ssh-keygen", "-q", "-t", kind, "-N", passphrase, "-f", str(path), *args], check=True)
     return path.with_name(path.name + ".pub").read_text()
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 from dataclasses import replace
 from importlib import import_module
@@ -25,6 +24,7 @@ from nasclustergui.subsystems.balancer import cli, commands
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
 from tests.recorded.balancer_troubles import with_host
 from tests.support.balancer_scenes import FILE, PROFILE, busy, drifted, pending_confirmation
+from tests.support.parsers import subsystem_parser
 from tests.support.platforms import needs_posix
 
 
@@ -87,9 +87,7 @@ def session() -> FakeSession:
 
 
 def run(session: Any, line: str) -> Exit:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
-    options = parser.parse_args(line.split())
+    options = subsystem_parser(cli.add).parse_args(line.split())
     module, _colon, function = options.handler.partition(":")
     return Exit(getattr(import_module(module), function)(session, options))
 
@@ -109,8 +107,7 @@ def run(session: Any, line: str) -> Exit:
     ],
 )
 def test_earlier_spelling_is_an_alias(old: str, new: str) -> None:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
+    parser = subsystem_parser(cli.add)
     assert parser.parse_args(old.split()) == parser.parse_args(new.split())
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import io
 import json
 import sys
@@ -29,6 +28,7 @@ from nasclustergui.subsystems.docker.logs import ContainerLogLine, ContainerLogQ
 from nasclustergui.subsystems.docker.model import DockerObject, DockerState, ServiceSpec
 from tests.support.docker_specs import spec
 from tests.support.docker_states import PROFILE, busy, no_quorum, no_swarm
+from tests.support.parsers import subsystem_parser
 
 COMPOSE = b"""services:
   web:
@@ -102,9 +102,7 @@ def session() -> FakeSession:
 
 
 def run(session: Any, *words: str) -> Exit:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
-    options = parser.parse_args([*" ".join(words[:1]).split(), *words[1:]])
+    options = subsystem_parser(cli.add).parse_args([*" ".join(words[:1]).split(), *words[1:]])
     module, _colon, function = options.handler.partition(":")
     return Exit(getattr(import_module(module), function)(session, options))
 
@@ -158,8 +156,7 @@ def test_dry_run_shows_command_and_runs_nothing(
     ],
 )
 def test_earlier_spelling_is_an_alias(old: str, new: str) -> None:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
+    parser = subsystem_parser(cli.add)
     assert parser.parse_args(old.split()) == parser.parse_args(new.split())
 
 

@@ -11,7 +11,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput, OutcomeUnknown, PlanOutdated, ServiceDown, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.subsystems.gluster import commands
+from nasclustergui.subsystems.gluster import client, commands
 from nasclustergui.subsystems.gluster import manager as module
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, TaskState, VolumeStatus
@@ -199,7 +199,8 @@ def test_volume_missing_from_status_is_queried_by_name(made: ManagerFactory) -> 
     assert state.status_error == ""
 
 
-def test_locked_volume_has_unknown_status(made: ManagerFactory) -> None:
+def test_locked_volume_has_unknown_status(made: ManagerFactory, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(client, "MAX_RETRY_DELAY", 0.0)
     pool = FakePool(**ALL_UP)
     omit_volume_from_status(
         pool, refused("Another transaction is in progress for rep3. Please try again after some time.", 30802)

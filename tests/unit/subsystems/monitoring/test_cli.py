@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 import shutil
 import subprocess
@@ -47,6 +46,7 @@ from nasclustergui.subsystems.monitoring.model import (
     Silence,
 )
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
+from tests.support.parsers import subsystem_parser
 
 PROFILE = Profile("lab", tuple(NodeProfile(f"node{n}", f"10.20.0.1{n}") for n in (1, 2)), environment=Environment.LAB)
 PROGRAMS = tuple(
@@ -150,9 +150,7 @@ def session() -> FakeSession:
 
 
 def run(session: Any, line: str, *words: str) -> Exit:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
-    options = parser.parse_args([*line.split(), *words])
+    options = subsystem_parser(cli.add).parse_args([*line.split(), *words])
     module, _colon, function = options.handler.partition(":")
     return Exit(getattr(import_module(module), function)(session, options))
 
@@ -261,8 +259,7 @@ def test_new_rule_can_be_previewed(session: FakeSession, capsys: pytest.CaptureF
     ],
 )
 def test_earlier_names_are_aliases(earlier: str, current: str) -> None:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
+    parser = subsystem_parser(cli.add)
     earlier_options = vars(parser.parse_args(earlier.split()))
     current_options = vars(parser.parse_args(current.split()))
     # The handlers of these commands do not depend on the name that was typed.

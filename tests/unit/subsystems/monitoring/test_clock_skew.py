@@ -51,7 +51,7 @@ def test_metrics_of_nodes_with_wrong_clocks_are_current(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     with ThreadingHTTPServer(("127.0.0.1", 0), Federate) as nodes:
-        threading.Thread(target=nodes.serve_forever, daemon=True).start()
+        threading.Thread(target=nodes.serve_forever, args=(0.05,), daemon=True).start()
         (tmp_path / "targets.json").write_text(json.dumps([{"targets": [f"127.0.0.1:{nodes.server_port}"]}]))
         options = ("--config.file=config.yml", "--storage.tsdb.path=data", f"--web.listen-address=127.0.0.1:{port}")
         with subprocess.Popen(("prometheus", *options), cwd=tmp_path, stderr=subprocess.DEVNULL) as prometheus:

@@ -124,7 +124,7 @@ def test_url_with_a_password_is_refused() -> None:
 @pytest.fixture
 def stand_in() -> Iterator[StandInGrafana]:
     with StandInGrafana(("127.0.0.1", 0)) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         yield server
         server.shutdown()
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 from dataclasses import replace
 from importlib import import_module
@@ -20,6 +19,7 @@ from nasclustergui.subsystems.scaling import cli
 from nasclustergui.subsystems.scaling.history import PolicyPreview
 from nasclustergui.subsystems.scaling.model import ScalingPolicy, ScalingState
 from tests.support.docker_states import PROFILE
+from tests.support.parsers import subsystem_parser
 from tests.support.scaling_states import active_scaling
 
 
@@ -55,9 +55,7 @@ class FakeSession:
 
 
 def run(session: Any, line: str) -> Exit:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
-    options = parser.parse_args(line.split())
+    options = subsystem_parser(cli.add).parse_args(line.split())
     module, _colon, function = options.handler.partition(":")
     return Exit(getattr(import_module(module), function)(session, options))
 
@@ -102,6 +100,5 @@ def test_invalid_input_is_rejected() -> None:
 
 @pytest.mark.parametrize(("earlier", "current"), [("try web", "preview web"), ("stop", "pause"), ("go-on", "resume")])
 def test_earlier_names_are_aliases(earlier: str, current: str) -> None:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
+    parser = subsystem_parser(cli.add)
     assert parser.parse_args(earlier.split()) == parser.parse_args(current.split())

@@ -7,12 +7,12 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.bricks.cli import parse_arguments, plan_from_arguments
 from nasclustergui.subsystems.gluster.model import Task, TaskKind, TaskState, Volume, VolumeType
 from tests.recorded.pools import state, volume
+from tests.support.parsers import application_parser
 
 DISTRIBUTED = volume(VolumeType.DISTRIBUTE, (1, 2, 3, 4))
 REPLICA_3 = volume(VolumeType.REPLICATE, (1, 2, 3))
@@ -22,7 +22,7 @@ WITH_REMOVAL = replace(DISTRIBUTED, tasks=(Task(TaskKind.REMOVE_BRICK, TaskState
 
 
 def options(*words: str) -> Namespace:
-    return build_parser(argv=["gluster"]).parse_args(["gluster", "volume", "remove-brick", "data", *words])
+    return application_parser("gluster").parse_args(["gluster", "volume", "remove-brick", "data", *words])
 
 
 def plan(found: Volume, *words: str) -> Plan:

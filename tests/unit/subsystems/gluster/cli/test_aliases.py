@@ -9,12 +9,11 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.subsystems.gluster import cli
 from nasclustergui.subsystems.gluster.rebalance import cli as rebalance_cli
+from tests.support.parsers import subsystem_parser
 
 
 def parse(line: str) -> argparse.Namespace:
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
-    return parser.parse_args(line.split())
+    return subsystem_parser(cli.add).parse_args(line.split())
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from argparse import Namespace
 from importlib import import_module
 from pathlib import Path
@@ -10,7 +11,6 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.cli.arguments import build_parser
 from nasclustergui.console import plan_command
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.command import Result
@@ -20,13 +20,14 @@ from nasclustergui.execution.executor import Executor
 from nasclustergui.local.audit import AuditEntry
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from tests.recorded.fake_gluster import FakeNodes, Reply, ok, recorded, refused
+from tests.support.parsers import application_parser
 
 FOLDER = Path(__file__).parents[4] / "recorded" / "gluster_options"
 PROFILE = Profile("lab", tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in (1, 2, 3)), environment=Environment.LAB)
 
 
 class FakePool:
-    """A fake pool with the recorded options. Options that are set appear in later `volume info` output."""
+    """A fake pool with the recorded options. Options appear in `volume info` from being set until their reset."""
 
     def __init__(self) -> None:
         self.info = recorded("volume-info-dist-with-quota").stdout
@@ -48,6 +49,8 @@ class FakePool:
             case ["volume", "set", _, name, value]:
                 option = f"<option><name>{name}</name><value>{value}</value></option>"
                 self.info = self.info.replace("<options>", f"<options>{option}")
+            case ["volume", "reset", _, name]:
+                self.info = re.sub(f"<option><name>{name}</name>.*?</option>", "", self.info)
             case ["volume", "quota", _, "list", *_]:
                 return recorded("quota-list-one-path")
             case ["volume", "quota", _, "list-objects", *_]:
@@ -101,7 +104,7 @@ def session() -> FakeSession:
 
 
 def parse_args(*words: str) -> Namespace:
-    return build_parser(argv=["gluster"]).parse_args(["gluster", "volume", *words])
+    return application_parser("gluster").parse_args(["gluster", "volume", *words])
 
 
 def run(session: Any, *words: str) -> Exit:

@@ -8,7 +8,6 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus, VolumeType
@@ -16,6 +15,7 @@ from nasclustergui.subsystems.gluster.split_brain import cli as split_brain_cli
 from nasclustergui.subsystems.gluster.split_brain.compare import summary_text
 from nasclustergui.subsystems.gluster.split_brain.model import SplitBrainEntry, SplitBrainKind, SplitBrainList
 from tests.recorded.pools import state, volume
+from tests.support.parsers import application_parser
 
 GFID = "gfid:585f837e-d4e7-4642-b6ec-f92b02e9bc5b"
 FOUND = SplitBrainList(
@@ -47,7 +47,7 @@ class FakeSession:
 
 
 def parse_arguments(*said: str) -> Namespace:
-    return build_parser(argv=["gluster"]).parse_args(["gluster", "volume", "split-brain", "data", *said])
+    return application_parser("gluster").parse_args(["gluster", "volume", "split-brain", "data", *said])
 
 
 @pytest.mark.parametrize("said", [["list"], ["list", "--json"], ["show", "/a"], ["resolve", "--all"]])

@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.cli.arguments import build_parser
 from nasclustergui.cli.session import import_function
 from nasclustergui.console import plan_command
 from nasclustergui.console.exit_codes import Exit
@@ -46,6 +45,7 @@ from nasclustergui.subsystems.gluster.model import (
 )
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.volumes import cli as volumes_cli
+from tests.support.parsers import application_parser
 
 NODES = tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in (1, 2, 3))
 PROFILE = Profile("lab", NODES, environment=Environment.LAB)
@@ -176,7 +176,7 @@ def no_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def options(*words: str) -> Namespace:
-    return build_parser(argv=["gluster"]).parse_args(["gluster", "volume", *words])
+    return application_parser("gluster").parse_args(["gluster", "volume", *words])
 
 
 def run(session: Any, *words: str) -> Any:

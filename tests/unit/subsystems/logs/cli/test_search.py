@@ -25,6 +25,7 @@ from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.model import LogQuery, NodeLogInventory
 from tests.support.fake_loki import FakeLoki
+from tests.support.parsers import subsystem_parser
 
 SECOND = 10**9
 
@@ -55,9 +56,7 @@ def fake(monkeypatch: pytest.MonkeyPatch) -> FakeLoki:
 
 def run(*words: str, nodes: tuple[str, ...] = ("node1", "node2")) -> Exit:
     """Run `logs search` with these arguments and return its exit status."""
-    parser = argparse.ArgumentParser()
-    cli.add(parser)
-    options = parser.parse_args(["search", *words])
+    options = subsystem_parser(cli.add).parse_args(["search", *words])
     module, _colon, name = options.handler.partition(":")
     session: Any = SimpleNamespace(
         profile=Profile("test", ()), nodes={name: SimpleNamespace(name=name) for name in nodes}
