@@ -1,3 +1,4 @@
+# nascluster-recycle 2
 """Delete old files from the recycle bins of the SMB shares that set an age. Written by NAS Cluster GUI.
 
 nascluster-recycle.timer starts this on every CTDB node, and only the leader does the work.
