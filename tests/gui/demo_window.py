@@ -14,7 +14,9 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO_RECORDING_NAME
+from nasclustergui.ui.pages.detail_page import DetailPage
 from nasclustergui.ui.search.palette import SearchPalette
+from nasclustergui.ui.widgets.placeholders import LoadingPlaceholder
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
@@ -44,6 +46,13 @@ class DrivenWindow:
 
     def wait(self, condition: Callable[[], object]) -> None:
         self._qtbot.waitUntil(lambda: bool(condition()), timeout=TIMEOUT_MS)
+
+    def wait_until_loaded(self) -> None:
+        QApplication.processEvents()
+        self.wait(lambda: not any(visible_widgets(self.window, LoadingPlaceholder)))
+
+    def shown_detail(self) -> DetailPage | None:
+        return next(iter(visible_widgets(self.window, DetailPage)), None)
 
     def activate(self) -> None:
         self.window.activateWindow()

@@ -48,7 +48,7 @@ _FACTS = re.compile(r"\d| · ")  # Summary lines may be elided, because their to
 TOLERANCE = 1  # Pixels
 
 
-def _visible_widgets(window: QWidget) -> Iterator[QWidget]:
+def visible_controls(window: QWidget) -> Iterator[QWidget]:
     for widget in visible_widgets(window, QWidget):
         parent = widget.parentWidget()
         inside = isinstance(parent, _COMPOUND_CONTROLS) or widget.objectName().startswith("qt_")
@@ -57,17 +57,10 @@ def _visible_widgets(window: QWidget) -> Iterator[QWidget]:
             yield widget
 
 
-def all_flaws(window: QWidget) -> list[str]:
-    """Check names, texts and table heights, collecting the widgets only once because that is the slow part."""
-    widgets = list(_visible_widgets(window))
-    checks = (find_unnamed, find_truncated, find_untranslated, find_squeezed_tables)
-    return [flaw for check in checks for flaw in check(window, widgets)]
-
-
 def find_unnamed(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Report focusable widgets without an accessible name, and buttons that the keyboard cannot reach."""
     flaws = []
-    for widget in widgets or _visible_widgets(root):
+    for widget in widgets or visible_controls(root):
         by_keyboard = bool(widget.focusPolicy() & Qt.FocusPolicy.TabFocus)
         # Radio buttons are reached with the arrow keys
         if isinstance(widget, QAbstractButton) and not by_keyboard and not isinstance(widget, QRadioButton):
@@ -83,7 +76,7 @@ def find_unnamed(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
 def find_truncated(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Report texts that have less space than they need."""
     flaws = []
-    for widget in widgets or _visible_widgets(root):
+    for widget in widgets or visible_controls(root):
         text = _truncated_text(widget)
         if text:
             flaws.append(f"{_location(widget)}: {text!r}")
@@ -92,7 +85,7 @@ def find_truncated(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
 
 def find_squeezed_tables(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Report tables that have rows, but no room to show one."""
-    trees = (widget for widget in widgets or _visible_widgets(root) if isinstance(widget, Tree))
+    trees = (widget for widget in widgets or visible_controls(root) if isinstance(widget, Tree))
     return [
         f"{_location(tree)} has no room for a row"
         for tree in trees
@@ -121,7 +114,7 @@ def find_nested_scrolling(root: QWidget) -> list[str]:
 def find_untranslated(window: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Report texts that were not translated. Translated ones contain `MARK`."""
     flaws = []
-    for widget in widgets or _visible_widgets(window):
+    for widget in widgets or visible_controls(window):
         if isinstance(widget, CopyableLine) or isinstance(widget.parentWidget(), CopyableLine):  # Commands
             continue
         texts = (*_texts(widget), widget.accessibleName(), widget.toolTip())

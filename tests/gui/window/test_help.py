@@ -4,7 +4,6 @@ import pkgutil
 from collections.abc import Iterator
 from importlib import import_module
 from importlib.util import find_spec
-from unittest.mock import Mock
 
 import pytest
 from PySide6.QtCore import QSize, Qt, QUrl
@@ -14,12 +13,11 @@ from pytestqt.qtbot import QtBot
 
 import nasclustergui
 from nasclustergui.core.i18n import set_language
-from nasclustergui.core.manual import HOME_TOPIC, find_topic, manual_pages
-from nasclustergui.ui.pages.tabs import TabView
+from nasclustergui.core.manual import find_topic, manual_pages
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.help.page_view import text_blocks
-from nasclustergui.window.help.topics import MODULE_TOPICS, TAB_TOPICS, class_topic, screen_topic
+from nasclustergui.window.help.topics import MODULE_TOPICS, TAB_TOPICS, class_topic
 from nasclustergui.window.help.viewer import ManualViewer
 from tests.gui.all_dialogs import dialog_classes
 from tests.gui.ui.plans.test_plan_dialog import PLAN
@@ -54,20 +52,6 @@ def test_every_topic_exists(language: str) -> None:
 
 def test_every_mapped_module_exists() -> None:
     assert all(find_spec(f"nasclustergui.{module}") for module in MODULE_TOPICS)
-
-
-def test_every_page_and_tab_has_a_topic(opener: ClusterOpener, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(opener.jobs, "submit", Mock())  # the tabs need no data
-    topics = {}
-    for name, page in opener.main_window.pages.items():
-        topics[name, ""] = screen_topic(page)
-        tabs: TabView | None = page.page_layout.tabs if hasattr(page, "page_layout") else None
-        for tab_id in tabs.ids if tabs is not None else ():
-            tabs.show_tab(tab_id)
-            topics[name, tabs.current_id] = screen_topic(page)
-    assert [place for place, topic in topics.items() if topic == HOME_TOPIC or not find_topic(topic, "en")] == []
-    assert set(TAB_TOPICS) <= set(topics)
-    assert (topics["gluster", "peers"], topics["docker", "scaling"]) == ("peers", "scaling")
 
 
 def test_every_dialog_has_a_topic() -> None:

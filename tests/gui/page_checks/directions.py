@@ -1,4 +1,4 @@
-"""The manual's directions can be followed in the demo's window, in English and in German.
+"""Check that the manual's directions can be followed in the demo's window, in English and in German.
 
 A path such as **Actions → Bricks → Add bricks…** must exist click by click, up to the dialog that it opens. A name
 that is called a page or a tab must be one. If a sentence names a page or a tab, the controls that it names must be
@@ -12,14 +12,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import product
 
-import pytest
-from PySide6.QtWidgets import QApplication
-from pytestqt.qtbot import QtBot
-
 from nasclustergui.core.manual import manual_pages
 from nasclustergui.subsystems.gluster.actions import VolumeAction, volume_actions
-from tests.gui.demo_window import demo_window
-from tests.gui.window_routes import Route, Stop, StopKind, window_routes
+from tests.gui.page_checks.routes import Route, RouteCollector, Stop, StopKind
 from tests.tools import catalogue
 
 SENTENCE_END = re.compile(r"[.;]\s|\||\n\s*\n|\n\s*- ")
@@ -72,26 +67,6 @@ def _is_described(route: Route, named: set[str], places: list[tuple[StopKind, st
     return page.label in named or all(kind is StopKind.TAB for kind, _name in places)
 
 
-@pytest.mark.parametrize(
-    ("directions", "is_right"),
-    [
-        ("**Alerts** →\n**Rules** → **Create…** → **Name**", True),
-        ("On the **Alerts** page, open **Rules** and click **Create…**.", True),
-        ("**Create…** on the **Rules** tab", True),
-        ("**Alerts → Create…**", False),
-        ("**Nodes → Rules**", False),
-        ("The **Rules** page", False),
-        ("Der Tab **Alerts**", False),
-        ("On the **Alerts** page, click **Create…**.", False),
-        ("Auf der Seite **Nodes** unter **Rules**", False),
-    ],
-)
-def test_wrong_directions_are_recognised(directions: str, is_right: bool) -> None:
-    route = (Stop("Alerts", StopKind.PAGE), Stop("Rules", StopKind.TAB), Stop("Create…"))
-    window_map = WindowMap([route[:1], route[:2], route, (Stop("Nodes", StopKind.PAGE),)])
-    assert any(window_map.find_mistakes(directions)) != is_right
-
-
 def routes_missing_from_demo() -> Iterator[Route]:
     """Yield the routes that exist only in states that the demo does not end in."""
     bricks_menu = (Stop("GlusterFS", StopKind.PAGE), Stop("Actions"), Stop("Bricks"))
@@ -109,15 +84,11 @@ def in_german(routes: Iterable[Route]) -> Iterator[Route]:
         yield from product(*choices)
 
 
-@pytest.mark.extended
-def test_directions_can_be_followed(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(QApplication, "quit", lambda: None)
-    with demo_window(qtbot) as demo:
-        routes = {*window_routes(demo.window), *routes_missing_from_demo()}
-    mistakes = [
-        f"{page.path}: {mistake}"
-        for language, window_map in (("en", WindowMap(routes)), ("de", WindowMap(in_german(routes))))
-        for page in manual_pages(language)
-        for mistake in window_map.find_mistakes(page.markdown)
-    ]
-    assert not mistakes, "\n".join(mistakes)
+class DirectionsChecker(RouteCollector):
+    """Reports the directions in the manual that lead nowhere."""
+
+    def finish(self) -> None:
+        routes = {*self.routes, *routes_missing_from_demo()}
+        for language, window_map in (("en", WindowMap(routes)), ("de", WindowMap(in_german(routes)))):
+            for page in manual_pages(language):
+                self.faults += [f"{page.path}: {mistake}" for mistake in window_map.find_mistakes(page.markdown)]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -13,10 +13,12 @@ from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.grouped_tabs import GroupedTabView
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import ActionsButton
+from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.pages.tabs import TabView
 from nasclustergui.ui.pages.view_switcher import ViewSwitcher
 from nasclustergui.ui.widgets.parts import Tree
 from nasclustergui.window.main_window import MainWindow
+from tests.gui.page_checks.walker import PageChecker, layout_of, show_each_tab
 
 
 class StopKind(Enum):
@@ -36,47 +38,56 @@ class Stop(NamedTuple):
 Route = tuple[Stop, ...]
 
 
-def window_routes(window: MainWindow) -> Iterator[Route]:
-    """Yield the routes, including those to buttons that are hidden until they apply."""
-    yield from _menu_routes(window.findChild(QMenuBar), start=())
-    for page_id, page in window.pages.items():
-        if window.page_entries[page_id].parent_page_id:  # It is a tab of that page.
-            continue
-        window.show_page(page_id)
-        start = (Stop(window.page_entries[page_id].title, StopKind.PAGE),)
-        yield start
-        yield from _control_routes(window.headers.currentWidget(), start)
-        yield from _control_routes(page, start)
-        if layout := getattr(page, "page_layout", None):
-            yield from _tab_routes(layout.tabs, start)
-            yield from _detail_routes(layout, start)
+class RouteCollector(PageChecker):
+    """Collects the `routes`, including those to buttons that are hidden until they apply."""
+
+    def __init__(self, window: MainWindow, settle: Callable[[], object]) -> None:
+        super().__init__()
+        self._window = window
+        self._settle = settle
+        self.routes = set(_menu_routes(window.findChild(QMenuBar), start=()))
+
+    def enter_page(self, page_id: str, page: Page) -> None:
+        start = self._route_to(page_id)
+        self.routes.add(start)
+        self.routes.update(_control_routes(self._window.headers.currentWidget(), start))
+        self.routes.update(_control_routes(page, start))
+
+    def check_tab(self, page_id: str, page: Page, tabs: TabView) -> None:
+        self.routes.update(_tab_routes(tabs, self._route_to(page_id)))
+
+    def leave_page(self, page_id: str, page: Page) -> None:
+        if (layout := layout_of(page)) is not None:
+            self.routes.update(self._detail_routes(layout, self._route_to(page_id)))
+
+    def _route_to(self, page_id: str) -> Route:
+        return (Stop(self._window.page_entries[page_id].title, StopKind.PAGE),)
+
+    def _detail_routes(self, layout: PageLayout, start: Route) -> Iterator[Route]:
+        """Yield the routes on the page of the first object in the first tab."""
+        layout.tabs.show_tab(layout.tabs.ids[0])
+        if tree := _select_first_row(layout.tabs.current_content()):
+            tree.row_activated.emit(tree.current_row().key)
+        if detail := layout.visible_detail():
+            yield from _control_routes(detail, start)
+            for _tab_id in show_each_tab(detail.tabs, self._settle):
+                yield from _tab_routes(detail.tabs, start)
+            layout.close_detail()
 
 
 def _tab_routes(tabs: TabView, start: Route) -> Iterator[Route]:
-    for tab_id in tabs.ids:
-        tabs.show_tab(tab_id)
-        route = start
-        if isinstance(tabs, GroupedTabView):
-            route = (*route, _current_tab(tabs.group_bar))
-            yield route
-        route = (*route, _current_tab(tabs.bar))
+    """Yield the routes to the current tab and to its controls."""
+    route = start
+    if isinstance(tabs, GroupedTabView):
+        route = (*route, _current_tab(tabs.group_bar))
         yield route
-        content = tabs.current_content()
-        _select_first_row(content)
-        for part in (content, getattr(content, "action_bar", None), getattr(content, "details_pane", None)):
-            if part is not None:
-                yield from _control_routes(part, route)
-
-
-def _detail_routes(layout: PageLayout, start: Route) -> Iterator[Route]:
-    """Yield the routes on the page of the first object in the first tab."""
-    layout.tabs.show_tab(layout.tabs.ids[0])
-    if tree := _select_first_row(layout.tabs.current_content()):
-        tree.row_activated.emit(tree.current_row().key)
-    if detail := layout.visible_detail():
-        yield from _control_routes(detail, start)
-        yield from _tab_routes(detail.tabs, start)
-        layout.close_detail()
+    route = (*route, _current_tab(tabs.bar))
+    yield route
+    content = tabs.current_content()
+    _select_first_row(content)
+    for part in (content, getattr(content, "action_bar", None), getattr(content, "details_pane", None)):
+        if part is not None:
+            yield from _control_routes(part, route)
 
 
 def _current_tab(bar: QTabBar) -> Stop:
