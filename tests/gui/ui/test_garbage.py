@@ -29,7 +29,6 @@ def collector(qtbot: QtBot) -> Iterator[GarbageCollector]:
     collector.start()
     yield collector
     collector.stop()
-    gc.unfreeze()
     assert gc.isenabled()
 
 
@@ -77,8 +76,10 @@ def test_full_pass_runs_eventually(collector: GarbageCollector) -> None:
 
 
 def test_freeze_empties_the_generations(collector: GarbageCollector) -> None:
+    survivors = [[number] for number in range(5000)]
+    assert len(gc.get_objects()) > len(survivors)
     collector.freeze()
-    assert gc.get_freeze_count() > 1000
+    assert gc.get_freeze_count() > len(survivors)
     assert len(gc.get_objects()) < 1000
 
 

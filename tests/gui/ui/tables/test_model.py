@@ -14,6 +14,10 @@ from PySide6.QtTest import QAbstractItemModelTester
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.model import TreeModel
 
+# Hypothesis would scan the whole package for constants, which these tests do not use. It does so during collection,
+# even if its test is deselected, so a fixture would come too late.
+providers._get_local_constants = providers.Constants
+
 
 def row(key: str, text: str = "", state: str = "ok", *children: Row, **more: Any) -> Row:
     return Row(
@@ -22,12 +26,6 @@ def row(key: str, text: str = "", state: str = "ok", *children: Row, **more: Any
         children,
         **more,
     )
-
-
-@pytest.fixture
-def _no_constants(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Keep Hypothesis from scanning the whole package for constants, which these tests do not use."""
-    monkeypatch.setattr(providers, "_get_local_constants", providers.Constants)
 
 
 def model(**more: Any) -> TreeModel:
@@ -231,7 +229,6 @@ STEPS = st.lists(
 
 @pytest.mark.extended
 @pytest.mark.filterwarnings("ignore:Generating overly large repr")  # As an error, it would hide the actual failure.
-@pytest.mark.usefixtures("_no_constants")
 @settings(
     derandomize=True,
     max_examples=60,
