@@ -217,7 +217,8 @@ def _raise(error: Exception) -> Callable[..., object]:
     return fail
 
 
-def test_running_processes_are_polled(harness: SessionHarness) -> None:
+def test_running_processes_are_polled(harness: SessionHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(manager, "POLL_INTERVAL_VISIBLE", 0.1)
     shell = harness.open()
     wait_for(lambda: harness.session.processes is not None)
     assert harness.session.processes is not None
