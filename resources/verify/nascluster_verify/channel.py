@@ -6,6 +6,7 @@ import hmac
 import json
 import os
 import socket
+from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -52,7 +53,7 @@ class Channel:
             raise error_type(f"{self._name}: {message['error']}")
         return message["value"]
 
-    def start_tls(self, settings: dict[str, str], *, is_server: bool) -> None:
+    def start_tls(self, settings: Mapping[str, str], *, is_server: bool) -> None:
         """Encrypt the connection with GlusterFS's own certificates, which need not name their hosts."""
         import ssl
 
