@@ -5,16 +5,19 @@ import signal
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 import pytest
 
+from nasclustergui.remote.ssh.script_loader import MAX_LOGGED_ARGUMENT
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.file_restore import WAIT_SECONDS, create_awkward_files, describe_in_volume, loaded_browser
-from tests.lab.logins import command_line
+from tests.lab.logins import cli, command_line
 from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
 from tests.lab.smb_cluster import run_app
+from tests.support.awkward_files import NAMES
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=2, disks=1, disk_mb=400, snap=True, etcd=False)
@@ -66,6 +69,30 @@ def test_awkward_files_come_back_with_their_metadata(cluster: Lab) -> None:
     restore(cluster, "files", "odd", *OVERWRITE)
     assert describe_in_volume(cluster, "data", "odd") == before
     assert cluster.sh(1, "ls /srv/outside").stdout == ""
+
+
+def test_restore_works_through_sudo_and_as_an_exported_script(cluster: Lab, tmp_path: Path) -> None:
+    for n in cluster.spec.numbers:
+        cluster.exec(n, "tee", "/etc/sudoers.d/zz-restore", text="admin ALL=(ALL) NOPASSWD: ALL\n")
+    profile = tmp_path / "admin.toml"
+    profile.write_text(cluster.profile_path.read_text().replace('user = "root"', 'user = "admin"'))
+    before = describe_in_volume(cluster, "data", "odd")
+    words = ("restore", "files", "odd", "--volume", "data")
+
+    cluster.sh(1, "rm -r /mnt/data/odd")
+    status, script, errors = cli(cluster, profile, *words, "--script")
+    assert (status, "sudo -n" in script) == (0, True), errors
+    (tmp_path / "restore.sh").write_text(script)
+    cluster.hub("sh", str(tmp_path / "restore.sh"), timeout=WAIT_SECONDS)
+    assert describe_in_volume(cluster, "data", "odd") == before
+
+    # A long request passes sudo through the script loader, which reads the same input before Python does.
+    paths = [f"odd/{name}" for name in NAMES]
+    assert 2 * len(json.dumps(paths)) > MAX_LOGGED_ARGUMENT  # They are also the destinations.
+    cluster.sh(1, "echo new >/mnt/data/odd/a1xy.txt")
+    status, _output, errors = cli(cluster, profile, "restore", "files", *paths, "--volume", "data", *OVERWRITE)
+    assert status == 0, errors
+    assert describe_in_volume(cluster, "data", "odd")["a1xy.txt"] == before["a1xy.txt"]
 
 
 @contextmanager
