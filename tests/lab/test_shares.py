@@ -176,9 +176,36 @@ def test_windows_group_in_valid_users_must_exist(cluster: Lab, group: str, is_ad
         assert refusals == ([] if is_admitted else ["SMB share team on node1, node2, node3 refuses logins"])
 
 
-def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(cluster: Lab, run: CommandLine) -> None:
+@pytest.fixture
+def new_volume(cluster: Lab) -> Iterator[str]:
+    gluster = "gluster --mode=script volume"
+    cluster.sh(1, f"{gluster} create fresh node1:/bricks/d1/fresh && {gluster} start fresh", timeout=120)
+    yield "fresh"
+    for node in (1, 2, 3):
+        cluster.sh(node, "systemctl disable --now nascluster-mount@fresh", timeout=120)
+    cluster.sh(1, f"{gluster} stop fresh && {gluster} delete fresh", timeout=120)
+
+
+def check_share_of_whole_volume_is_writable(lab: Lab, run: CommandLine, volume: str) -> None:
+    top = f"/srv/gluster/{volume}"
+    assert ".nascluster-probe" in lab.sh(1, f"ls -A /bricks/d1/{volume}").stdout
+    run(f"share create all {volume} --directory / --yes")
+    assert lab.sh(1, f"stat -c '%U:%G %a' {top}").stdout.strip() == "root:users 2775"
+    assert works(smb(lab, "all", f"mkdir folder; {PUT} folder/file"))
+
+    lab.sh(1, f"chgrp root {top} && chmod 00755 {top}")  # As an earlier release left it
+    assert DENIED in smb(lab, "all", f"{PUT} file", node=1)
+    lab.sh(1, f"chgrp users {top} && chmod 2775 {top}")  # The manual's remedy
+    assert wait_until(lambda: works(smb(lab, "all", f"{PUT} file")), 60)
+    run("share delete all --yes")
+
+
+def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(
+    cluster: Lab, run: CommandLine, new_volume: str
+) -> None:
     run("probe setup --yes")
     try:
+        check_share_of_whole_volume_is_writable(cluster, run, new_volume)
         team = next(entry for entry in run.data("probe")["endpoints"] if entry["key"] == "share/smb/team")
         assert team["level"] == "round-trip"
         assert "probe" not in run("share list") + run("share user list")
@@ -194,29 +221,6 @@ def test_round_trips_stay_out_of_sight_and_leave_nothing_behind(cluster: Lab, ru
     )
     assert not re.search("nascluster-probe|DENIED", traces.stdout)
     assert works(smb(cluster, "team"))
-
-
-def test_whole_new_volume_is_writable_after_the_probes_were_set_up(cluster: Lab, run: CommandLine) -> None:
-    gluster = "gluster --mode=script volume"
-    top = "/srv/gluster/fresh"
-    cluster.sh(1, f"{gluster} create fresh node1:/bricks/d1/fresh && {gluster} start fresh", timeout=120)
-    run("probe setup --yes")
-    try:
-        assert ".nascluster-probe" in cluster.sh(1, "ls -A /bricks/d1/fresh").stdout
-        run("share create all fresh --directory / --yes")
-        assert cluster.sh(1, f"stat -c '%U:%G %a' {top}").stdout.strip() == "root:users 2775"
-        assert works(smb(cluster, "all", f"mkdir folder; {PUT} folder/file"))
-
-        cluster.sh(1, f"chgrp root {top} && chmod 00755 {top}")  # As release 1.0 left it
-        assert DENIED in smb(cluster, "all", f"{PUT} file", node=1)
-        cluster.sh(1, f"chgrp users {top} && chmod 2775 {top}")  # The manual's remedy
-        assert wait_until(lambda: works(smb(cluster, "all", f"{PUT} file")), 60)
-        run("share delete all --yes")
-    finally:
-        run("probe remove --yes")
-    for node in (1, 2, 3):
-        cluster.sh(node, "systemctl disable --now nascluster-mount@fresh", timeout=120)
-    cluster.sh(1, f"{gluster} stop fresh && {gluster} delete fresh", timeout=120)
 
 
 @pytest.mark.long
