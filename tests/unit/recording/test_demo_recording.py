@@ -20,6 +20,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.probes import ProbeOutcome
 from nasclustergui.core.resources import bundled_path
 from nasclustergui.machines.details.smart import DiskHealth
+from nasclustergui.machines.programs.model import ProgramStatus
+from nasclustergui.machines.programs.read import read_programs
 from nasclustergui.recording.audit_stream import AUDIT_STREAM
 from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.file import RecordingFile
@@ -35,6 +37,7 @@ from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.etcd.access.read import read_access, read_tls_state
 from nasclustergui.subsystems.etcd.subsystem import ETCD
+from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
 from nasclustergui.subsystems.gluster.guard import model as guard_model
 from nasclustergui.subsystems.gluster.replicas.model import VerifyStatus
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -42,6 +45,8 @@ from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.logs.read.recorded import recorded_logs
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.scaling.subsystem import SCALING
+from nasclustergui.subsystems.share.file_import.read import read_import_node
+from nasclustergui.subsystems.share.nfs.facts import read_node_facts as read_nfs_facts
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.demo.office.scale_up import multiply
 from tests.demo.office.visit_backups import browse_backups
@@ -240,3 +245,15 @@ def test_backups_can_be_browsed(session: Session) -> None:
     session.playback.clock.seek(story_moments(session.playback)[StoryMoment.LOST_FOLDER])
     for volume in ("projects", "archive"):
         browse_backups(session, volume, job)  # Raises NotRecorded if any folder or restore is missing.
+
+
+def test_programs_of_an_earlier_release_are_found_and_not_outdated(session: Session) -> None:
+    """The queries list the programs' files, which have changed since."""
+    assert session.playback is not None
+    state_at(session, story_moments(session.playback)[StoryMoment.LOST_FOLDER])
+    job = Job("read")
+    node = session.nodes["nas1"]
+    assert {installed.status for installed in read_programs(node, job)} == {ProgramStatus.CURRENT}
+    assert read_snapshot_stores(session.require_manager(GLUSTER).pool, [node.name], job)[node.name].has_guard
+    assert read_nfs_facts(node, job).has_current_files
+    assert read_import_node(node, job).name == node.name
