@@ -7,7 +7,7 @@ from typing import Any
 
 from nasclustergui.core.node_library import library_source
 
-_NAMES: dict[str, Any] = {}
+_NAMES: dict[str, Any] = {"__name__": "nascluster_node.names"}
 exec(compile(library_source("names"), "nascluster_node.names", "exec"), _NAMES)
 
 CLUSTER_LOCK: str = _NAMES["CLUSTER_LOCK"]
