@@ -6,12 +6,12 @@ import json
 from dataclasses import replace
 from functools import partial
 
-from nasclustergui.core.command import Command, Result
+from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.resources import load_script, resource_text
 from nasclustergui.machines.scripts import run_revised_script, run_tagged_script, unexpected_output_error
-from nasclustergui.remote.node import Node, Nodes, check_result
+from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.adoption.commands import smb_conf_command
 from nasclustergui.subsystems.share.adoption.model import NfsFiles, SambaFiles
 from nasclustergui.subsystems.share.guards import require_all_members
