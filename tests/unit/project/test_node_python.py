@@ -83,8 +83,8 @@ def test_every_module_loads_on_the_real_interpreter(tmp_path: Path) -> None:
     require_commands("micromamba")
     options = ("--yes", "--prefix", str(tmp_path / "python"), "--override-channels", "--channel", "conda-forge")
     subprocess.run(("micromamba", "create", *options, f"python={VERSION}"), capture_output=True, check=True)
-    shared = (RESOURCES / name for name in ("backup", "cluster_store", "gluster", "probes", "share_import", "verify"))
-    shared_path = os.pathsep.join(map(str, shared))
+    shared = ("backup", "cluster_store", "gluster", "node", "probes", "share_import", "verify")
+    shared_path = os.pathsep.join(str(RESOURCES / name) for name in shared)
     failures = {}
     for path in sorted(RESOURCES.rglob("*.py")):
         siblings = "" if path.with_name("__init__.py").exists() else f"{path.parent}{os.pathsep}"
