@@ -18,6 +18,7 @@ from tests.lab.cluster import Lab
 from tests.lab.full_window import FullWindow
 from tests.lab.netns import on_hub
 from tests.lab.package_source import PackageSource
+from tests.lab.paths import LabError
 from tests.lab.procs import wait_until
 from tests.lab.services.shares import FLOATING_ADDRESSES, VOLUME
 from tests.lab.smb_cluster import SETUP, floating_addresses_on, run_app
@@ -44,7 +45,12 @@ def announced_computer(lab: Lab, n: int) -> list[str]:
     answers: dict[str, Any] = {}
 
     def is_alone() -> bool:
-        answers.update(browse(lab))
+        try:
+            answers.update(browse(lab))
+        except LabError as error:
+            if "Connection refused" not in str(error):
+                raise
+            return False  # The former node stopped announcing between the probe and the request.
         return all(len(senders) == 1 and own.issuperset(senders) for senders in answers.values())
 
     assert wait_until(is_alone, 120, pause=2), answers
