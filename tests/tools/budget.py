@@ -8,8 +8,8 @@ from hashlib import sha256
 from tests.tools import selection
 from tests.tools.history import History
 from tests.tools.parts import PART_GOAL_MINUTES, Part
-from tests.tools.runner import MIN_PARALLEL
 from tests.tools.tiers import Tier
+from tests.tools.time_limit import MIN_PARALLEL
 
 RECENT_HOURS = 6  # before the newest commit
 SHARE_OF_CHANGED = 0.75  # of the budget at most, so that the rotation goes on during large changes too

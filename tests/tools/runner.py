@@ -30,13 +30,12 @@ from tests.tools.results import (
     tests_with_outcome,
 )
 from tests.tools.screen import NoScreen, virtual_screen
-from tests.tools.time_limit import TimeLimit
+from tests.tools.time_limit import MIN_PARALLEL, TimeLimit
 
 OUTPUT_LOGS = ROOT / "tests" / "output" / "printed"
 TESTS_FAILED = 1  # pytest's exit status if it ran to the end
 STOP_TIMEOUT = 60.0  # seconds that a stopped part gets to remove its labs
-MIN_PARALLEL = 5  # parts that always run in parallel, regardless of load
-MAX_CPU_BOUND = 2  # how many of them may be CPU-bound; these use the time that the labs spend waiting
+MAX_CPU_BOUND = 2  # CPU-bound parts that may run in parallel; they use the time that the labs spend waiting
 MAX_PARALLEL = 8  # parts that run in parallel while the machine is idle enough
 NICENESS = 2  # the nice value of CPU-bound parts; low enough that they still finish before the others
 POLL_INTERVAL = 0.1  # seconds
@@ -243,7 +242,7 @@ def run_with_retry(wanted: Sequence[Part], history: History, *, limit: TimeLimit
 
     A crash is never retried, and neither is any other part: its failure may depend on the order of its tests.
     """
-    counts = run_all(wanted, history, limit=limit)
+    counts = run_all(wanted, history, at_once=limit.parts_at_once, limit=limit)
     for part in wanted:
         if part.name in counts and _deserves_retry(part, counts[part.name]) and limit.allows_retry():
             print(f"── {part.name} failed and is run again; its first report is kept", flush=True)

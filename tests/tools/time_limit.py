@@ -1,10 +1,11 @@
-"""When a run starts no more parts, and when it stops the running ones. Deadlines are monotonic times."""
+"""How many parts a run starts, until when, and when it stops them. Deadlines are monotonic times."""
 
 from __future__ import annotations
 
 import math
 import time
 
+MIN_PARALLEL = 5  # parts that always run in parallel, regardless of load
 SAFETY_FACTOR = 1.25  # on a part's expected duration, which depends on the parts beside it
 SOLO_FACTOR = 0.6  # A part that runs alone takes about this much of its usual time.
 RETRY_OVERTIME = 900.0  # seconds after the end of a budget in which a second attempt may still start
@@ -12,6 +13,8 @@ RETRY_OVERTIME = 900.0  # seconds after the end of a budget in which a second at
 
 class TimeLimit:
     """No part starts after the deadline, and the running ones finish."""
+
+    parts_at_once = MIN_PARALLEL
 
     def __init__(self, deadline: float = math.inf) -> None:
         self.deadline = deadline
@@ -31,6 +34,8 @@ class TimeLimit:
 
 class Budget(TimeLimit):
     """A part starts only if it is expected to end in time, and is stopped if it does not."""
+
+    parts_at_once = 3  # With more, each takes so long that much of the time goes to parts that are stopped.
 
     def __init__(self, deadline: float) -> None:
         super().__init__(deadline)

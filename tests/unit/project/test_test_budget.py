@@ -14,7 +14,7 @@ from tests.tools import selection
 from tests.tools.budget import PARTS_PER_HOUR, SHARE_OF_CHANGED, further_parts, select_for_budget
 from tests.tools.history import History
 from tests.tools.parts import PART_GOAL_MINUTES, ROOT, Part, parts
-from tests.tools.runner import MIN_PARALLEL
+from tests.tools.time_limit import MIN_PARALLEL
 
 HALF_AN_HOUR = 1800
 
