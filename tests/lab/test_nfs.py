@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import shlex
+import threading
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
@@ -206,6 +207,40 @@ def test_crashed_server_restarts_and_loads_an_export_when_its_volume_returns(clu
     cluster.exec(1, "gluster", "volume", "start", "spare")
     wait_until_served(run, "spare")
     run("share nfs delete spare --yes")
+
+
+@contextmanager
+def slow_start_moves_no_address(cluster: Lab) -> Iterator[None]:
+    """Delay Ganesha on two nodes by three of CTDB's checks, and require that all nodes stay as they are."""
+    drop_in = "/run/systemd/system/nfs-ganesha.service.d"
+    delay = f"mkdir -p {drop_in} && printf '[Service]\\nExecStartPre=/bin/sleep 18\\n' >{drop_in}/slow.conf"
+    wait_for_ctdb(cluster.spec)
+    for n in (2, 3):
+        cluster.sh(n, f"{delay} && systemctl daemon-reload && ctdb setvar MonitorInterval 5")
+    seen: set[str] = set()
+    finished = threading.Event()
+
+    def watch() -> None:
+        while not finished.wait(1):
+            seen.add(cluster.sh(1, "ctdb -X status; ctdb -X ip all", check=False).stdout)
+
+    watcher = threading.Thread(target=watch)
+    watcher.start()
+    try:
+        yield
+    finally:
+        finished.set()
+        watcher.join()
+        for n in (2, 3):
+            cluster.sh(n, f"rm -r {drop_in} && systemctl daemon-reload && ctdb setvar MonitorInterval 15")
+    assert len(seen) == 1, seen
+
+
+@pytest.mark.long
+def test_slow_restart_of_all_servers_moves_no_address(cluster: Lab, run: CommandLine) -> None:
+    with slow_start_moves_no_address(cluster):
+        run("share nfs edit team --versions 3 --yes")
+        run("share nfs edit team --versions 3,4 --yes")
 
 
 @pytest.mark.long

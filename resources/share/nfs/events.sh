@@ -1,12 +1,14 @@
 #!/bin/sh
-# nascluster-nfs-events 2
+# nascluster-nfs-events 3
 # Written by NAS Cluster GUI. Starts NFS-Ganesha ("serve") and handles CTDB's events for it.
 # It runs before 10.interface, so that the grace period begins before an address arrives.
 config=/etc/ganesha/nascluster.conf
 shared=/var/lib/nascluster/nfs-shared     # Links to the directory of CTDB's cluster lock.
 recovery=/var/lib/nascluster/nfs-recovery # Links to this node's list of NFS 4 clients in that directory.
 runtime=/run/nascluster-nfs
-checks=/run/ganesha/exports # systemd removes it whenever Ganesha ends.
+checks=/run/ganesha/exports # systemd removes /run/ganesha whenever Ganesha ends.
+answered=/run/ganesha/answered
+start_seconds=180
 mkdir -p $runtime
 
 ganesha() { busctl --timeout=5 --json=short call org.ganesha.nfsd "$@"; }
@@ -31,6 +33,7 @@ serve() {
     own=$shared/nfs/$(cat /etc/machine-id)-$(uname -n)
     mkdir -p "$own" && ln -sfn "$own" $recovery || exit
     touch $runtime/started
+    setsid --fork "$0" await_answer
     # The epoch tells clients to resend uncommitted writes. By default, nodes that start together have the same one.
     exec ganesha.nfsd -F -f $config -L /var/log/ganesha/ganesha.log -I 1 -E "$(shuf -i 1-2147483647 -n 1)"
 }
@@ -93,31 +96,62 @@ healthy_peer_responds() {
     done | grep -q .
 }
 
+# Succeeds for a limited time after a deliberate start, until Ganesha first answers. A restart after a crash is none.
+is_starting() {
+    [ ! -e $answered ] || return
+    unit=$(timeout 5 systemctl show -p ActiveState -p Job -p NRestarts -p InvocationID nfs-ganesha)
+    echo "$unit" | grep -qx NRestarts=0 || return
+    echo "$unit" | grep -Eqx 'ActiveState=(active|activating|reloading)|Job=[1-9].*' || return
+    start=$runtime/starting.$(echo "$unit" | sed -n 's/^InvocationID=//p')
+    now=$(cut -d . -f 1 /proc/uptime)
+    [ -s "$start" ] || echo "$now" >"$start"
+    [ $((now - $(cat "$start"))) -lt $start_seconds ]
+}
+
+# The setup enables this script before it writes the configuration.
+may_have_clients() {
+    if [ -e $config ]; then [ "$(exports)" ]; else [ -e $runtime/started ]; fi
+}
+
+# A healthy node keeps its addresses until Ganesha has missed two checks. An unhealthy one gets none until it answers.
 monitor() {
     if responds 127.0.0.1 tcp; then
+        rm -f $runtime/unhealthy $runtime/starting.*
         : >$runtime/failures
+        touch $answered 2>/dev/null
         within 3 check_exports
         # CTDB resets the connections that it knows after a takeover. Later releases find them by themselves.
         # shellcheck source=/dev/null
         grep -q update_tickles "${0%/*}/10.interface.script" || (. "$CTDB_BASE/functions" && update_tickles 2049)
         return 0
     fi
-    [ -e $runtime/failures ] || echo >$runtime/failures # It has not responded since the boot.
-    echo >>$runtime/failures
-    failures=$(wc -l <$runtime/failures)
-    [ $((failures % 8)) != 0 ] || systemctl --no-block try-restart nfs-ganesha
-    # An unhealthy node loses its addresses. If NFS fails everywhere, that would only take SMB down too.
-    if [ "$failures" -ge 2 ] && healthy_peer_responds; then
+    failures=0
+    if ! is_starting; then
+        echo >>$runtime/failures
+        failures=$(wc -l <$runtime/failures)
+        [ $((failures % 8)) != 0 ] || systemctl --no-block try-restart nfs-ganesha
+    fi
+    [ "$failures" -ge 2 ] || [ -e $runtime/unhealthy ] || return 0
+    # If NFS fails everywhere, giving up the addresses would only take SMB down too. Asking its own server last keeps
+    # the node that recovers first healthy.
+    if may_have_clients && healthy_peer_responds && ! responds 127.0.0.1 tcp; then
+        touch $runtime/unhealthy
         echo "NFS-Ganesha does not respond"
         return 1
     fi
+    rm -f $runtime/unhealthy
 }
 
 case $1 in
     serve) serve ;;
+    await_answer)
+        until responds 127.0.0.1 tcp; do sleep 1; done
+        touch $answered
+        ;;
     start_grace) start_grace ;;
     save_clients) save_clients ;;
     check_exports) check_exports ;;
+    startup) touch $runtime/unhealthy ;; # As CTDB starts every node
     monitor) monitor || exit ;;
     takeip) # CTDB allows 27 s for all events of a takeover run, so only the first address waits.
         [ "$(find $runtime -maxdepth 1 -name taking -newermt '20 seconds ago')" ] || {

@@ -46,9 +46,6 @@ from nasclustergui.subsystems.share.nfs.version import parse_version
 _PORTS = (PortRule(NFS_PORT), PortRule(RPCBIND_PORT), PortRule(MOUNT_PORT))
 _IS_STABLE = f"""release=$(ganesha.nfsd -v | grep Release) || exit
 ! echo "$release" | grep 'V{CRASHING_RELEASE_PATTERN}' >&2"""
-_REMOVE = """unit=$1
-shift
-systemctl disable --now "$unit" && rm -f -- "$@" && systemctl daemon-reload"""
 
 
 @rebuildable_from_fresh_state
@@ -89,7 +86,7 @@ def _require_shared_directory(state: ShareState) -> str:
 
 def removal_step(node: str) -> Step:
     paths = (*service_files(), CONFIG_FILE)
-    command = shell(_REMOVE, UNIT, *with_backups(*paths))
+    command = shell(load_script("share", "nfs", "remove.sh"), UNIT, EVENT_SCRIPT, *with_backups(*paths))
     step = Step(_("Stop NFS-Ganesha and remove its exports"), node, command, driver="nodes")
     return step.with_postconditions(unit_is_stopped(UNIT), files_deleted_postcondition(*paths))
 

@@ -8,6 +8,9 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.resources import resource_text
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
+from nasclustergui.subsystems.share.nfs.model import NfsConfig
+from tests.support.nfs import CONFIG
 from tests.support.platforms import needs_linux
 
 pytestmark = needs_linux("the tools of a node")
@@ -42,3 +45,135 @@ def test_a_takeover_run_waits_for_one_grace_period(event: Callable[[str], None],
         for name in ("takeip", "takeip", "takeip", "ipreallocated"):
             event(name)
         assert len((tmp_path / "graces").read_text()) == runs
+
+
+class MonitoredNode:
+    """A healthy node with an export and a healthy peer. Files hold what the stubs of its commands answer."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.config = folder / "nascluster.conf"
+        self.config.write_text(render_config(CONFIG))
+        self._starts = 0
+        script = resource_text("share", "nfs", "events.sh").replace(CONFIG_FILE, str(self.config))
+        programs = {
+            "events": script.replace("=/run/", f"={folder}/run/").replace("/proc/uptime", "uptime"),
+            "10.interface.script": "update_tickles",
+            "busctl": "exit 1",
+            "ctdb": "[ ! -e recovers ] || touch 127.0.0.1.8.1\necho pnn:1 192.0.2.2 OK",
+            "rpcinfo": 'test -e "$2"',
+            "systemctl": 'if [ "$1" = show ]; then cat unit; else echo "$2" >>requests; fi',
+            "192.0.2.2.8.1": "",
+        }
+        for name, text in programs.items():
+            (folder / name).write_text(text if name == "events" else f"#!/bin/sh\n{text}")
+            (folder / name).chmod(0o755)
+        self.set_uptime(1000)
+        self.start("inactive")
+
+    def set_uptime(self, seconds: int) -> None:
+        (self.folder / "uptime").write_text(f"{seconds}.25 1.00")
+
+    def start(self, state: str = "active", *, crashes: int = 0, job: str = "") -> None:
+        """Replace the server with one that does not answer yet."""
+        self._starts += 1
+        self.hang()
+        (self.folder / "run/ganesha").mkdir(parents=True, exist_ok=True)
+        (self.folder / "run/ganesha/answered").unlink(missing_ok=True)
+        unit = f"NRestarts={crashes}\nActiveState={state}\nJob={job}\nInvocationID={self._starts}\n"
+        (self.folder / "unit").write_text(unit)
+
+    def answer(self) -> None:
+        (self.folder / "127.0.0.1.8.1").touch()
+
+    def hang(self) -> None:
+        (self.folder / "127.0.0.1.8.1").unlink(missing_ok=True)
+
+    def event(self, name: str) -> bool:
+        environment = {"PATH": f"{self.folder}:{os.defpath}"}
+        return not subprocess.run([self.folder / "events", name], env=environment, cwd=self.folder).returncode
+
+    def checks(self, count: int) -> list[bool]:
+        return [self.event("monitor") for _check in range(count)]
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> MonitoredNode:
+    return MonitoredNode(tmp_path)
+
+
+def test_the_setup_leaves_the_node_healthy_however_long_it_takes(node: MonitoredNode) -> None:
+    node.config.unlink()
+    assert all(node.checks(3))
+    node.config.write_text(render_config(NfsConfig()))
+    node.start(crashes=1)
+    assert all(node.checks(3))
+
+
+@pytest.mark.parametrize(("state", "job"), [("active", ""), ("activating", "7"), ("inactive", "7")])
+def test_a_slow_start_is_given_three_minutes(node: MonitoredNode, state: str, job: str) -> None:
+    node.start(state, job=job)
+    assert all(node.checks(9))
+    node.set_uptime(1179)
+    assert all(node.checks(2))
+    assert not (node.folder / "requests").exists()
+    node.set_uptime(1180)
+    assert node.checks(2) == [True, False]
+
+
+def test_each_deliberate_start_has_its_own_time(node: MonitoredNode) -> None:
+    for uptime in (1000, 1170, 1340):
+        node.set_uptime(uptime)
+        node.start()
+        assert all(node.checks(2))
+
+
+@pytest.mark.parametrize("first_contact", ["monitor", "await_answer"])
+def test_a_hung_server_fails_over_until_its_successor_answers(node: MonitoredNode, first_contact: str) -> None:
+    node.start()
+    node.answer()
+    node.event(first_contact)
+    node.hang()
+    assert node.checks(8) == [True] + 7 * [False]
+    assert (node.folder / "requests").read_text() == "try-restart\n"
+    node.start()
+    assert node.checks(1) == [False]
+    node.answer()
+    assert node.checks(1) == [True]
+
+
+@pytest.mark.parametrize(("state", "crashes"), [("inactive", 0), ("failed", 0), ("activating", 3), ("active", 1)])
+def test_a_stopped_or_crashing_server_fails_over(node: MonitoredNode, state: str, crashes: int) -> None:
+    node.start(state, crashes=crashes)
+    assert node.checks(2) == [True, False]
+
+
+def test_a_server_that_has_lost_its_configuration_fails_over(node: MonitoredNode) -> None:
+    node.event("other")
+    (node.folder / "run/nascluster-nfs/started").touch()
+    node.config.unlink()
+    assert node.checks(2) == [True, False]
+
+
+def test_a_booting_node_gets_no_address_before_its_server_answers(node: MonitoredNode) -> None:
+    node.start()
+    node.event("startup")
+    assert node.checks(1) == [False]
+    node.answer()
+    assert node.checks(1) == [True]
+
+
+def test_nodes_that_boot_together_keep_their_addresses_when_the_first_server_answers(node: MonitoredNode) -> None:
+    peer = node.folder / "192.0.2.2.8.1"
+    peer.unlink()
+    node.start()
+    node.event("startup")
+    assert node.checks(1) == [True]
+    peer.touch()
+    assert all(node.checks(2))
+
+
+def test_a_server_that_recovers_while_the_peers_are_asked_is_healthy(node: MonitoredNode) -> None:
+    assert node.checks(1) == [True]
+    (node.folder / "recovers").touch()
+    assert node.checks(1) == [True]
