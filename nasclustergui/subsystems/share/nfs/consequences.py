@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, is_edited_by_hand
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
 
@@ -53,6 +53,22 @@ def stale_content_warning() -> Consequence:
     return Consequence(Severity.WARN, _("A client can miss the second of two changes within one second"), text)
 
 
+def umask_note(severity: Severity) -> Consequence:
+    """The client applies its umask, and neither Ganesha nor GlusterFS can add permissions for a single export."""
+    text = _(
+        "With the usual umask 022, only its owner can change a file or folder that was created over NFS, whatever "
+        "the permissions of the folder above it. The export cannot enforce this."
+    )
+    return Consequence(severity, _("NFS clients need umask 002 to work in a team"), text)
+
+
+def shared_with_nfs_warnings(state: ShareState, share: SmbShare) -> Iterator[Consequence]:
+    """Warn if NFS clients can create files in the share, to which its permissions would not fully apply."""
+    writable = (export for export in state.nfs.exports if export.read_write and export.volume == share.volume)
+    if any(share.overlaps(export.directory) for export in writable):
+        yield umask_note(Severity.WARN)
+
+
 def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
     if ALL_CLIENTS in (*export.read_write, *export.read_only):
         text = _("NFS asks for no password, and trusts the user IDs that a client sends.")
@@ -66,6 +82,8 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
             "at the same time."
         )
         yield Consequence(Severity.WARN, title, text)
+    if export.read_write:
+        yield umask_note(Severity.WARN if shares else Severity.INFO)
     yield stale_content_warning()
     if export.read_write:
         title = _("Clients that share files must mount from the same address")

@@ -15,6 +15,7 @@ from nasclustergui.core.text import printable
 from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare
+from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
 from nasclustergui.subsystems.share.permissions.checks import FolderHasAcl
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE, acl_command
 from nasclustergui.subsystems.share.permissions.gains import acl_gain_consequences
@@ -156,6 +157,7 @@ def _consequences(
             "To keep someone out, replace the permissions of the contents too."
         )
         yield Consequence(Severity.INFO, _("Existing subfolders and files keep their permissions"), text)
+    yield from shared_with_nfs_warnings(state, share)
     yield Consequence(Severity.INFO, _("Clients keep their access to files that are already open"))
 
 

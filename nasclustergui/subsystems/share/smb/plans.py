@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbe
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
+from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
@@ -111,6 +112,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         *mixed_macos_consequences(state, share_spec(created)),
         *limit.consequences,
         *_access_consequences(state, served),
+        *shared_with_nfs_warnings(state, served),
     ]
     if state.uses_round_trips and not node.has_probe_account and not login_obstacle(node):
         consequences.append(account_consequence())

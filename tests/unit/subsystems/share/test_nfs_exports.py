@@ -11,6 +11,7 @@ from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.subsystems.share.nfs import drift
 from nasclustergui.subsystems.share.nfs.columns import mount_command
 from nasclustergui.subsystems.share.nfs.config import parse_config
+from nasclustergui.subsystems.share.nfs.consequences import export_warnings
 from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.nfs.impact import (
@@ -19,7 +20,7 @@ from nasclustergui.subsystems.share.nfs.impact import (
     nfs_takeover_effects,
     pending_exports,
 )
-from nasclustergui.subsystems.share.nfs.model import NfsServer, UnmanagedExport
+from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, UnmanagedExport
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.read import parse_server
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
@@ -175,3 +176,11 @@ def test_second_export_with_the_same_id_and_path_is_unloaded() -> None:
     output = '@configured [7, "/", "/home"]\n@configured [7, "/", "/scratch"]\n@served {"data": [0, [[7, "/"]]]}\n@end'
     exports = parse_server("node1", Result(0, output)).unmanaged_exports
     assert [export.path for export in exports if export.is_unloaded] == ["/scratch"]
+
+
+def test_a_writable_export_asks_for_umask_002() -> None:
+    def asks(export: NfsExport) -> bool:
+        return any("umask 002" in consequence.title for consequence in export_warnings(SERVING, export))
+
+    assert asks(BUILDS)
+    assert not asks(replace(BUILDS, read_write=()))
