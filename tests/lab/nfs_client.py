@@ -65,6 +65,12 @@ class NfsClient:
     def delete(self, path: str) -> None:
         self._call("unlink", path.encode())
 
+    def mkdir(self, path: str) -> None:
+        self._call("mkdir", path.encode())
+
+    def rmdir(self, path: str) -> None:
+        self._call("rmdir", path.encode())
+
     def lock(self, path: str) -> None:
         """Lock the first byte of a file without waiting. The lock lasts until the client's lease ends."""
         handle = c_void_p()
@@ -114,7 +120,8 @@ def after_grace(request: Callable[[], T]) -> T:
         try:
             return request()
         except OSError as error:
-            if "NFS4ERR_GRACE" not in str(error) or time.monotonic() > deadline:
+            is_grace = "NFS4ERR_GRACE" in str(error) or "NFS3ERR_JUKEBOX" in str(error)
+            if not is_grace or time.monotonic() > deadline:
                 raise
         time.sleep(1)
 
