@@ -134,6 +134,8 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             "split-brain" | "healing" | "rebalancing" | "quorum" | "clients" | "quota" | "bitrot" | "verify",
         ]:
             assert (page, storage.volume_page.volume_name) == (storage, subject)
+        case ["gluster", "replaced"]:
+            assert (page, storage.volume_page.volume_name) == (storage, subject)
         case ["gluster", "snapshots"]:
             snapshots = storage.pool_section("snapshots")
             snapshots.reading._on_value(

@@ -5,8 +5,9 @@ from collections.abc import Iterator
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.replicas import plans
 from nasclustergui.subsystems.gluster.replicas.model import ContentScope, VerifyPeriod, VerifySchedule
+from nasclustergui.subsystems.gluster.replicas.replaced.plans import plan_acknowledge_copies, plan_restore_copies
 from tests.recorded.pools import state, volume
-from tests.support.replica_states import DIFFERENCES, SCAN, verified
+from tests.support.replica_states import DIFFERENCES, REPLACED_COPIES, SCAN, verified
 
 
 def examples() -> Iterator[Plan]:
@@ -17,3 +18,5 @@ def examples() -> Iterator[Plan]:
     yield plans.plan_verify_schedule(volume(), VerifySchedule(VerifyPeriod.WEEKLY), pool, "lab")
     yield plans.plan_repair_replicas(volume(), DIFFERENCES, (), "", pool, "lab")
     yield plans.plan_repair_replicas(volume(), DIFFERENCES, (), volume().bricks[0].name, pool, "lab")
+    yield plan_restore_copies(volume(), REPLACED_COPIES, pool, "lab")
+    yield plan_acknowledge_copies(volume(), REPLACED_COPIES, pool, "lab")

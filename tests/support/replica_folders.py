@@ -34,7 +34,9 @@ with (
         recheck,
         records,
         repair,
+        replaced,
         replicas,
+        restore,
         scan,
         schedule,
         throttle,
@@ -52,6 +54,8 @@ __all__ = [
     "recheck",
     "records",
     "repair",
+    "replaced",
+    "restore",
     "scan",
     "schedule",
     "throttle",
@@ -102,10 +106,11 @@ class FolderReplicas:
             scan.run_due_scans(locked)
             return locked.report
 
-    def mark(self, position: int) -> Path:
+    def mark(self, position: int, seconds_ago: float = 120) -> Path:
+        """Mark a brick, which may have lost the writes of the last seconds."""
         file = self.folder / "suspect-bricks" / f"{quote(self.bricks[position], safe='')}.json"
         file.parent.mkdir(exist_ok=True)
-        file.write_text(json.dumps({"since": time.time(), "marked": time.time()}))
+        file.write_text(json.dumps({"since": time.time() - seconds_ago, "marked": time.time()}))
         return file
 
     def start_agent(self, connection: socket.socket, position: int) -> None:

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.gluster.replicas.model import (
     ReplicaVerification,
     SetReport,
 )
+from nasclustergui.subsystems.gluster.replicas.replaced.model import CopyChange, RepairOrigin, ReplacedCopy
 from tests.recorded.pools import volume
 
 SCAN = ReplicaScan(started=1_798_000_000, content_since=0, entries=48_211, bytes_read=3 << 36)
@@ -33,4 +34,13 @@ DIFFERENCES = (
     _difference("/team/budget.ods", _GOOD, _GOOD, _ZEROS, content=(0, 1)),
     _difference("/team/new", EntryCopy(), EntryCopy(), replace(_GOOD, kind="directory", checksum=""), name=()),
     _difference("/team/new/caf\udce9.txt", EntryCopy(), EntryCopy(), _GOOD, name=()),
+)
+
+_REMOVED = ReplacedCopy(
+    "a1", "/team/2019", volume().bricks[1].name, "batch/files/team/2019", "directory", time=SCAN.started, owner="0:0"
+)
+REPLACED_COPIES = (
+    _REMOVED,
+    replace(_REMOVED, id="a2", path="/team/2019/contract.pdf", kind="file", origin=RepairOrigin.AUTOMATIC),
+    replace(_REMOVED, id="a3", path="/team", change=CopyChange.METADATA, is_complete=False),
 )

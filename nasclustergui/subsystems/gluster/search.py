@@ -33,6 +33,7 @@ from nasclustergui.subsystems.gluster.quorum.actions import quorum_actions
 from nasclustergui.subsystems.gluster.quota.actions import quota_actions
 from nasclustergui.subsystems.gluster.rebalance.actions import rebalance_actions
 from nasclustergui.subsystems.gluster.replicas.actions import verify_actions
+from nasclustergui.subsystems.gluster.replicas.replaced.actions import replaced_actions
 from nasclustergui.subsystems.gluster.sections import SectionSpec, pool_sections, volume_sections
 from nasclustergui.subsystems.gluster.snapshots.actions import snapshot_actions
 from nasclustergui.subsystems.gluster.split_brain.actions import split_brain_actions
@@ -52,6 +53,7 @@ _ACTIONS_BY_TAB: Mapping[str, Callable[[], list[RowAction]]] = {
     "quota": quota_actions,
     "bitrot": bitrot_actions,
     "verify": verify_actions,
+    "replaced": replaced_actions,
     "geo-replication": geo_replication_actions,
     "quorum": quorum_actions,
     "performance": performance_actions,

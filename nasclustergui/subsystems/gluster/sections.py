@@ -36,6 +36,7 @@ def volume_section_groups() -> tuple[SectionGroup, ...]:
         SectionSpec("healing", "heart-pulse", pgettext("section", "Self-heal"), "heal.view.section:HealSection"),
         SectionSpec("split-brain", "git-compare", _("Split-brain"), "split_brain.view.section:SplitBrainSection"),
         SectionSpec("verify", "scan-search", _("Verification"), "replicas.view:VerifySection"),
+        SectionSpec("replaced", "undo-2", _("Replaced copies"), "replicas.replaced.view:ReplacedCopiesSection"),
         SectionSpec("bitrot", "shield-check", _("Bitrot"), "bitrot.view.section:BitrotSection"),
         SectionSpec("quorum", "scale", _("Quorum"), "quorum.view:QuorumSection"),
     )

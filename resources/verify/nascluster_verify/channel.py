@@ -16,7 +16,7 @@ from nascluster_verify.model import SetBusy, VerifyError
 from nascluster_verify.volumes import BrickSet, find_set, is_local
 
 PORT = 60997  # In the range of brick ports, so firewalls admit it. glusterd skips a port that is taken.
-PROTOCOL = 1
+PROTOCOL = 2  # Agents that compare by different rules must not work together.
 _LOGIN_SECONDS = 30
 _SILENCE_SECONDS = 600
 _MAX_LOGIN_BYTES = 16_384

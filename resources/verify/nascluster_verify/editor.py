@@ -17,10 +17,10 @@ from nascluster_node.names import BRICK_METADATA
 from nascluster_verify.directories import entry_path, format_gfid, handle_path, open_entry, open_parents
 from nascluster_verify.model import CONTENT, DIRECTORY, FILE, METADATA, MISSING, Copy, VerifyError
 from nascluster_verify.reader import BrickReader, read_attribute
+from nascluster_verify.replaced import BATCH_TIME_FORMAT, REPLACED, ReplacedCopy, ReplacedList
 from nascluster_verify.throttle import HEARTBEAT_SECONDS
 from nascluster_verify.volumes import BrickSet
 
-KEPT_DIRECTORY = f"{BRICK_METADATA}/nascluster-replaced"
 _PENDING_COUNTERS = struct.Struct(">III")  # data, metadata, entries
 _RESERVED_FRACTION = 0.02  # A brick refuses writes below 1 %.
 
@@ -33,18 +33,27 @@ class BrickEditor:
         self._root = root
         self._reader = reader
         self._heartbeat = heartbeat
-        self._kept = Path(brick.path, KEPT_DIRECTORY, f"{time.strftime('%Y%m%d-%H%M%S')}-{os.urandom(2).hex()}")
+        self._replaced = ReplacedList(brick_set, brick)
+        self._kept = self._replaced.directory / f"{time.strftime(BATCH_TIME_FORMAT)}-{os.urandom(2).hex()}"
+        self._unlisted: list[ReplacedCopy] = []
 
-    def keep(self, path: str, right_gfid: str, with_content: bool) -> None:
+    def keep(self, path: str, right_gfid: str, change: str, origin: str) -> None:
         """Save the copy that is about to be replaced. Of a directory, only the metadata is saved."""
         copy = self._reader.describe(path, False)
         if copy.exists:
             with open_parents(self._root, path) as (parents, name):
-                self._save(entry_path(parents[-1], name), parents[-1], path, with_content=with_content)
+                kept = self._save(entry_path(parents[-1], name), parents[-1], path, with_content=change != METADATA)
+            self._unlisted.append(self._replaced.describe(kept, path, change, origin, time.time()))
         handle = handle_path(self._root, right_gfid)
         if copy.gfid != right_gfid and os.path.isfile(handle) and not os.path.islink(handle):
             # The brick has the file under another name, or under none, and the heal will overwrite that.
-            self._save(handle, self._root, path, with_content=True)
+            kept = self._save(handle, self._root, path, with_content=True)
+            self._unlisted.append(self._replaced.describe(kept, path, REPLACED, origin, time.time()))
+
+    def list_kept(self) -> None:
+        """Add the saved copies to the list that the administrator sees."""
+        self._replaced.add(self._unlisted)
+        self._unlisted.clear()
 
     def remove(self, path: str, gfid: str, modified: float) -> None:
         """Remove a name, and the handle if it was the last one. A directory must be empty."""
@@ -85,7 +94,8 @@ class BrickEditor:
     def sync(self) -> None:
         self._run(["sync", "--file-system", entry_path(self._root, ".")], self._root)
 
-    def _save(self, source: str, descriptor: int, path: str, *, with_content: bool) -> None:
+    def _save(self, source: str, descriptor: int, path: str, *, with_content: bool) -> Path:
+        """Return where the copy is kept."""
         status = os.lstat(source)
         space = os.statvfs(self._root)
         if (
@@ -94,24 +104,31 @@ class BrickEditor:
         ):
             raise VerifyError("The brick has no room to keep the copy that would be replaced.")
         self._kept.parent.mkdir(mode=0o700, exist_ok=True)
-        target = self._kept.resolve() / ("files" if with_content else "metadata") / path.lstrip("/")
+        first_choice = Path("files" if with_content else "metadata", path.lstrip("/"))
+        relative = first_choice
+        number = 0
+        while os.path.lexists(self._kept / relative) and not _are_directories(status, (self._kept / relative).lstat()):
+            number += 1
+            relative = Path(f"{first_choice}.~{number}~")
+        target = self._kept.resolve() / relative
         if target.parent.resolve() != target.parent:
             raise VerifyError("A symbolic link that was kept is in the way. Repeat the repair.")
         target.parent.mkdir(parents=True, exist_ok=True)
         if not stat.S_ISDIR(status.st_mode):
             content = "--reflink=auto" if with_content else "--attributes-only"
             try:
-                self._run(["cp", "-aT", "--backup=numbered", content, source, str(target)], descriptor)
+                self._run(["cp", "-aT", content, source, str(target)], descriptor)
             except VerifyError:
                 target.unlink(missing_ok=True)
                 raise
-            return
+            return self._kept / relative
         target.mkdir(exist_ok=True)
         with open_entry(descriptor, str(target), os.O_DIRECTORY) as directory:
             os.chown(directory, status.st_uid, status.st_gid)
             os.chmod(directory, stat.S_IMODE(status.st_mode))
             for name in os.listxattr(source, follow_symlinks=False):
                 os.setxattr(directory, name, read_attribute(source, name))
+        return self._kept / relative
 
     def _remove_unused_handle(self, copy: Copy) -> None:
         handle = handle_path(self._root, copy.gfid)
@@ -130,3 +147,7 @@ class BrickEditor:
                     self._heartbeat()
         if process.returncode:
             raise VerifyError(errors.decode(errors="replace").strip())
+
+
+def _are_directories(*statuses: os.stat_result) -> bool:
+    return all(stat.S_ISDIR(status.st_mode) for status in statuses)

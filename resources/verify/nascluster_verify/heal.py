@@ -14,7 +14,7 @@ from nascluster_node.volume_mount import MountFailed, run_client
 from nascluster_verify.model import VerifyError
 from nascluster_verify.volumes import BrickSet, read_set_volfile
 
-_RUN_DIRECTORY = Path("/run/nascluster-verify")
+RUN_DIRECTORY = Path("/run/nascluster-verify")
 # The client must heal nothing but names, because it would choose the source itself.
 # While it has a quorum to keep, it does not create a name that only an arbiter lacks.
 _CLIENT_OPTIONS = ("data-self-heal=off", "metadata-self-heal=off", "entry-self-heal=off", "quorum-type=none")
@@ -31,14 +31,14 @@ def look_up(brick_set: BrickSet, paths: list[str]) -> None:
 @contextmanager
 def _mount_set(brick_set: BrickSet) -> Iterator[Path]:
     """Mount only this set, so that shards are visible and the other sets stay untouched."""
-    enter_private_namespace(_RUN_DIRECTORY)
-    mount_point = _RUN_DIRECTORY / "mount"
-    volfile = _RUN_DIRECTORY / "set.vol"
+    enter_private_namespace(RUN_DIRECTORY)
+    mount_point = RUN_DIRECTORY / "mount"
+    volfile = RUN_DIRECTORY / "set.vol"
     volfile.write_text(read_set_volfile(brick_set), "utf-8")
     options = [f"--volfile={volfile}", f"--volfile-id=/{brick_set.volume}", "--log-level=ERROR"]
     options += [f"--xlator-option={brick_set.translator}.{option}" for option in _CLIENT_OPTIONS]
     try:
-        with run_client(options, mount_point, log=_RUN_DIRECTORY / "log"):
+        with run_client(options, mount_point, log=RUN_DIRECTORY / "log"):
             yield mount_point
     except MountFailed as error:
         raise VerifyError(f"Cannot mount {brick_set.volume}: {error}") from error

@@ -7,7 +7,7 @@ import socket
 import sys
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from urllib.parse import unquote
 
@@ -19,7 +19,9 @@ from nascluster_verify.channel import Channel, accept
 from nascluster_verify.model import NAME, SetBusy, VerifyError
 from nascluster_verify.records import BrickRecords
 from nascluster_verify.repair import Repair
+from nascluster_verify.replaced import ReplacedList
 from nascluster_verify.replicas import Replicas, lock_replicas
+from nascluster_verify.restore import Restore, mount_for_restore
 from nascluster_verify.volumes import BrickSet, find_set, is_local, read_sets
 
 _LOCK_SECONDS = 30
@@ -42,11 +44,15 @@ def _build_parser() -> argparse.ArgumentParser:
     subparsers = parser.add_subparsers(dest="command", required=True)
     for_node = {"serve": _serve, "start-due": _start_due}
     for_set = {"run": _run, "start": _start, "stop": _stop, "pause": _pause, "resume": _resume, "repair": _repair}
-    for name, handler in {**for_node, **for_set}.items():
+    for_brick = {"restore": _restore, "acknowledge": _acknowledge}
+    for name, handler in {**for_node, **for_set, **for_brick}.items():
         command = subparsers.add_parser(name, help=handler.__doc__)
         command.set_defaults(handler=handler)
-        if name in for_set:
+        if name not in for_node:
             command.add_argument("set")
+        if name in for_brick:
+            command.add_argument("--brick", required=True, help="the path of a brick on this node")
+            command.add_argument("--ids", required=True, help="those of replaced copies, separated by commas")
     start = subparsers.choices["start"]
     start.add_argument("--content", choices=["all", "recent", "none"], required=True)
     start.add_argument("--rate", type=int, required=True, help="MiB/s for each brick, or 0")
@@ -69,12 +75,17 @@ def _serve(_options: argparse.Namespace) -> None:
 
 def _start_due(_options: argparse.Namespace) -> None:
     """Start the unit of each set that is suspect, scheduled or unfinished, or whose last run failed."""
-    for brick_set in (brick_set for volume in read_volume_names() for brick_set in read_sets(volume)):
+    brick_sets = [brick_set for volume in read_volume_names() for brick_set in read_sets(volume)]
+    for brick_set in brick_sets:
         if not brick_set.is_started or _is_held(brick_set.name):
             continue
         for position, records in _local_records(brick_set).items():
             if records.has_error() or scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
                 _start_unit(brick_set)
+    for brick_set in brick_sets:
+        for brick in filter(is_local, brick_set.bricks):
+            with suppress(OSError):  # Its disk has failed, and the list stays as it is.
+                ReplacedList(brick_set, brick).refresh()
 
 
 def _run(options: argparse.Namespace) -> None:
@@ -147,9 +158,36 @@ def _repair(options: argparse.Namespace) -> None:
         scan.clear_proven_marks(replicas)
         if report.paused == "limit" and len(report.differences) < scan.MAX_FINDINGS:
             report.paused = ""
+    _require_no_failures(failures, f"{len(failures)} of {len(paths)} entries still differ.")
+
+
+def _restore(options: argparse.Namespace) -> None:
+    """Put replaced copies back into the volume. One whose name is taken gets another."""
+    replaced = _find_replaced_list(options.set, options.brick)
+    copies = replaced.select(options.ids.split(","))
+    with mount_for_restore(options.set.partition(":")[0]) as mount_point:
+        failures = Restore(replaced, mount_point).run(copies)
+    _require_no_failures(failures, f"{len(failures)} of {len(copies)} entries were not put back.")
+
+
+def _acknowledge(options: argparse.Namespace) -> None:
+    """Record that somebody has seen these replaced copies. They stay on the brick."""
+    replaced = _find_replaced_list(options.set, options.brick)
+    replaced.acknowledge(replaced.select(options.ids.split(",")))
+
+
+def _find_replaced_list(set_name: str, brick_path: str) -> ReplacedList:
+    if brick_set := find_set(set_name):
+        for brick in filter(is_local, brick_set.bricks):
+            if brick.path == brick_path:
+                return ReplacedList(brick_set, brick)
+    raise VerifyError(f"{brick_path} is not a brick of {set_name} on this node.")
+
+
+def _require_no_failures(failures: dict[str, str], summary: str) -> None:
     if failures:
         reasons = [f"{path!r}: {reason}" for path, reason in failures.items()][:_MAX_LISTED_FAILURES]
-        raise VerifyError("\n".join([*reasons, f"{len(failures)} of {len(paths)} entries still differ."]))
+        raise VerifyError("\n".join([*reasons, summary]))
 
 
 @contextmanager

@@ -4,8 +4,14 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
+import stat
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
+
+from nascluster_verify.attributes import matters_to_clients
+from nascluster_verify.clock import CLOCK_MARGIN_SECONDS, earliest_possible
 
 Mark = dict[str, Any]  # Why and since when a brick is suspect. Empty if it is not.
 Verdict = dict[str, list[int]]  # The positions of the bricks that are right, for each aspect that differs
@@ -23,8 +29,8 @@ SYMLINK = "symlink"
 SPECIAL = "special"
 LINK_FILE = "link-file"  # Points to another set. GlusterFS creates and deletes these as needed.
 
-UNREADABLE = "unreadable"  # In place of a checksum
-CLOCK_MARGIN_SECONDS = 600
+UNREADABLE = "unreadable"  # In place of a checksum, and also of the kind if the entry itself cannot be read
+_KINDS = {stat.S_IFREG: FILE, stat.S_IFDIR: DIRECTORY, stat.S_IFLNK: SYMLINK}
 
 
 class VerifyError(Exception):
@@ -47,6 +53,9 @@ class Copy(NamedTuple):
         is_damaged: The content is unreadable, or contradicts its bitrot signature.
         is_healing: GlusterFS has recorded a pending heal for it.
         is_parent_healing: The same for the entries of a directory above it.
+        oldest_time: The earlier of its mtime and ctime.
+        moved: If it is missing, the ctime of the file that the brick has under another name with that GFID, or 0.
+        attribute_values: The compared attributes, as `encode_value` gives them. A report has only those that differ.
     """
 
     kind: str = MISSING
@@ -63,6 +72,9 @@ class Copy(NamedTuple):
     is_damaged: bool = False
     is_healing: bool = False
     is_parent_healing: bool = False
+    oldest_time: float = 0.0
+    moved: float = 0.0
+    attribute_values: Mapping[str, str] = {}
 
     @property
     def exists(self) -> bool:
@@ -83,11 +95,28 @@ class Copy(NamedTuple):
 
 @dataclass
 class Difference:
-    """An entry whose copies differ. In `verdict`, an aspect has no bricks if the administrator must choose."""
+    """An entry whose copies differ.
+
+    Attributes:
+        verdict: An aspect has no bricks if the administrator must choose.
+        explained: The positions of the bricks whose marks can explain it, because it is no older than they are.
+    """
 
     path: str
     copies: list[Copy]
     verdict: Verdict
+    explained: list[int] = field(default_factory=list)
+
+    @property
+    def is_minor(self) -> bool:
+        """Whether the copies differ only in attributes that do not matter to clients."""
+        names = differing_attributes(self.copies)
+        return (
+            list(self.verdict) == [METADATA]
+            and len({(copy.owner, copy.mode) for copy in self.copies}) == 1
+            and bool(names)
+            and not any(map(matters_to_clients, names))
+        )
 
     @property
     def is_decided(self) -> bool:
@@ -116,7 +145,7 @@ class Scan:
         marks: Those of the bricks when it began, if it reads enough to clear them.
         cursor: The last path that was compared.
         is_catching_up: It is in the second pass, for what was moved during the first.
-        unread_files: Files of a dispersed set whose content would have had to be compared.
+        unread_files: Files that could not be compared: those of a dispersed set, or in an unreadable directory.
     """
 
     started: float
@@ -144,6 +173,7 @@ class Report:
         seen_marks: The marks for which a scan has been started.
         covered_marks: The marks for which one has finished.
         skipped: Paths that were changing or pending heal at every attempt.
+        rules: Identifies the rules by which the differences were found. Those of other rules are compared again.
     """
 
     volume_id: str
@@ -161,6 +191,11 @@ class Report:
     repaired_count: int = 0
     differences: dict[str, Difference] = field(default_factory=dict)
     skipped: set[str] = field(default_factory=set)
+    rules: str = ""
+
+    @property
+    def major_differences(self) -> list[Difference]:
+        return [difference for difference in self.differences.values() if not difference.is_minor]
 
     @property
     def revision(self) -> str:
@@ -174,13 +209,14 @@ class Report:
     def to_text(self) -> str:
         """Return two lines of JSON: a summary, which the application polls, and the findings."""
         summary = dict(vars(self), revision=self.revision)
-        summary["difference_count"] = len(summary.pop("differences"))
-        summary["good_copy_holders"] = sorted(
-            {holders for item in self.differences.values() for holders in item.good_copy_holders}
-        )
+        major = self.major_differences
+        summary["difference_count"] = len(major)
+        summary["minor_count"] = len(summary.pop("differences")) - len(major)
+        summary["unreadable_count"] = sum(has_unreadable_copy(item.copies) for item in major)
+        summary["good_copy_holders"] = sorted({holders for item in major for holders in item.good_copy_holders})
         summary["skipped_count"] = len(summary.pop("skipped"))
         differences = [
-            dict(vars(difference), copies=[copy._asdict() for copy in difference.copies])
+            dict(vars(difference), copies=[copy._asdict() for copy in difference.copies], is_minor=difference.is_minor)
             for _path, difference in sorted(self.differences.items())
         ]
         findings = {"differences": differences, "skipped": sorted(self.skipped)}
@@ -191,14 +227,34 @@ class Report:
         summary, findings = map(json.loads, text.splitlines())
         if summary["version"] != cls.version:
             raise VerifyError("The report is from a newer version of this program.")
-        report = cls(**{name: value for name, value in summary.items() if name in cls.__dataclass_fields__})
+        report = cls(**known_fields(cls, summary))
         report.scans = [Scan(**scan) for scan in summary["scans"]]
         report.last_scan = summary["last_scan"] and Scan(**summary["last_scan"])
         report.skipped = set(findings["skipped"])
         for item in findings["differences"]:
             copies = [Copy(**copy) for copy in item["copies"]]
-            report.differences[item["path"]] = Difference(item["path"], copies, item["verdict"])
+            report.differences[item["path"]] = Difference(
+                item["path"], copies, item["verdict"], item.get("explained", [])
+            )
         return report
+
+
+def known_fields(record_type: Any, values: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in values.items() if name in record_type.__dataclass_fields__}
+
+
+def kind_of(status: os.stat_result) -> str:
+    return _KINDS.get(stat.S_IFMT(status.st_mode), SPECIAL)
+
+
+def has_unreadable_copy(copies: list[Copy]) -> bool:
+    return any(copy.checksum == UNREADABLE for copy in copies)
+
+
+def differing_attributes(copies: list[Copy]) -> set[str]:
+    attributes = [copy.attribute_values for copy in copies if copy.exists and copy.kind != UNREADABLE]
+    names = {name for values in attributes for name in values}
+    return {name for name in names if len({values.get(name) for values in attributes}) > 1}
 
 
 def compared_values(copies: list[Copy]) -> list[object]:
@@ -212,7 +268,7 @@ def is_pending_heal(copies: list[Copy]) -> bool:
 
 def suspect_since(marks: list[Mark]) -> float:
     """Return the time from which any of the bricks may have lost writes, or infinity."""
-    times = (max(0.0, float(mark.get("since", 0)) - CLOCK_MARGIN_SECONDS) for mark in marks if mark)
+    times = (max(0.0, earliest_possible(float(mark.get("since", 0))) - CLOCK_MARGIN_SECONDS) for mark in marks if mark)
     return min(times, default=float("inf"))
 
 

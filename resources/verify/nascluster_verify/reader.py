@@ -8,9 +8,11 @@ import os
 import stat
 from collections.abc import Generator, Iterator
 from contextlib import suppress
+from itertools import chain, islice
 
 from nascluster_node.glusterd import StoredBrick
 
+from nascluster_verify.attributes import active_quota_limits, checksum_of, encode_value, is_compared
 from nascluster_verify.directories import (
     OPEN_FLAGS,
     VANISHED,
@@ -30,6 +32,7 @@ from nascluster_verify.model import (
     UNREADABLE,
     Copy,
     VerifyError,
+    kind_of,
     walk_order,
 )
 from nascluster_verify.read_ahead import drop_from_cache, open_ahead
@@ -43,20 +46,12 @@ _FRAGMENT = "fragment"  # In place of a checksum, on a dispersed volume
 _READ_BYTES = 1 << 20
 _ZEROS = bytes(_READ_BYTES)
 _ENTRY_COST = 16_384  # What an entry counts towards the rate, in bytes
-_KINDS = {stat.S_IFREG: FILE, stat.S_IFDIR: DIRECTORY, stat.S_IFLNK: SYMLINK}
-# Each brick's own bookkeeping, and XFS's second name for ACLs
-_IGNORED_ATTRIBUTES = (
-    "trusted.afr.",
-    "trusted.bit-rot.",
-    "trusted.ec.",
-    "trusted.gfid",
-    "trusted.pgfid.",
-    "trusted.glusterfs.",
-    "trusted.gfs.squota.",
-    "trusted.SGI_",
-    "security.selinux",
-)
-_COMPARED_ANYWAY = ("trusted.glusterfs.shard.", "trusted.glusterfs.quota.limit-", "trusted.ec.size")
+_UNREADABLE_COPY = Copy(UNREADABLE, checksum=UNREADABLE, is_damaged=True)
+_OUT_OF_RESOURCES = (errno.EMFILE, errno.ENFILE, errno.ENOMEM)
+
+
+def is_unreadable_entry(row: ManifestRow) -> bool:
+    return row[3] == UNREADABLE and row[1].startswith(UNREADABLE)
 
 
 def read_attribute(path: str, name: str) -> bytes:
@@ -80,6 +75,7 @@ class BrickReader:
         self._root = root
         self._throttle = throttle
         self._is_dispersed = brick_set.is_dispersed
+        self._quota_limits = active_quota_limits(brick_set.settings)
 
     def manifest(
         self, after: str, content_since: float | None, moved_since: float
@@ -90,8 +86,7 @@ class BrickReader:
         def is_left(path: str) -> bool:
             return walk_order(path) > cursor or f"{after}/".startswith(f"{path}/")
 
-        def walk(directory: int, prefix: str, changed_since: float) -> Iterator[ManifestRow]:
-            names = sorted_names(directory)
+        def walk(directory: int, names: Iterator[str], prefix: str, changed_since: float) -> Iterator[ManifestRow]:
             if not prefix:
                 names = (name for name in names if not is_internal(name))
             if cursor:
@@ -107,35 +102,51 @@ class BrickReader:
                         copy = self._read_copy(directory, name, None if is_done else since)
                     else:
                         copy = self._read_file(file, since, is_fresh=True)
-                    if copy.exists and not is_done and copy.changed >= changed_since:
-                        yield _manifest_row(path, copy)
+                    is_listed = copy.exists and not is_done and copy.changed >= changed_since
                     if copy.kind == DIRECTORY:
                         is_moved = changed_since and self._moved_at(copy) >= changed_since
                         with open_entry(directory, name, os.O_DIRECTORY) as child:
-                            yield from walk(child, path, 0 if is_moved else changed_since)
+                            child_names = _list_now(child)
+                            if is_listed:
+                                yield _manifest_row(path, copy)
+                            yield from walk(child, child_names, path, 0 if is_moved else changed_since)
+                    elif is_listed:
+                        yield _manifest_row(path, copy)
                 except OSError as error:
-                    if error.errno not in VANISHED:
-                        raise VerifyError(f"Cannot read {path!r}: {error.strerror}") from error
+                    if self._is_damage(error, path):
+                        yield _manifest_row(path, _UNREADABLE_COPY)
 
         if not after:
             yield _manifest_row("/", self._read_copy(self._root, ".", None))
-        yield from walk(self._root, "", moved_since)
+        yield from walk(self._root, sorted_names(self._root), "", moved_since)
 
-    def describe(self, path: str, with_content: bool) -> Copy:
+    def describe(self, path: str, with_content: bool, *, with_listing: bool = True) -> Copy:
         try:
             with open_parents(self._root, path) as (parents, name):
                 copy = self._read_copy(parents[-1], name, 0 if with_content else None)
+                if copy.kind == DIRECTORY and with_listing:
+                    self._require_listable(parents[-1], name)
                 location = entry_path(parents[-1], name)
+                _gfid, values, _names = self._read_attributes(location)
                 return copy._replace(
                     is_damaged=copy.checksum == UNREADABLE or self._contradicts_signature(location, copy),
                     is_healing=self._is_healing(location),
                     is_parent_healing=any(self._is_healing(entry_path(parent, ".")) for parent in parents),
+                    attribute_values={name: encode_value(value) for name, value in values.items()},
                 )
         except OSError as error:
-            if error.errno not in VANISHED:
-                raise
-        parent = Copy() if path == "/" else self.describe(os.path.dirname(path), False)
+            if self._is_damage(error, path):
+                return _UNREADABLE_COPY
+        parent = Copy() if path == "/" else self.describe(os.path.dirname(path), False, with_listing=False)
         return Copy(changed=parent.changed, is_parent_healing=parent.is_healing or parent.is_parent_healing)
+
+    def read_move_time(self, gfid: str) -> float:
+        """Return the ctime of the file with this GFID, which a new name changes, or 0 if it has no name here."""
+        with suppress(OSError):
+            status = os.lstat(handle_path(self._root, gfid))
+            if stat.S_ISREG(status.st_mode) and status.st_nlink > 1 and stat.S_IMODE(status.st_mode) != stat.S_ISVTX:
+                return status.st_ctime
+        return 0.0
 
     def read_ranges(self, path: str, ranges: list[list[int]]) -> list[str]:
         """Return the checksum from each start to each end, or empty strings if the file is gone."""
@@ -144,20 +155,50 @@ class BrickReader:
                 if stat.S_ISREG(os.fstat(file).st_mode):
                     return [self._read_content(file, start, end)[0] for start, end in ranges]
         except OSError as error:
-            if error.errno not in VANISHED:
-                raise
+            if self._is_damage(error, path):
+                return [UNREADABLE] * len(ranges)
         return [""] * len(ranges)
+
+    def _is_damage(self, error: OSError, path: str) -> bool:
+        """Return whether the entry is damaged rather than gone. Raise if the whole brick or this process fails."""
+        if error.errno in VANISHED:
+            return False
+        if error.errno not in _OUT_OF_RESOURCES and path != "/":
+            with suppress(OSError):
+                if read_attribute(entry_path(self._root, "."), "trusted.glusterfs.volume-id"):
+                    return True
+        raise VerifyError(f"Cannot read {path!r}: {error.strerror}") from error
+
+    def _require_listable(self, parent: int, name: str) -> None:
+        with open_entry(parent, name, os.O_DIRECTORY) as directory, os.scandir(directory) as entries:
+            for _entry in entries:
+                self._throttle.spend(0)
+
+    def _read_attributes(self, entry: int | str) -> tuple[str, dict[str, bytes], list[str]]:
+        """Return the GFID, the attributes that are compared, and the names of all."""
+        follow = isinstance(entry, int)  # Python insists on this for a descriptor.
+        names = os.listxattr(entry, follow_symlinks=follow)
+        gfid = os.getxattr(entry, "trusted.gfid", follow_symlinks=follow).hex() if "trusted.gfid" in names else ""
+        compared = (name for name in names if is_compared(name, self._quota_limits))
+        return gfid, {name: os.getxattr(entry, name, follow_symlinks=follow) for name in compared}, names
 
     def _read_copy(self, parent: int, name: str, content_since: float | None) -> Copy:
         status = os.lstat(name, dir_fd=parent)
-        kind = _KINDS.get(stat.S_IFMT(status.st_mode), SPECIAL)
+        kind = kind_of(status)
         if kind != FILE:
-            gfid, attributes, _names = _read_attributes(entry_path(parent, name))
+            gfid, values, _names = self._read_attributes(entry_path(parent, name))
             target = f"{stat.S_IFMT(status.st_mode):o}:{status.st_rdev}" if kind == SPECIAL else ""
             if kind == SYMLINK:
                 target = os.readlink(name, dir_fd=parent)
             return Copy(
-                kind, gfid, target, _owner(status), stat.S_IMODE(status.st_mode), attributes, changed=status.st_ctime
+                kind,
+                gfid,
+                target,
+                _owner(status),
+                stat.S_IMODE(status.st_mode),
+                checksum_of(values),
+                changed=status.st_ctime,
+                oldest_time=min(status.st_mtime, status.st_ctime),
             )
         file = os.open(name, OPEN_FLAGS, dir_fd=parent)
         try:
@@ -170,7 +211,7 @@ class BrickReader:
         if not stat.S_ISREG(status.st_mode):
             return Copy()
         mode = stat.S_IMODE(status.st_mode)
-        gfid, attributes, names = _read_attributes(file)
+        gfid, values, names = self._read_attributes(file)
         if mode == stat.S_ISVTX and "trusted.glusterfs.dht.linkto" in names:
             return Copy(LINK_FILE, gfid)
         checksum = ""
@@ -187,12 +228,13 @@ class BrickReader:
             "",
             _owner(status),
             mode,
-            attributes,
+            checksum_of(values),
             status.st_size,
             checksum,
             status.st_mtime,
             status.st_ctime,
             is_blank,
+            oldest_time=min(status.st_mtime, status.st_ctime),
         )
 
     def _read_content(self, file: int, start: int, end: int, *, is_fresh: bool = False) -> tuple[str, bool]:
@@ -213,7 +255,7 @@ class BrickReader:
 
     def _moved_at(self, directory: Copy) -> float:
         """Return when a directory got its name. GlusterFS then creates its handle anew."""
-        with suppress(FileNotFoundError):
+        with suppress(OSError):
             return os.lstat(handle_path(self._root, directory.gfid)).st_ctime
         return directory.changed
 
@@ -232,17 +274,10 @@ class BrickReader:
         return is_current and signature[9:41].hex() != copy.checksum
 
 
-def _read_attributes(entry: int | str) -> tuple[str, str, list[str]]:
-    """Return the GFID, a checksum of the attributes that are compared, and the names of all."""
-    follow = isinstance(entry, int)  # Python insists on this for a descriptor.
-    names = os.listxattr(entry, follow_symlinks=follow)
-    gfid = os.getxattr(entry, "trusted.gfid", follow_symlinks=follow).hex() if "trusted.gfid" in names else ""
-    values = [
-        (os.fsencode(name), os.getxattr(entry, name, follow_symlinks=follow))
-        for name in names
-        if not name.startswith(_IGNORED_ATTRIBUTES) or name.startswith(_COMPARED_ANYWAY)
-    ]
-    return gfid, hashlib.sha256(repr(sorted(values)).encode()).hexdigest()[:32] if values else "", names
+def _list_now(directory: int) -> Iterator[str]:
+    """Return the sorted names. An error in reading them is raised here, not by the iterator."""
+    names = sorted_names(directory)
+    return chain(list(islice(names, 1)), names)
 
 
 def _owner(status: os.stat_result) -> str:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
-from nascluster_verify.model import FILE, UNREADABLE, Difference, is_pending_heal
+from nascluster_verify.model import FILE, UNREADABLE, Copy, Difference, differing_attributes, is_pending_heal
 from nascluster_verify.replicas import Replicas
-from nascluster_verify.verdict import judge
+from nascluster_verify.verdict import explaining_marks, judge, withhold_partial_removals
 
 PAUSE_SECONDS = 2.0
 _ROUNDS = 12
@@ -44,9 +44,10 @@ class Candidate:
     def _find_mismatch(self) -> object:
         copies = self._replicas.describe(self.path)
         is_dispersed = self._replicas.brick_set.is_dispersed
-        self.is_healing = is_pending_heal(copies)
+        is_unreadable = any(copy.kind == UNREADABLE for copy in copies)
+        self.is_healing = is_pending_heal(copies) and not is_unreadable  # No heal can mend that.
         entries = [(copy.identity, copy.metadata, copy.size if is_dispersed else 0) for copy in copies]
-        if len(set(entries)) > 1:
+        if len(set(entries)) > 1 or is_unreadable:
             return entries
         if copies[0].kind != FILE or is_dispersed:
             return None
@@ -74,15 +75,18 @@ def recheck(replicas: Replicas, paths: Iterable[str]) -> None:
     """Compare these entries until each is settled, and update the report's findings."""
     report = replicas.report
     candidates = [Candidate(replicas, path) for path in sorted(paths)]
+    by_gfid = {copy.gfid: item for item in report.differences.values() for copy in item.copies if copy.gfid}
     for attempt in range(_ROUNDS):
         if attempt and candidates:
             time.sleep(PAUSE_SECONDS)
-        candidates = [candidate for candidate in candidates if not _settle(replicas, candidate)]
+        candidates = [candidate for candidate in candidates if not _settle(replicas, candidate, by_gfid)]
+    withhold_partial_removals(report.differences)
     report.skipped.update(candidate.path for candidate in candidates)
     report.skipped.difference_update(report.differences)
 
 
-def _settle(replicas: Replicas, candidate: Candidate) -> bool:
+def _settle(replicas: Replicas, candidate: Candidate, by_gfid: Mapping[str, Difference]) -> bool:
+    """Return whether the entry is settled. `by_gfid` finds an earlier finding whose path has changed."""
     report = replicas.report
     path = candidate.path
     if candidate.is_equal():
@@ -95,7 +99,18 @@ def _settle(replicas: Replicas, candidate: Candidate) -> bool:
         report.skipped.add(path)
         return True
     copies = replicas.describe(path, with_content=True)
-    verdict = judge(replicas.brick_set, copies, replicas.call("read_mark"))
+    marks = replicas.call("read_mark")
+    known = report.differences.get(path) or next((by_gfid[copy.gfid] for copy in copies if copy.gfid in by_gfid), None)
+    verdict = judge(replicas.brick_set, copies, marks, known=known)
     if verdict:
-        report.differences[path] = Difference(path, copies, verdict)
+        explained = explaining_marks(copies, marks, known)
+        report.differences[path] = Difference(path, _without_equal_attributes(copies), verdict, explained)
     return bool(verdict)
+
+
+def _without_equal_attributes(copies: list[Copy]) -> list[Copy]:
+    names = differing_attributes(copies)
+    return [
+        copy._replace(attribute_values={name: value for name, value in copy.attribute_values.items() if name in names})
+        for copy in copies
+    ]

@@ -17,16 +17,23 @@ from nascluster_verify.volumes import BrickSet
 STATE_DIRECTORY = Path("/var/lib/nascluster")
 
 
+def state_file(brick: StoredBrick, extension: str) -> Path:
+    directory = STATE_DIRECTORY / "verify"
+    directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+    return directory / f"{_file_name(brick)}.{extension}"
+
+
+def _file_name(brick: StoredBrick) -> str:
+    return quote(os.fsencode(brick.path), safe="")
+
+
 class BrickRecords:
     def __init__(self, brick_set: BrickSet, brick: StoredBrick) -> None:
-        name = quote(os.fsencode(brick.path), safe="")
-        directory = STATE_DIRECTORY / "verify"
-        directory.mkdir(mode=0o700, parents=True, exist_ok=True)
         self._set = brick_set
-        self._report = directory / f"{name}.report"
-        self._error = directory / f"{name}.error"
-        self._lock = directory / f"{name}.lock"
-        self._mark = STATE_DIRECTORY / "suspect-bricks" / f"{name}.json"
+        self._report = state_file(brick, "report")
+        self._error = state_file(brick, "error")
+        self._lock = state_file(brick, "lock")
+        self._mark = STATE_DIRECTORY / "suspect-bricks" / f"{_file_name(brick)}.json"
 
     def lock(self) -> IO[str]:
         """Return a file that holds the lock until it is closed."""

@@ -12,6 +12,7 @@ from nascluster_verify.model import (
     METADATA,
     MISSING,
     NAME,
+    UNREADABLE,
     Copy,
     Difference,
     VerifyError,
@@ -20,6 +21,7 @@ from nascluster_verify.model import (
     walk_order,
 )
 from nascluster_verify.recheck import recheck
+from nascluster_verify.replaced import AUTOMATIC, MANUAL, REMOVED, REPLACED
 from nascluster_verify.replicas import Replicas
 from nascluster_verify.verdict import judge, replaced_positions, wrong_positions
 
@@ -31,10 +33,13 @@ _WAKE_SECONDS = 10
 class Repair:
     """One repair of some of the report's differences. It can be interrupted at any point without a loss."""
 
-    def __init__(self, replicas: Replicas, paths: list[str], source: int | None = None) -> None:
+    def __init__(
+        self, replicas: Replicas, paths: list[str], source: int | None = None, *, is_automatic: bool = False
+    ) -> None:
         self._replicas = replicas
         self._set = replicas.brick_set
         self._source = source
+        self._origin = AUTOMATIC if is_automatic else MANUAL
         self._paths = sorted(paths, key=walk_order, reverse=True)  # A directory comes after its entries.
         self._active = {path: replicas.report.differences[path] for path in self._paths}
         self._failures: dict[str, str] = {}
@@ -44,6 +49,7 @@ class Repair:
         report = self._replicas.report
         self._run_stage(self._confirm)
         self._run_stage(self._keep)
+        self._replicas.call("list_kept")
         self._replicas.call("sync")
         for stage in (self._require_unchanged, self._remove, self._prepare_name, self._blame):
             self._run_stage(stage)
@@ -78,12 +84,16 @@ class Repair:
         copies = self._replicas.describe(shown.path, with_content=True)
         if compared_values(copies) != compared_values(shown.copies):
             raise VerifyError("It has changed since it was compared.")
-        verdict = judge(self._set, copies, self._replicas.call("read_mark"), self._source)
+        verdict = judge(self._set, copies, self._replicas.call("read_mark"), self._source, known=shown)
         current = Difference(shown.path, copies, verdict)
         if self._source is None and (verdict != shown.verdict or not current.is_decided):
             raise VerifyError("It has no majority of trusted copies.")
         if not current.is_decided:
             raise VerifyError("The chosen brick has no usable copy.")
+        for position in replaced_positions(self._set, verdict):
+            if copies[position].checksum == UNREADABLE:
+                brick = self._set.bricks[position].name
+                raise VerifyError(f"The copy on {brick} cannot be read. Check its file system, or replace the brick.")
         self._active[shown.path] = current
 
     def _require_related_entries(self, difference: Difference) -> None:
@@ -98,11 +108,13 @@ class Repair:
                 raise VerifyError(f"It can only be repaired together with {path!r}.")
 
     def _keep(self, difference: Difference) -> None:
+        right = _right_copy(difference)
         losing_content = self._wrong(difference, NAME) | self._wrong(difference, CONTENT)
         for position in replaced_positions(self._set, difference.verdict):
-            self._replicas.call(
-                "keep", difference.path, _right_copy(difference).gfid, position in losing_content, on=[position]
-            )
+            change = METADATA
+            if position in losing_content:
+                change = REPLACED if right.exists else REMOVED
+            self._replicas.call("keep", difference.path, right.gfid, change, self._origin, on=[position])
 
     def _require_unchanged(self, difference: Difference) -> None:
         def versions(copies: list[Copy]) -> list[object]:

@@ -9,7 +9,7 @@ from itertools import chain
 from typing import Any
 
 from nascluster_verify.channel import Channel, connect
-from nascluster_verify.model import Copy, Report, VerifyError
+from nascluster_verify.model import FILE, Copy, Report, VerifyError
 from nascluster_verify.volumes import BrickSet
 
 Connector = Callable[[BrickSet, int], Channel]
@@ -43,7 +43,15 @@ class Replicas:
         return results
 
     def describe(self, path: str, *, with_content: bool = False) -> list[Copy]:
-        return [Copy(*fields) for fields in self.call("describe", path, with_content)]
+        """Return each brick's copy. With the content comes all else that a verdict needs."""
+        copies = [Copy(*fields) for fields in self.call("describe", path, with_content)]
+        gfids = {copy.gfid for copy in copies if copy.kind == FILE and copy.gfid}
+        if with_content and len(gfids) == 1:
+            for position, copy in enumerate(copies):
+                if not copy.exists:
+                    (moved,) = self.call("read_move_time", *gfids, on=[position])
+                    copies[position] = copy._replace(moved=moved)
+        return copies
 
     def save_report(self) -> None:
         self.report.sequence += 1

@@ -6,8 +6,9 @@ import sys
 import time
 from collections.abc import Iterator
 
+from nascluster_verify.attributes import active_quota_limits
+from nascluster_verify.clock import CLOCK_MARGIN_SECONDS, earliest_possible, is_in_future
 from nascluster_verify.model import (
-    CLOCK_MARGIN_SECONDS,
     UNREADABLE,
     Mark,
     Report,
@@ -16,12 +17,12 @@ from nascluster_verify.model import (
     suspect_since,
     walk_order,
 )
-from nascluster_verify.reader import ManifestRow
+from nascluster_verify.reader import ManifestRow, is_unreadable_entry
 from nascluster_verify.recheck import recheck
 from nascluster_verify.repair import Repair
 from nascluster_verify.replicas import Replicas
 from nascluster_verify.schedule import due_schedule
-from nascluster_verify.verdict import replaced_positions
+from nascluster_verify.verdict import is_repaired_automatically
 from nascluster_verify.volumes import BrickSet
 
 MAX_FINDINGS = 2000
@@ -29,6 +30,7 @@ MAX_CANDIDATES = 500
 _CHECKPOINT_SECONDS = 10
 _RECENT_SECONDS = 7 * 86_400
 _SUSPECT_RATE = 200 << 20
+_RULES_VERSION = 2  # Raise it to have stored findings compared again.
 
 
 def request_scan(replicas: Replicas, content: str, mebibytes_per_second: int) -> None:
@@ -36,7 +38,7 @@ def request_scan(replicas: Replicas, content: str, mebibytes_per_second: int) ->
     report = replicas.report
     now = time.time()
     marks = replicas.call("read_mark")
-    recent = min(now - _RECENT_SECONDS, suspect_since(marks), report.requested or now)
+    recent = min(now - _RECENT_SECONDS, suspect_since(marks), earliest_possible(report.requested or now))
     since = {"all": 0.0, "recent": recent, "none": None}[content]
     scan = Scan(now, since, mebibytes_per_second << 20, marks=[] if since is None else marks)
     report.scans = [scan, *(other for other in report.scans if other.repairs_suspects)]
@@ -48,11 +50,14 @@ def is_due(brick_set: BrickSet, report: Report, position: int, mark: Mark) -> bo
     """Return whether `run_due_scans` has work, as far as the node of one brick can tell."""
     if _is_new(mark, position, report) or due_schedule(brick_set, report.requested):
         return True
+    if report.differences and report.rules != _current_rules(brick_set):
+        return True
     return not report.paused and bool(report.scans or report.skipped)
 
 
 def run_due_scans(replicas: Replicas) -> None:
     report = replicas.report
+    _apply_current_rules(replicas)
     if schedule := due_schedule(replicas.brick_set, report.requested):
         if all(scan.repairs_suspects for scan in report.scans):
             request_scan(replicas, schedule.content, schedule.mebibytes_per_second)
@@ -67,6 +72,10 @@ def run_due_scans(replicas: Replicas) -> None:
         _require_few_skipped(report)
         replicas.save_report()
         scan = report.scans[-1]
+        if is_in_future(scan.started):  # The clock was ahead, so its times select the wrong files.
+            content_since = None if scan.content_since is None else 0.0
+            scan = Scan(time.time(), content_since, scan.rate, scan.marks, scan.repairs_suspects)
+            report.scans[-1] = scan
         replicas.call("set_rate", scan.rate)
         if _walk(replicas, scan):
             _finish_pass(replicas, scan)
@@ -76,13 +85,29 @@ def run_due_scans(replicas: Replicas) -> None:
 
 def clear_proven_marks(replicas: Replicas) -> None:
     report = replicas.report
-    if report.differences or report.skipped:
+    if report.major_differences or report.skipped:
         return
     for position, mark in enumerate(report.covered_marks):
         if mark:
             replicas.call("sync", on=[position])
             replicas.call("clear_mark", mark, on=[position])
     report.covered_marks = []
+
+
+def _current_rules(brick_set: BrickSet) -> str:
+    return " ".join((str(_RULES_VERSION), *active_quota_limits(brick_set.settings)))
+
+
+def _apply_current_rules(replicas: Replicas) -> None:
+    """Compare the findings again if an earlier version, or other quota settings, produced them."""
+    report = replicas.report
+    rules = _current_rules(replicas.brick_set)
+    if report.differences and report.rules != rules:
+        replicas.call("set_rate", report.last_scan.rate if report.last_scan else _SUSPECT_RATE)
+        recheck(replicas, report.differences)
+        if report.paused == "limit" and len(report.differences) < MAX_FINDINGS:
+            report.paused = ""
+    report.rules = rules
 
 
 def _is_new(mark: Mark, position: int, report: Report) -> bool:
@@ -110,13 +135,13 @@ def _walk(replicas: Replicas, scan: Scan) -> bool:
     candidates: list[str] = []
     checkpoint_at = time.monotonic() + _CHECKPOINT_SECONDS
     with replicas.stream("manifest", scan.cursor, scan.content_since, moved_since, rate=scan.rate) as manifests:
-        for path, rows in _merge(manifests):
-            if len(rows) < len(manifests) or not _are_equal(rows, data_positions):
+        for path, rows, readable_count in _merge(manifests):
+            if len(rows) < readable_count or not _are_equal(rows, data_positions):
                 candidates.append(path)
-            if is_dispersed:
-                scan.unread_files += any(checksum for _path, _entry, _size, checksum in rows)
+            if is_dispersed or readable_count < len(manifests):
+                scan.unread_files += any(checksum for _path, _entry, _size, checksum in rows.values())
             if not scan.is_catching_up:
-                _path, _entry, size, checksum = rows[0]
+                _path, _entry, size, checksum = rows[min(rows)]
                 scan.entries += 1
                 scan.bytes_read += size if checksum and not is_dispersed else 0
             if len(candidates) >= MAX_CANDIDATES or time.monotonic() >= checkpoint_at:
@@ -130,26 +155,32 @@ def _walk(replicas: Replicas, scan: Scan) -> bool:
     return True
 
 
-def _merge(manifests: list[Iterator[ManifestRow]]) -> Iterator[tuple[str, list[ManifestRow]]]:
-    """Yield each path with the rows of the bricks that have it."""
+def _merge(manifests: list[Iterator[ManifestRow]]) -> Iterator[tuple[str, dict[int, ManifestRow], int]]:
+    """Yield each path, the rows of the bricks that have it by position, and how many bricks can tell.
+
+    A brick cannot tell what is in a directory that it cannot read. That directory is the one finding.
+    """
     heads = [next(manifest, None) for manifest in manifests]
+    unreadable: dict[int, str] = {}
     while paths := {head[0] for head in heads if head}:
         path = min(paths, key=walk_order) if len(paths) > 1 else paths.pop()
-        rows = []
+        if unreadable:
+            unreadable = {position: prefix for position, prefix in unreadable.items() if path.startswith(prefix)}
+        readable_count = len(manifests) - len(unreadable)
+        rows = {}
         for position, head in enumerate(heads):
             if head and head[0] == path:
-                rows.append(head)
+                rows[position] = head
                 heads[position] = next(manifests[position], None)
-        yield path, rows
+                if is_unreadable_entry(head):
+                    unreadable[position] = f"{path}/"
+        yield path, rows, readable_count
 
 
-def _are_equal(rows: list[ManifestRow], data_positions: list[int]) -> bool:
-    _path, entry, _size, checksum = first = rows[0]
-    arbiter_entry = rows[-1][1]
-    return (
-        checksum != UNREADABLE
-        and arbiter_entry == entry
-        and all(rows[position] == first for position in data_positions)
+def _are_equal(rows: dict[int, ManifestRow], data_positions: list[int]) -> bool:
+    _path, entry, _size, checksum = first = rows[min(rows)]
+    return checksum != UNREADABLE and all(
+        row == first if position in data_positions else row[1] == entry for position, row in rows.items()
     )
 
 
@@ -188,16 +219,15 @@ def _finish_pass(replicas: Replicas, scan: Scan) -> None:
 
 
 def _repair_suspects(replicas: Replicas) -> None:
-    """Repair the differences that are decided, and in which only suspect bricks are wrong."""
+    """Repair the differences that are decided, and that the marks of the wrong bricks explain."""
     marks = replicas.call("read_mark")
     paths = [
         path
         for path, difference in replicas.report.differences.items()
-        if difference.is_decided
-        and all(marks[position] for position in replaced_positions(replicas.brick_set, difference.verdict))
+        if is_repaired_automatically(replicas.brick_set, difference, marks)
     ]
     if paths:
         replicas.save_report()
-        failures = Repair(replicas, paths).run()
+        failures = Repair(replicas, paths, is_automatic=True).run()
         for path in paths:
             sys.stderr.write(f"{path!r}: {failures.get(path, 'Repaired.')}\n")

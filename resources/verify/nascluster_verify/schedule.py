@@ -7,6 +7,7 @@ import re
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
+from nascluster_verify.clock import earliest_possible
 from nascluster_verify.volumes import BrickSet, is_local
 
 OPTION = "user.nascluster-verify"
@@ -35,7 +36,7 @@ def due_schedule(brick_set: BrickSet, last_start: float) -> Schedule | None:
     if match is None:
         return None
     schedule = Schedule(match[1], int(match[2]), match[3], int(match[4]))
-    since = last_start or _read_creation_time(brick_set)  # A new volume has missed no run.
+    since = earliest_possible(last_start or _read_creation_time(brick_set))  # A new volume has missed no run.
     return schedule if since < schedule.last_due(datetime.now()).timestamp() else None
 
 

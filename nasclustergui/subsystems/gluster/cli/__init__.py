@@ -246,9 +246,12 @@ def _add_feature_commands(group: CommandGroup) -> None:
 
 def _add_verify_command(group: CommandGroup) -> None:
     verify = _add_volume_command(group, "verify", _("compare the replicas and repair differences"), "replicas.cli:run")
-    form = "[start] | status | pause | resume | repair [PATH …] | schedule daily|weekly|monthly|off"
+    form = (
+        "[start] | status | pause | resume | repair [PATH …] | schedule daily|weekly|monthly|off"
+        " | replaced | restore PATH … | acknowledge [PATH …]"
+    )
     words = verify.add_argument("words", nargs="*", metavar="ACTION", help=form)
-    complete_keywords(words, "start status pause resume repair schedule")
+    complete_keywords(words, "start status pause resume repair schedule replaced restore acknowledge")
     text = _("the files whose content is compared (default: all)")
     verify.add_argument("--content", choices=["all", "recent", "none"], default="all", help=text)
     text = _("speed limit for each brick in MiB/s, or 0 for none (default: 100)")
@@ -256,7 +259,10 @@ def _add_verify_command(group: CommandGroup) -> None:
     text = _("with schedule: the hour at which it starts (default: 2)")
     verify.add_argument("--hour", type=whole_number, default=2, metavar="N", help=text)
     verify.add_argument("--watch", action="store_true", help=_("with status: follow the progress until it ends"))
-    text = _("with repair: take the named paths, or all that have no majority, from this brick")
+    text = _(
+        "with repair: take the named paths, or all that have no majority, from this brick; "
+        "with restore and acknowledge: only the copies of this brick"
+    )
     verify.add_argument("--source", default="", metavar="NODE:/PATH", help=text)
 
 

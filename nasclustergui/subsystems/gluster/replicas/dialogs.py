@@ -106,7 +106,7 @@ class RepairSourceDialog(CompactPlanDialog):
                 raise InvalidInput(_("Choose the brick whose copy is right."))
             return plan_factory([] if self.for_all.isChecked() else [difference.path], self.source.currentData())
 
-        lines = [text.copy_text(copy) for copy in difference.copies]
+        lines = text.copy_lines(difference)
         if not difference.is_decided:
             lines.append(text.no_majority_explanation())
         labels = [Label(line, "body", "text_secondary", wrap=True) for line in lines]

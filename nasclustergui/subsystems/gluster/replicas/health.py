@@ -15,27 +15,8 @@ from nasclustergui.subsystems.gluster.model import Volume
 def verification_problems(volume: Volume) -> Iterator[Problem]:
     verification = volume.verification
     action = Action("gluster.verify", volume.name, _("Show verification"))
-    if count := verification.difference_count:
-        title = ngettext(
-            "Volume {volume}: {n} entry differs between the bricks",
-            "Volume {volume}: {n} entries differ between the bricks",
-            count,
-        )
-        text = _("What a client reads depends on the brick that answers. Self-heal does not know of this.")
-        advice = _("Repair the differences before you remove or replace a brick.")
-        if volume.disperse:
-            text = _("These entries have less redundancy than the volume. Self-heal does not know of this.")
-            advice = _("Run a full heal or reset the brick that differs, then verify again.")
-        yield volume_problem(
-            volume,
-            "differences",
-            Severity.CRITICAL,
-            title,
-            text,
-            advice=(advice,),
-            action=action,
-            n=format_count(count),
-        )
+    yield from _difference_problems(volume, action)
+    yield from _removal_problems(volume)
     if verification.read_error:
         title = _("Volume {volume}: the result of the verification is unknown")
         yield volume_problem(
@@ -52,3 +33,54 @@ def verification_problems(volume: Volume) -> Iterator[Problem]:
         text = _("It has not started, or the previous one has not finished.")
         advice = _("Save the schedule again. If the verification takes too long, raise its speed limit.")
         yield volume_problem(volume, "verification", Severity.WARN, title, text, advice=(advice,), action=action)
+
+
+def _difference_problems(volume: Volume, action: Action) -> Iterator[Problem]:
+    verification = volume.verification
+    if count := verification.difference_count:
+        title = ngettext(
+            "Volume {volume}: {n} entry differs between the bricks",
+            "Volume {volume}: {n} entries differ between the bricks",
+            count,
+        )
+        text = _("What a client reads depends on the brick that answers. Self-heal does not know of this.")
+        advice = [_("Repair the differences before you remove or replace a brick.")]
+        if volume.disperse:
+            text = _("These entries have less redundancy than the volume. Self-heal does not know of this.")
+            advice = [_("Run a full heal or reset the brick that differs, then verify again.")]
+        if any(report.unreadable_count for report in verification.sets):
+            advice.append(_("A brick cannot read some of its copies. Check its file system, or replace the brick."))
+        if any(report.difference_count and not report.rules for report in verification.sets):
+            advice.insert(
+                0, _("Run “cluster upgrade” first. The nodes then drop what is only GlusterFS's bookkeeping.")
+            )
+        yield volume_problem(
+            volume, "differences", Severity.CRITICAL, title, text, tuple(advice), action, n=format_count(count)
+        )
+    if count := verification.minor_count:
+        title = ngettext(
+            "Volume {volume}: internal attributes of {n} entry differ between the bricks",
+            "Volume {volume}: internal attributes of {n} entries differ between the bricks",
+            count,
+        )
+        text = _("Clients are not affected: only root can see these attributes.")
+        advice = [_("Compare the values, and repair the entries when it suits you.")]
+        yield volume_problem(
+            volume, "minor-differences", Severity.WARN, title, text, tuple(advice), action, n=format_count(count)
+        )
+
+
+def _removal_problems(volume: Volume) -> Iterator[Problem]:
+    summaries = [summary for summary in volume.verification.replaced if summary.removed_count]
+    if count := sum(summary.removed_count for summary in summaries):
+        title = ngettext(
+            "Volume {volume}: a repair has removed {n} entry",
+            "Volume {volume}: a repair has removed {n} entries",
+            count,
+        )
+        examples = [f"{printable(path)} ({item.brick})" for item in summaries for path in item.removed_examples]
+        text = _("The other bricks lacked these names, so they counted as deleted. The copies are kept: {paths}")
+        text = text.format(paths=", ".join([*examples, "…"] if count > len(examples) else examples))
+        advice = _("Check the list of replaced copies. Put back what is still needed, and acknowledge the rest.")
+        action = Action("gluster.replaced", volume.name, _("Show replaced copies"))
+        yield volume_problem(volume, "removed", Severity.WARN, title, text, (advice,), action, n=format_count(count))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 
 SCHEDULE_OPTION = "user.nascluster-verify"
@@ -82,6 +82,10 @@ class SetReport:
         scans: The unfinished ones. The last runs first.
         paused: "user", "limit" (too many differences) or "".
         requested: When the last manual or scheduled scan began.
+        difference_count: Those that matter to clients.
+        minor_count: The other differences.
+        unreadable_count: The differences in which a brick cannot read its copy.
+        rules: Identifies the rules of the comparison. Programs that compared GlusterFS's bookkeeping leave it empty.
         skipped_count: Entries that were changing or pending heal at every attempt.
         good_copy_holders: Groups of brick positions. Each has a copy that the others lack, and that may be right.
         revision: Identifies the differences.
@@ -101,6 +105,9 @@ class SetReport:
     good_copy_holders: tuple[tuple[int, ...], ...] = ()
     revision: str = ""
     error: str = ""
+    minor_count: int = 0
+    unreadable_count: int = 0
+    rules: str = ""
 
     @property
     def is_running(self) -> bool:
@@ -112,16 +119,43 @@ class SetReport:
 
 
 @dataclass(frozen=True)
+class ReplacedSummary:
+    """Counts the copies that repairs have removed from a brick, or replaced on it.
+
+    Attributes:
+        removed_count: The unacknowledged ones that were removed without an administrator's request.
+        removed_examples: The paths of some of those.
+        revision: Identifies the list.
+    """
+
+    brick: str = ""
+    listed_count: int = 0
+    unacknowledged_count: int = 0
+    removed_count: int = 0
+    removed_examples: tuple[str, ...] = ()
+    revision: str = ""
+
+
+@dataclass(frozen=True)
 class ReplicaVerification:
     """The reports of a volume in the order of its sets. There are none until they have been read."""
 
     sets: tuple[SetReport, ...] = ()
     is_overdue: bool = False
     read_error: str = ""
+    replaced: tuple[ReplacedSummary, ...] = ()
 
     @property
     def difference_count(self) -> int:
         return sum(report.difference_count for report in self.sets)
+
+    @property
+    def minor_count(self) -> int:
+        return sum(report.minor_count for report in self.sets)
+
+    @property
+    def unacknowledged_count(self) -> int:
+        return sum(summary.unacknowledged_count for summary in self.replaced)
 
     @property
     def skipped_count(self) -> int:
@@ -160,7 +194,7 @@ class ReplicaVerification:
             VerifyStatus.UNKNOWN: self.read_error or not self.sets,
             VerifyStatus.INTERRUPTED: self.error,
             VerifyStatus.RUNNING: self.is_running,
-            VerifyStatus.DIFFERENT: self.difference_count,
+            VerifyStatus.DIFFERENT: self.difference_count or self.minor_count,
             VerifyStatus.PAUSED: self.is_paused,
             VerifyStatus.NEVER: self.last_verified is None,
             VerifyStatus.INCOMPLETE: self.skipped_count,
@@ -170,7 +204,13 @@ class ReplicaVerification:
 
 @dataclass(frozen=True)
 class EntryCopy:
-    """What one brick has under a path. `attributes` is a checksum of the ACLs and extended attributes."""
+    """What one brick has under a path.
+
+    Attributes:
+        attributes: A checksum of the ACLs and extended attributes.
+        attribute_values: Those that differ between the copies, in hexadecimal or, if long, as "sha256:CHECKSUM".
+            Reports of earlier versions lack them.
+    """
 
     brick: str = ""
     kind: str = "missing"
@@ -184,10 +224,15 @@ class EntryCopy:
     modified: float = 0.0
     is_blank: bool = False
     is_damaged: bool = False
+    attribute_values: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def exists(self) -> bool:
         return self.kind not in ("missing", "link-file")
+
+    @property
+    def is_unreadable(self) -> bool:
+        return self.checksum == "unreadable"
 
 
 @dataclass(frozen=True)
@@ -198,6 +243,7 @@ class ReplicaDifference:
         verdict: For each of "name", "metadata" and "content" that differs, the positions of the right copies.
             There are none if the administrator must choose.
         revision: That of the report in which it was found.
+        is_minor: The copies differ only in attributes that do not matter to clients.
     """
 
     path: str
@@ -205,6 +251,7 @@ class ReplicaDifference:
     verdict: Mapping[str, tuple[int, ...]]
     set_index: int = 0
     revision: str = ""
+    is_minor: bool = False
 
     @property
     def is_decided(self) -> bool:

@@ -155,7 +155,7 @@ def plan_repair_replicas(
         for items in group_by_key((item.set_index, item) for item in selected).values()
     ]
     consequences = _repair_consequences(selected, source, left_count=len(differences) - len(selected))
-    undo_text = _("Copy the kept files back through a mount of the volume.")
+    undo_text = _("Restore the files from the list of replaced copies.")
     plan = _plan(_("Repair the replicas of {volume}"), volume, cluster, steps, consequences, undo_text=undo_text)
     return replace(
         plan,
@@ -224,6 +224,10 @@ def _repair_consequences(items: Sequence[ReplicaDifference], source: str, *, lef
         yield Consequence(Severity.INFO, ngettext("and {n} more file", "and {n} more files", count).format(n=count))
     if left_count:
         yield Consequence(Severity.WARN, _("Differences that remain: {n}").format(n=format_count(left_count)))
+    if count := sum(map(text.has_unreadable_copy, items)):
+        title = _("Entries with a copy that cannot be read: {n}").format(n=format_count(count))
+        details = _("Such a copy cannot be kept, so it is not replaced. Check its file system, or replace the brick.")
+        yield Consequence(Severity.WARN, title, details)
     details = _("They stay in {directory} on their bricks until you delete them.").format(
         directory=program.KEPT_DIRECTORY
     )

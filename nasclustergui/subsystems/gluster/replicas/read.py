@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from typing import Any
 from urllib.parse import quote
 
 from nasclustergui.core.clock import wall_time
@@ -16,9 +17,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
-from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.model import Brick, Volume
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.replicas.model import (
+    ReplacedSummary,
     ReplicaFindings,
     ReplicaVerification,
     SetReport,
@@ -29,7 +31,7 @@ _REPORT_DIRECTORY = "/var/lib/nascluster/verify"
 _DAY_SECONDS = 86_400
 
 SetKey = tuple[str, ...]  # The volume's UUID, and each brick as PEER-UUID:PATH
-NodeReports = Sequence[tuple[SetKey, SetReport]]
+NodeReports = Sequence[tuple[SetKey, SetReport | ReplacedSummary]]
 
 
 def read_verifications(pool: Pool, volumes: Sequence[Volume], job: Job) -> dict[str, ReplicaVerification]:
@@ -52,19 +54,39 @@ def combine_reports(
     read_error = ""
     is_complete = True
     for bricks in volume.brick_sets:
-        key = (volume.uuid, *(f"{brick.host_uuid}:{brick.path}" for brick in bricks))
-        found = [report for brick in bricks for other, report in reports.get(brick.node, ()) if other == key]
+        found = [report for report in _records_about(volume, bricks, reports) if isinstance(report, SetReport)]
         newest = max(found, key=lambda report: report.sequence, default=SetReport())
         sets.append(replace(newest, error=next((report.error for report in found if report.error), "")))
         if not any(brick.node in reports for brick in bricks):
             is_complete = False
             read_error = next((errors[brick.node] for brick in bricks if brick.node in errors), read_error)
+    replaced = tuple(
+        replace(summary, brick=brick.name)
+        for brick in volume.bricks
+        for summary in _records_about(volume, [brick], reports)
+        if isinstance(summary, ReplacedSummary)
+    )
     if not is_complete and not any(report.difference_count for report in sets):
-        return ReplicaVerification(read_error=read_error)
+        return ReplicaVerification(read_error=read_error, replaced=replaced)
     schedule = VerifySchedule.from_options(volume.options)
     expected_after = now - (schedule.period.days + 1) * _DAY_SECONDS if schedule else 0
     is_overdue = any(0 < report.requested < expected_after for report in sets)
-    return ReplicaVerification(tuple(sets), is_overdue, read_error)
+    if schedule and any(report.requested > now + _DAY_SECONDS for report in sets):
+        is_overdue = True  # A clock was ahead, and an earlier version of the program waits for that time.
+    return ReplicaVerification(tuple(sets), is_overdue, read_error, replaced)
+
+
+def _records_about(
+    volume: Volume, bricks: Sequence[Brick], reports: Mapping[str, NodeReports]
+) -> list[SetReport | ReplacedSummary]:
+    key = (volume.uuid, *(f"{brick.host_uuid}:{brick.path}" for brick in bricks))
+    return [record for brick in bricks for other, record in reports.get(brick.node, ()) if other == key]
+
+
+def read_record_command(brick: Brick, extension: str) -> Command:
+    """Return the command that prints one of the files that a node keeps about a brick."""
+    name = quote(brick.path, safe="", errors="surrogateescape")
+    return Command(("cat", f"{_REPORT_DIRECTORY}/{name}.{extension}"), include_in_recording=False)
 
 
 def read_findings(pool: Pool, volume: Volume, job: Job) -> ReplicaFindings:
@@ -73,11 +95,9 @@ def read_findings(pool: Pool, volume: Volume, job: Job) -> ReplicaFindings:
     skipped: list[str] = []
     for index, (bricks, report) in enumerate(zip(volume.brick_sets, volume.verification.sets, strict=False)):
         holder = next((brick for brick in bricks if brick.node == report.node), None)
-        if holder is None or not (report.difference_count or report.skipped_count):
+        if holder is None or not (report.difference_count or report.minor_count or report.skipped_count):
             continue
-        name = quote(holder.path, safe="", errors="surrogateescape")
-        command = Command(("cat", f"{_REPORT_DIRECTORY}/{name}.report"), include_in_recording=False)
-        findings = pool.query_node(holder.node, command, parse_findings, job)
+        findings = pool.query_node(holder.node, read_record_command(holder, "report"), parse_findings, job)
         skipped += findings.skipped
         for item in findings.differences:
             copies = (replace(copy, brick=brick.name) for copy, brick in zip(item.copies, bricks, strict=False))
@@ -86,15 +106,18 @@ def read_findings(pool: Pool, volume: Volume, job: Job) -> ReplicaFindings:
 
 
 def parse_reports(response: GlusterResponse) -> NodeReports:
-    with _parsing(response) as lines:
-        return [
-            ((record["volume_id"], *record["bricks"]), replace(from_json_data(SetReport, record), node=response.node))
-            for record in map(json.loads, lines)
-        ]
+    with parsing_report(response) as lines:
+        return [_parse_summary(json.loads(line), response.node) for line in lines]
+
+
+def _parse_summary(record: Mapping[str, Any], node: str) -> tuple[SetKey, SetReport | ReplacedSummary]:
+    if "brick" in record:
+        return (record["volume_id"], record["brick"]), from_json_data(ReplacedSummary, record)
+    return (record["volume_id"], *record["bricks"]), replace(from_json_data(SetReport, record), node=node)
 
 
 def parse_findings(response: GlusterResponse) -> ReplicaFindings:
-    with _parsing(response) as lines:
+    with parsing_report(response) as lines:
         summary, details = map(json.loads, lines)
         findings: ReplicaFindings = from_json_data(ReplicaFindings, details)
         differences = (replace(item, revision=str(summary["revision"])) for item in findings.differences)
@@ -102,7 +125,7 @@ def parse_findings(response: GlusterResponse) -> ReplicaFindings:
 
 
 @contextmanager
-def _parsing(response: GlusterResponse) -> Iterator[list[str]]:
+def parsing_report(response: GlusterResponse) -> Iterator[list[str]]:
     try:
         yield [line for line in checked_script_output(response).split("\n") if line]
     except (ValueError, TypeError, LookupError, AttributeError) as error:

@@ -6,6 +6,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, short_time
 from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.replicas.attribute_values import attribute_value_text
 from nasclustergui.subsystems.gluster.replicas.model import (
     ContentScope,
     EntryCopy,
@@ -20,7 +21,7 @@ _CHECKSUM_DIGITS = 8
 
 
 def status_label(verification: ReplicaVerification) -> str:
-    count = verification.difference_count
+    count = verification.difference_count + verification.minor_count
     labels = {
         VerifyStatus.UNKNOWN: _("Unknown"),
         VerifyStatus.INTERRUPTED: _("Interrupted"),
@@ -108,6 +109,8 @@ def summary_text(volume: Volume) -> str:
         sentences.append(text.format(n=format_count(verification.skipped_count)))
     if repaired := sum(report.repaired_count for report in verification.sets):
         sentences.append(_("Entries repaired so far: {n}.").format(n=format_count(repaired)))
+    if unseen := verification.unacknowledged_count:
+        sentences.append(_("Replaced copies that are not acknowledged: {n}.").format(n=format_count(unseen)))
     return join_sentences(*sentences, coverage_text(volume), schedule_text(VerifySchedule.from_options(volume.options)))
 
 
@@ -115,10 +118,39 @@ def aspects_text(difference: ReplicaDifference) -> str:
     is_missing = not all(copy.exists for copy in difference.copies)
     labels = {
         "name": _("Missing on a brick") if is_missing else _("Type, GFID or link target"),
-        "metadata": _("Owner, mode or attributes"),
+        "metadata": _metadata_names(difference) or _("Owner, mode or attributes"),
         "content": _("Content"),
     }
+    if any(copy.kind == "unreadable" for copy in difference.copies):
+        labels["name"] = _("Unreadable on a brick")
     return "; ".join(label for aspect, label in labels.items() if aspect in difference.verdict)
+
+
+def has_unreadable_copy(difference: ReplicaDifference) -> bool:
+    return any(copy.is_unreadable for copy in difference.copies)
+
+
+def _readable_copies(difference: ReplicaDifference) -> list[EntryCopy]:
+    return [copy for copy in difference.copies if copy.exists and copy.kind != "unreadable"]
+
+
+def _attribute_names(difference: ReplicaDifference) -> list[str]:
+    return sorted({name for copy in difference.copies for name in copy.attribute_values})
+
+
+def _lacks_attribute_values(difference: ReplicaDifference) -> bool:
+    """Return whether attributes differ, and an earlier version of the node program stored only their checksums."""
+    return len({copy.attributes for copy in _readable_copies(difference)}) > 1 and not _attribute_names(difference)
+
+
+def _metadata_names(difference: ReplicaDifference) -> str:
+    copies = _readable_copies(difference)
+    names = [_("Owner")] if len({copy.owner for copy in copies}) > 1 else []
+    if len({copy.mode for copy in copies}) > 1:
+        names.append(_("Permissions"))
+    if _lacks_attribute_values(difference):
+        names.append(_("Extended attributes"))
+    return ", ".join(names + [printable(name) for name in _attribute_names(difference)])
 
 
 def no_majority_explanation() -> str:
@@ -138,7 +170,24 @@ def sources_text(difference: ReplicaDifference) -> str:
     return "; ".join(dict.fromkeys(groups))
 
 
-def copy_text(copy: EntryCopy) -> str:
+def copy_lines(difference: ReplicaDifference) -> list[str]:
+    """Describe each copy in a line, followed by one for each attribute that differs."""
+    lines = []
+    readable = _readable_copies(difference)
+    for copy in difference.copies:
+        lines.append(_copy_text(copy))
+        for name in _attribute_names(difference) if copy in readable else ():
+            value = copy.attribute_values.get(name)
+            shown = _("not set") if value is None else attribute_value_text(name, value)
+            lines.append(f"    {printable(name)}: {shown}")
+    if _lacks_attribute_values(difference):
+        lines.append(_("The report does not name the attributes that differ. Verify the volume again to see them."))
+    return lines
+
+
+def _copy_text(copy: EntryCopy) -> str:
+    if copy.kind == "unreadable":
+        return _("{brick}: cannot be read").format(brick=copy.brick)
     if not copy.exists:
         return _("{brick}: missing").format(brick=copy.brick)
     facts = [_("Directory")] if copy.kind == "directory" else []
@@ -154,6 +203,4 @@ def copy_text(copy: EntryCopy) -> str:
         facts.append(f"→ {printable(copy.target)}")
     facts.append(_("owner {owner}, mode {mode}").format(owner=copy.owner, mode=f"{copy.mode:04o}"))
     facts.append(f"GFID {copy.gfid[:_CHECKSUM_DIGITS]}")
-    if copy.attributes:
-        facts.append(_("attributes {checksum}").format(checksum=copy.attributes[:_CHECKSUM_DIGITS]))
     return f"{copy.brick}: {', '.join(facts)}"

@@ -89,7 +89,7 @@ class VerifySection(GlusterSection):
 
     def _show_card(self) -> None:
         if difference := self.selected_item(ReplicaDifference):
-            copies = "\n".join(map(text.copy_text, difference.copies))
+            copies = "\n".join(text.copy_lines(difference))
             self.card.show_item(printable(difference.path), None, text.aspects_text(difference), copies)
         else:
             self.card.hide()

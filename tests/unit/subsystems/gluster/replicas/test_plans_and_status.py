@@ -1,5 +1,7 @@
 """What the application makes of the nodes' reports, and which repairs it plans."""
 
+import json
+import struct
 from dataclasses import replace
 from typing import Any
 
@@ -13,13 +15,15 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.impact import failure_effects
+from nasclustergui.subsystems.gluster.replicas.attribute_values import attribute_value_text
 from nasclustergui.subsystems.gluster.replicas.health import verification_problems
 from nasclustergui.subsystems.gluster.replicas.model import SCHEDULE_OPTION, SetReport
 from nasclustergui.subsystems.gluster.replicas.plans import plan_repair_replicas
 from nasclustergui.subsystems.gluster.replicas.read import combine_reports, parse_findings, parse_reports
-from nasclustergui.subsystems.gluster.replicas.text import brief_status_text, summary_text
+from nasclustergui.subsystems.gluster.replicas.replaced.plans import plan_restore_copies, select_copies
+from nasclustergui.subsystems.gluster.replicas.text import aspects_text, brief_status_text, copy_lines, summary_text
 from tests.recorded.pools import state, volume
-from tests.support.replica_states import DIFFERENCES, SCAN, verified
+from tests.support.replica_states import DIFFERENCES, REPLACED_COPIES, SCAN, verified
 
 KEY = (volume().uuid, *(f"{brick.host_uuid}:{brick.path}" for brick in volume().bricks))
 
@@ -88,3 +92,53 @@ def test_last_verified_says_what_was_left_out() -> None:
 def test_damaged_report_is_an_error(parse: Any, output: str) -> None:
     with pytest.raises(UnexpectedOutput):
         parse(GlusterResponse(Command(("cat",)), Result(0, output, ""), "node1"))
+
+
+def test_difference_that_clients_cannot_see_is_a_warning() -> None:
+    assert [problem.severity for problem in verification_problems(verified(minor_count=1))] == [Severity.WARN]
+
+
+def test_automatic_removal_is_a_warning_with_its_name_and_brick() -> None:
+    record = {"volume_id": KEY[0], "brick": KEY[1], "removed_count": 1, "removed_examples": ["/contract.pdf"]}
+    reports = parse_reports(GlusterResponse(Command(("cat",)), Result(0, json.dumps(record), ""), "node1"))
+    verification = combine_reports(volume(), {"node1": reports}, {}, now=0)
+    (problem,) = verification_problems(replace(volume(), verification=verification))
+    assert problem.severity is Severity.WARN
+    assert f"/contract.pdf ({volume().bricks[0].name})" in problem.text
+
+
+def test_attribute_is_shown_by_name_and_value_for_each_copy() -> None:
+    first, *others = DIFFERENCES[0].copies
+    copies = (replace(first, attribute_values={"user.tag": b"red".hex()}), *others)
+    difference = replace(DIFFERENCES[0], copies=copies, verdict={"metadata": (1, 2)})
+    assert aspects_text(difference) == "user.tag"
+    assert [line.strip() for line in copy_lines(difference)[1::2]] == ['user.tag: "red"', *["user.tag: not set"] * 2]
+
+
+EVERYONE = struct.pack("<BB6sI", 1, 1, b"\0\0\0\0\0\1", 0)
+WINDOWS_ACL = (
+    struct.pack("<HH74x10s72x", 4, 4, b"posix_acl")
+    + struct.pack("<HHIIII", 1, 0x9004, 180, 0, 0, 192)
+    + EVERYONE
+    + struct.pack("<HHIBBHI", 2, 28, 1, 0, 3, 20, 0x1F01FF)
+    + EVERYONE
+)
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "text"),
+    [
+        ("security.NTACL", WINDOWS_ACL, "O:S-1-1-0D:P(A;OICI;0x1f01ff;;;S-1-1-0)"),
+        ("security.NTACL", WINDOWS_ACL[:4], "0x04000400"),
+        ("system.posix_acl_access", struct.pack("<IHHI", 2, 8, 5, 100), "group:100:r-x"),
+        ("trusted.glusterfs.quota.limit-set.1", struct.pack(">qq", 1 << 30, 80), "(1073741824 B), soft limit 80 %"),
+    ],
+)
+def test_attribute_values_are_decoded(name: str, value: bytes, text: str) -> None:
+    assert text in attribute_value_text(name, value.hex())
+
+
+def test_only_whole_copies_are_restored() -> None:
+    assert select_copies(REPLACED_COPIES, ["team/2019/"]) == list(REPLACED_COPIES[:2])
+    with pytest.raises(InvalidInput, match="Only its owner"):
+        plan_restore_copies(volume(), select_copies(REPLACED_COPIES, ["/team"]), state(volume()), "lab")
