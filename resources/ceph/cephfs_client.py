@@ -127,6 +127,7 @@ def describe(fs, path):
             "max_files": number(fs, path, "ceph.quota.max_files"),
             "is_empty": not number(fs, path, "ceph.dir.entries"),
             "layout_pool": os.fsdecode(attribute(fs, path, "ceph.dir.layout.pool")),
+            "layout_namespace": os.fsdecode(attribute(fs, path, "ceph.dir.layout.pool_namespace")),
             "snapshots": list(snapshots(fs, path)),
         }
     except (cephfs.ObjectNotFound, cephfs.NotDirectory):

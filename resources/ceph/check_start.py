@@ -6,8 +6,8 @@ BOOT_UNITS are the units that a boot starts, separated by spaces. Standard input
 each daemon must be able to read and write.
 Prints a JSON list with an entry for each daemon: "daemon", "logged_in", and "faults" as pairs of kind and evidence.
 The entry of a gateway that could be logged in as also has "missing_tls_files", the certificate and key files that its
-next start would lack, or null if unknown. For a reboot, it has "zone", the zone that it would join. If the query for it
-has failed, that is empty, and "zone_error" is "timeout" or the error message.
+next start would lack, or null if unknown, and "frontends", its next rgw_frontends. For a reboot, it has "zone", the
+zone that it would join. If the query for it has failed, that is empty, and "zone_error" is "timeout" or the error.
 "unchecked" names the pools and certificates about which Ceph gave no clear answer.
 """
 
@@ -352,6 +352,7 @@ def check_tls(report, login_options, process_id, ends_at):
     except (OSError, subprocess.SubprocessError):
         report["missing_tls_files"] = None
         return
+    report["frontends"] = frontends.strip()
     report["missing_tls_files"] = missing_tls_files(frontends)
     for certificate, key in () if report["missing_tls_files"] else tls_sources(frontends):
         if certificate.startswith(("/", STORED_PREFIX)) and "$" not in certificate + key:

@@ -84,6 +84,11 @@ def decode_key(record):
     return {"id": key_id, "subuser": subuser, "active": record.version < 3 or record.flag()}
 
 
+def decode_subuser(record):
+    """Return the name and the permission mask of an RGWSubUser."""
+    return record.text(), record.number("I")
+
+
 def decode_user(data):
     """Decode an RGWUID and the RGWUserInfo that follows it."""
     decoder = Decoder(data)
@@ -97,12 +102,12 @@ def decode_user(data):
     for _swift_name_and_secret_and_user_id in range(3):
         info.blob()
     user["keys"] = [decode_key(key) for _id, key in info.pairs(info.blob, info.record)]
-    info.pairs(info.blob, info.record)  # Subusers
+    user["subusers"] = dict(decode_subuser(record) for _id, record in info.pairs(info.blob, info.record))
     user["suspended"] = info.flag()
     info.pairs(info.blob, info.record)  # Swift keys
     user["max_buckets"] = info.number("i")
     info.record()  # Capabilities
-    info.number("I")  # The operation mask
+    user["op_mask"] = info.number("I")
     user["system"] = info.flag()
     info.blob()  # The default placement
     for _placement_tag in range(info.number("I")):
@@ -237,7 +242,12 @@ def object_names(context):
 def read_user(context, name):
     data = read_object(context, name)  # The list of a user's buckets is an object without content.
     try:
-        return decode_user(data) if data else None
+        if not data:
+            return None
+        policies = dict(context.get_xattrs(name)).get("user.rgw.user-policy", b"")
+        return {**decode_user(data), "has_deny_policy": b'"Deny"' in policies}
+    except rados.ObjectNotFound:
+        return None
     except struct.error:
         return {"id": name, "unreadable": True}
 

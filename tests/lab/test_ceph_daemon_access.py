@@ -43,8 +43,10 @@ def test_sound_gateway_is_restarted(cluster: Lab) -> None:
         (f"ceph auth caps {GATEWAY_KEY} mon 'allow *' osd 'allow rx'", "lacks a capability for default.rgw."),
         (f"sed 3d /root/pem | ceph config-key set {CERTIFICATE} -i -", "is not a valid certificate"),
         (f"ceph config-key rm {CERTIFICATE}", f"store lacks {CERTIFICATE}"),
+        (f"ceph auth caps {GATEWAY_KEY} mon 'allow *' osd 'allow rw'", "lacks a capability for default.rgw."),
+        (f"ceph config set {GATEWAY_KEY} rgw_frontends 'beast port=7443'", "would not listen at https://"),
     ],
-    ids=("monitor", "pools", "corrupt", "missing"),
+    ids=("monitor", "pools", "corrupt", "missing", "classes", "frontends"),
 )
 def test_gateway_that_would_not_return_keeps_running(cluster: Lab, fault: str, reason: str) -> None:
     before = gateway_process(cluster)
@@ -54,6 +56,7 @@ def test_gateway_that_would_not_return_keeps_running(cluster: Lab, fault: str, r
         assert reason in read_json(cluster, RESTART)["error"]
     finally:
         run(cluster, f"ceph auth import -i /root/key && ceph config-key set {CERTIFICATE} -i /root/pem")
+        run(cluster, f"ceph config rm {GATEWAY_KEY} rgw_frontends")
     assert gateway_process(cluster) == before
 
 
@@ -96,6 +99,9 @@ def test_standby_needs_the_metadata_pool(cluster: Lab) -> None:
 
     wait_for_answer(cluster, "node3", "no", "mds.node1 could not take over")
     assert "lacks a capability for cephfs.files.meta" in read_json(cluster, remove)["error"]
+
+    run(cluster, "ceph auth caps mds.node1 mon 'allow r' mds 'allow *' osd 'allow rw'")
+    wait_for_answer(cluster, "node1", "no", "mds.node1 would not start again")
 
     run(cluster, "ceph auth import -i /root/key")
     run_cli(cluster, remove)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from nasclustergui.subsystems.ceph.model import Listener
@@ -34,13 +35,19 @@ def gateway_listeners(own_address: str, metadata: Mapping[str, str]) -> Iterator
     Where it listens on all addresses, that is the one from which it talks to the cluster.
     """
     frontends = (value for key, value in metadata.items() if key.startswith("frontend_config#"))
-    for frontend in filter(lambda value: value.startswith(("beast", "civetweb")), frontends):
+    for listener in frontend_listeners(frontends):
+        yield replace(listener, host=ip_of(own_address)) if listener.host in _WILDCARDS else listener
+
+
+def frontend_listeners(frontends: Iterable[str]) -> Iterator[Listener]:
+    """Yield the addresses as they are configured. The host of a mere port is ""."""
+    for frontend in filter(lambda value: value.lstrip().startswith(("beast", "civetweb")), frontends):
         for ssl_prefix, _option, values in _FRONTEND_OPTION.findall(frontend):
             for match in filter(None, map(_FRONTEND_ADDRESS.fullmatch, values.split("+"))):
                 uses_tls = bool(ssl_prefix or match["tls"])
-                host = (match["host"] or "").strip("[]")
-                port = int(match["port"] or _DEFAULT_PORTS[uses_tls])
-                yield Listener(ip_of(own_address) if host in _WILDCARDS else host, port, uses_tls)
+                yield Listener(
+                    (match["host"] or "").strip("[]"), int(match["port"] or _DEFAULT_PORTS[uses_tls]), uses_tls
+                )
 
 
 def blocklisted_addresses(osd_map: Any) -> tuple[str, ...]:

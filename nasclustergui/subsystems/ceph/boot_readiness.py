@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.command import Command
@@ -18,7 +20,10 @@ from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.availability import is_blocked
 from nasclustergui.subsystems.ceph.client import CephClient
 from nasclustergui.subsystems.ceph.client_keys import parse_capabilities
+from nasclustergui.subsystems.ceph.daemon_keys import capability_faults
+from nasclustergui.subsystems.ceph.gateways.next_listeners import listener_effects
 from nasclustergui.subsystems.ceph.gateways.options import read_gateway_option
+from nasclustergui.subsystems.ceph.gateways.record import read_gateway_service
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, ServiceDaemon
 from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
 from nasclustergui.subsystems.ceph.s3.texts import zone_setting_advice
@@ -27,6 +32,7 @@ QUERY_SECONDS = 20
 # A reboot check can answer WAIT, but a restart would fail. A gateway's queries take about 3 s of CPU time.
 RESTART_QUERY_SECONDS = 60
 LOCAL_CHECK_SECONDS = 10
+_TEMPORARY_ERROR = re.compile(r"timed? ?out|interrupted", re.IGNORECASE)
 
 
 def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str, job: Job) -> list[FailureEffect]:
@@ -38,23 +44,55 @@ def start_effects(state: CephState, client: CephClient, nodes: Nodes, node: str,
         return []
     reports = _read_reports(state, nodes[node], daemons, read_boot_units(nodes[node], job), job)
     with translate_parse_errors():
-        # A daemon in a container cannot be logged in as, but its key can be looked up. Monitors share theirs.
-        with_own_key = {daemon for daemon in daemons if not daemon.startswith("mon.")}
-        untried = [report for report in reports if not report["logged_in"] and report["daemon"] in with_own_key]
-        if untried and (known := _entities_with_keys(state, nodes, job)):
-            for report in untried:
-                if known.isdisjoint(_entity_names(report["daemon"])):
-                    report["faults"].append(("key", ""))
         _add_configured_zones(state, client, reports, job)
-        faults = fault_effects(node, reports)
-        return [*faults, *zone_change_effects(state, node, reports), *tls_effects(reports)]
+        return [*_report_effects(state, client, nodes, node, reports, job), *zone_change_effects(state, node, reports)]
 
 
-def restart_effects(state: CephState, nodes: Nodes, node: str, daemon: str, job: Job) -> list[FailureEffect]:
+def restart_effects(
+    state: CephState, client: CephClient, nodes: Nodes, node: str, daemon: str, job: Job
+) -> list[FailureEffect]:
     """Like `start_effects` for one daemon, without what only a boot needs. Raises NasError."""
     reports = _read_reports(state, nodes[node], [daemon], boot_units=None, job=job, seconds=RESTART_QUERY_SECONDS)
+    if daemon.startswith("rgw."):  # The same plan may just have changed the port.
+        state = replace(state, gateway_service=read_gateway_service(client, job))
     with translate_parse_errors():
-        return [*fault_effects(node, reports), *tls_effects(reports)]
+        return _report_effects(state, client, nodes, node, reports, job)
+
+
+def _report_effects(
+    state: CephState, client: CephClient, nodes: Nodes, node: str, reports: Sequence[Any], job: Job
+) -> list[FailureEffect]:
+    _add_key_faults(state, nodes, node, reports, job)
+    effects = [*fault_effects(node, reports), *tls_effects(reports)]
+    by_daemon = {report["daemon"]: report for report in reports}
+    for gateway in state.daemons_of(DaemonKind.GATEWAY):
+        if gateway.node == node and gateway.listeners and (report := by_daemon.get(gateway.full_name)):
+            frontends = report.get("frontends", "")
+            if not report["logged_in"]:  # In a container
+                name = gateway.name.removeprefix("rgw.")
+                frontends = read_gateway_option(client, [name], "rgw_frontends", job)[name]
+            if frontends:
+                effects += listener_effects(gateway, frontends, state.gateway_service.settings, nodes[node], job)
+    return effects
+
+
+def _add_key_faults(state: CephState, nodes: Nodes, node: str, reports: Sequence[Any], job: Job) -> None:
+    """Look the keys up, since a login proves few capabilities, and cannot be tried for a daemon in a container."""
+    with_own_key = [report for report in reports if report["daemon"].startswith(("mgr.", "osd.", "mds.", "rgw."))]
+    if not with_own_key:
+        return
+    listing = nodes[state.admin_node].run(commands.key_capabilities(state.profile), job)
+    keys = parse_capabilities(listing.stdout)
+    pools = {daemon.full_name: _needed_pools(state, daemon) for daemon in state.daemons if daemon.node == node}
+    for report in with_own_key:
+        daemon = report["daemon"]
+        if entity := next((name for name in _entity_names(daemon) if name in keys), ""):
+            faults = capability_faults(state, node, daemon, keys[entity], pools.get(daemon, ()))
+            report["faults"] += [fault for fault in faults if fault not in report["faults"]]
+        elif keys and not report["logged_in"]:
+            report["faults"].append(("key", ""))
+        elif not keys and _TEMPORARY_ERROR.search(listing.stderr):  # The profile's user may lack the right to list.
+            report.setdefault("unchecked", []).append("mon")
 
 
 def takeover_effects(state: CephState, nodes: Nodes, stopping: Collection[str], job: Job) -> list[FailureEffect]:
@@ -214,6 +252,10 @@ def _fault_texts(kind: str) -> tuple[str, str]:
             _("The daemon's key lacks a capability for {evidence}."),
             _("Compare it with that of another daemon in “ceph auth ls”, and correct it with “ceph auth caps”."),
         ),
+        "monitor-capability": (
+            _("The monitor capability of the daemon's key does not let it join. The usual one is “{evidence}”."),
+            _("Compare it with that of another daemon in “ceph auth ls”, and correct it with “ceph auth caps”."),
+        ),
         "no-monitor": (
             _("No monitor responds at the addresses in the node's ceph.conf."),
             _("Check mon_host in that file, and the network between the node and the monitors."),
@@ -225,9 +267,3 @@ def _entity_names(daemon: str) -> tuple[str, ...]:
     if daemon.startswith("rgw."):
         return f"client.{daemon}", f"client.{daemon.removeprefix('rgw.')}"
     return (daemon,)
-
-
-def _entities_with_keys(state: CephState, nodes: Nodes, job: Job) -> frozenset[str]:
-    """Return the names that have a key, or nothing if the profile's user may not list them."""
-    listing = nodes[state.admin_node].run(commands.key_capabilities(state.profile), job)
-    return frozenset(parse_capabilities(listing.stdout))

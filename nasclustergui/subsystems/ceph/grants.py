@@ -33,7 +33,9 @@ def bucket_grants(store: ObjectStore) -> Iterator[Grant]:
         for grantee in dict.fromkeys((*grantees, *system_users)):
             user = store.user(grantee.name)
             if grantee.name and not (user and user.is_suspended):
-                yield grant(Principal(PrincipalKind.USER, grantee.name), rights=grantee.rights)
+                rights = user.limit_rights(grantee.rights) if user else grantee.rights
+                if rights is not Rights.NONE:
+                    yield grant(Principal(PrincipalKind.USER, grantee.name), rights=rights)
         if bucket.public_access is not PublicAccess.NONE and not bucket.is_suspended:
             rights = _PUBLIC_RIGHTS.get(bucket.public_access, Rights.NOT_CHECKED)
             yield grant(ANYONE, rights=rights, note=public_access_explanation(bucket.public_access))

@@ -59,7 +59,7 @@ def check_daemon_stop(
     daemon = _DAEMON_PREFIXES[template] + instance
     state = manager.read(job)
     if stop.restarts:
-        yield from restart_effects(state, cluster.nodes, node, daemon, job)
+        yield from restart_effects(state, manager.client, cluster.nodes, node, daemon, job)
     if not stop.promises_takeover:
         return
     if template == "ceph-mds":

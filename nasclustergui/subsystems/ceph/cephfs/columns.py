@@ -10,7 +10,12 @@ from nasclustergui.core.access.model import Rights
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.ceph import badges
-from nasclustergui.subsystems.ceph.cephfs.data_access import content_rights, keys_without_data_access
+from nasclustergui.subsystems.ceph.cephfs.data_access import (
+    can_mount,
+    content_rights,
+    keys_without_data_access,
+    required_networks,
+)
 from nasclustergui.subsystems.ceph.cephfs.health import is_read_only, quota_text
 from nasclustergui.subsystems.ceph.cephfs.model import (
     ROOT,
@@ -129,8 +134,13 @@ def _permission_text(state: CephState, key: CephFsKey, access: PathAccess) -> st
         Rights.NOT_CHECKED: _("Not checked"),
         Rights.NONE: _("No file contents"),
     }
-    file_systems = (each for each in state.file_systems if access.file_system in ("", each.name))
+    file_systems = [
+        each for each in state.file_systems if access.file_system in ("", each.name) and can_mount(key, each)
+    ]
     found = {content_rights(state, key, access, file_system) for file_system in file_systems}
+    networks = [network for each in file_systems for network in required_networks(state, key, each)]
+    if networks and Rights.READ_WRITE in found:
+        return _("Writable only from {networks}").format(networks=", ".join(dict.fromkeys(networks)))
     return next((label for rights, label in labels.items() if rights in found), _("No access"))
 
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import PurePosixPath
 
@@ -40,7 +41,7 @@ class DirectorySnapshot:
 class CephFsDirectory:
     """A directory with its recursive usage. `used_files` includes directories. A limit of 0 means none.
 
-    `layout_pool` is the data pool for new files, or "" if the directory inherits it.
+    `layout_pool` is the data pool for new files, or "" if the directory inherits it and `layout_namespace`.
     """
 
     file_system: str
@@ -52,6 +53,7 @@ class CephFsDirectory:
     is_empty: bool = False
     snapshots: tuple[DirectorySnapshot, ...] = ()
     layout_pool: str = ""
+    layout_namespace: str = ""
 
     @property
     def location(self) -> str:
@@ -127,6 +129,7 @@ class CephFsKey:
         data_tags: The values of "tag cephfs data=" in its OSD capability. Empty if that also selects pools otherwise.
         data_pools: The values of "pool=" in its OSD capability. Empty if that also selects pools otherwise.
         data_rights: What its OSD capability allows in the pools that it selects.
+        capabilities: Their texts by daemon type. Recordings of earlier releases lack them.
     """
 
     entity: str
@@ -135,6 +138,7 @@ class CephFsKey:
     data_tags: tuple[str, ...] = ()
     data_pools: tuple[str, ...] = ()
     data_rights: Rights = Rights.READ_WRITE
+    capabilities: Mapping[str, str] = field(default_factory=dict, hash=False)
 
     @property
     def client_id(self) -> str:
@@ -173,15 +177,15 @@ class FileSystemContents:
     def directory(self, path: str) -> CephFsDirectory | None:
         return self._directories_by_path.get(path)
 
-    def data_pool_of(self, path: str) -> str:
-        """Return the pool for a directory's new files, or "" if the listing does not show it."""
+    def layout_of(self, path: str) -> tuple[str, str] | None:
+        """Return the pool and namespace for a directory's new files, or None if the listing does not show them."""
         for ancestor in (path, *map(str, PurePosixPath(path).parents)):
             directory = self.directory(ancestor)
             if directory is None:
                 break
             if directory.layout_pool:
-                return directory.layout_pool
-        return ""
+                return directory.layout_pool, directory.layout_namespace
+        return None
 
     def lacks_directory(self, path: str) -> bool:
         """Return whether the listing shows that it does not exist. Below the listed levels, that is unknown."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -17,6 +17,7 @@ from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.capabilities import CapabilityGrant, parse_grants
 from nasclustergui.subsystems.ceph.cephfs.client import CephFsClient
 from nasclustergui.subsystems.ceph.cephfs.model import (
     ROOT,
@@ -38,8 +39,6 @@ _CEPHFS_GRANTS = {
     "mon": re.compile(r"allow r( fsname=\S+)?"),
     "osd": re.compile(r"allow rw?( namespace=\S+)? (tag cephfs|pool=).*"),
 }
-_DATA_TAG_GRANT = re.compile(r"allow \S+(?: namespace=\S+)? tag cephfs (?:data=(\S+)|metadata=\S+)")
-_DATA_POOL_GRANT = re.compile(r"allow \S+ pool[= ](\S+)(?: namespace=\S+)?")
 _SECRET = re.compile(r"^[A-Za-z0-9+/]{38,}={0,2}$", re.MULTILINE)
 
 
@@ -73,6 +72,7 @@ def _directory(file_system: str, entry: Any) -> CephFsDirectory:
         is_empty=bool(entry["is_empty"]),
         snapshots=tuple(DirectorySnapshot(str(each["name"]), float(each["created_at"])) for each in entry["snapshots"]),
         layout_pool=str(entry.get("layout_pool", "")),
+        layout_namespace=str(entry.get("layout_namespace", "")),
     )
 
 
@@ -128,34 +128,27 @@ def cephfs_keys(listing: Mapping[str, Mapping[str, str]]) -> Iterator[CephFsKey]
     for entity, capabilities in sorted(listing.items()):
         if entity.startswith("client.") and (grants := _GRANT.findall(capabilities.get("mds", ""))):
             access = tuple(_path_access(permissions, restrictions) for permissions, restrictions in grants)
+            osd = parse_grants(capabilities.get("osd", ""))
+            data = [grant for grant in osd if grant.tag[:2] != ("cephfs", "metadata")]
+            is_by_tag = all(grant.tag[:2] == ("cephfs", "data") for grant in data)
+            is_by_pool = all(grant.pool and not grant.profile for grant in osd)
             yield CephFsKey(
                 entity,
                 access,
                 has_other_uses=_has_other_uses(capabilities),
-                data_tags=_granted_values(_DATA_TAG_GRANT, capabilities.get("osd", "")),
-                data_pools=_granted_values(_DATA_POOL_GRANT, capabilities.get("osd", "")),
-                data_rights=_data_rights(capabilities.get("osd", "")),
+                data_tags=tuple(grant.tag[2] for grant in data) if is_by_tag else (),
+                data_pools=tuple(grant.pool for grant in osd) if is_by_pool else (),
+                data_rights=_data_rights(data),
+                capabilities=dict(capabilities),
             )
 
 
-def _data_rights(capability: str) -> Rights:
+def _data_rights(grants: Sequence[CapabilityGrant]) -> Rights:
     """They are not checked if the grants differ, or use profiles or object classes."""
-    found = set()
-    for grant in map(str.strip, re.split("[,;]", capability)):
-        if not grant or "tag cephfs metadata=" in grant:
-            continue
-        match = re.match(r"allow (\*|all|[rwx]+)( |$)", grant)
-        if match is None:
-            return Rights.NOT_CHECKED
-        letters = "rw" if match[1] in ("*", "all") else match[1]
-        found.add(Rights.of(read="r" in letters, write="w" in letters))
-    return Rights.NOT_CHECKED if len(found) > 1 else next(iter(found), Rights.NONE)
-
-
-def _granted_values(pattern: re.Pattern[str], capability: str) -> tuple[str, ...]:
-    """Return what the grants select, or nothing unless all of them match the pattern."""
-    matches = [pattern.fullmatch(grant.strip()) for grant in capability.split(",")]
-    return tuple(match[1].strip("\"'") for match in matches if match and match[1]) if all(matches) else ()
+    found = {Rights.of(read="r" in grant.permissions, write="w" in grant.permissions) for grant in grants}
+    if len(found) > 1 or not all(grant.permissions for grant in grants):
+        return Rights.NOT_CHECKED
+    return next(iter(found), Rights.NONE)
 
 
 def read_pool_tags(node: Node, profile: CephProfile, job: Job) -> tuple[PoolTag, ...]:

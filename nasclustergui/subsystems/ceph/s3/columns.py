@@ -16,6 +16,7 @@ from nasclustergui.subsystems.ceph.s3.model import (
     ObjectStore,
     PublicAccess,
     Quota,
+    S3Operation,
     S3User,
     Usage,
 )
@@ -43,7 +44,25 @@ def user_badge(user: S3User) -> StatusBadge:
         return StatusBadge(DisplayState.WARNING, _("Unreadable"))
     if user.is_suspended:
         return StatusBadge(DisplayState.STOPPED, pgettext("S3 user", "Suspended"))
-    return StatusBadge(DisplayState.OK, _("Active"), detail=_("system user") if user.is_system else "")
+    detail = _("system user") if user.is_system else ""
+    if restriction := _restriction_label(user):
+        return StatusBadge(DisplayState.INFO, restriction, detail=detail)
+    return StatusBadge(DisplayState.OK, _("Active"), detail=detail)
+
+
+def _restriction_label(user: S3User) -> str:
+    denied = set(user.denied_operations)
+    if {S3Operation.READ, S3Operation.WRITE} <= denied:
+        return _("No access") if S3Operation.DELETE in denied else _("Delete only")
+    if S3Operation.WRITE in denied:
+        return _("Read-only") if S3Operation.DELETE in denied else _("No uploads")
+    if S3Operation.READ in denied:
+        return _("Write only")
+    if denied:
+        return _("No deletion")
+    if not any(key.is_active for key in user.keys):
+        return _("No S3 key")
+    return _("Deny policy") if user.has_deny_policy else ""
 
 
 def _fill_level(store: ObjectStore, item: Bucket | S3User) -> tuple[float, str] | None:

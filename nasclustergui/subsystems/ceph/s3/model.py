@@ -60,6 +60,14 @@ class AccessKey:
     is_active: bool = True
 
 
+class S3Operation(StrEnum):
+    """The kinds of request in a user's operation mask."""
+
+    READ = "read"
+    WRITE = "write"
+    DELETE = "delete"
+
+
 @dataclass(frozen=True)
 class S3User:
     """A user of the gateways.
@@ -70,6 +78,8 @@ class S3User:
         max_buckets: How many buckets it may create; 0 is no limit, and a negative number allows none.
         quota: The limit of all its buckets together. `bucket_quota` applies to each one that has none of its own.
         is_unreadable: Whether its metadata is damaged. Only its ID is known then.
+        denied_operations: Those that its operation mask forbids, or that none of its active keys may make.
+        has_deny_policy: Whether one of its inline user policies has a Deny statement.
     """
 
     id: str
@@ -82,6 +92,18 @@ class S3User:
     quota: Quota | None = None
     bucket_quota: Quota | None = None
     is_unreadable: bool = False
+    denied_operations: tuple[S3Operation, ...] = ()
+    has_deny_policy: bool = False
+
+    def limit_rights(self, rights: Rights) -> Rights:
+        """Return what remains of the rights that a bucket gives it. Deleting counts as writing."""
+        if not self.denied_operations or rights is Rights.NOT_CHECKED:
+            return rights
+        allowed = set(S3Operation).difference(self.denied_operations)
+        return Rights.of(
+            read=rights.can_read and S3Operation.READ in allowed,
+            write=rights.can_write and bool(allowed - {S3Operation.READ}),
+        )
 
     @property
     def own_keys(self) -> tuple[AccessKey, ...]:

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.ceph.s3.model import (
     Quota,
     Retention,
     RetentionMode,
+    S3Operation,
     S3User,
     Usage,
     Versioning,
@@ -29,6 +30,9 @@ _SUSPENDED = 0x01
 _VERSIONED = 0x02
 _VERSIONS_SUSPENDED = 0x04
 _OBJECT_LOCK = 0x20
+_OPERATION_BITS = {S3Operation.READ: 0x01, S3Operation.WRITE: 0x02, S3Operation.DELETE: 0x04}
+_SUBUSER_BITS = {S3Operation.READ: 0x01, S3Operation.WRITE: 0x02, S3Operation.DELETE: 0x02}
+_ALL_BITS = 0xFF
 _DAYS_PER_YEAR = 365
 _COUNTED_CATEGORIES = ("rgw.main", "rgw.multimeta")  # The counters of "rgw.none" are known to underflow.
 
@@ -104,6 +108,18 @@ def _user(entry: Any) -> S3User:
         ),
         quota=_quota(entry["quota"]),
         bucket_quota=_quota(entry["bucket_quota"]),
+        denied_operations=_denied_operations(entry),
+        has_deny_policy=entry.get("has_deny_policy", False),
+    )
+
+
+def _denied_operations(entry: Any) -> tuple[S3Operation, ...]:
+    subusers = entry.get("subusers", {})
+    key_masks = [subusers.get(key["subuser"], _ALL_BITS) for key in entry["keys"] if key["active"]] or [_ALL_BITS]
+    return tuple(
+        operation
+        for operation, bit in _OPERATION_BITS.items()
+        if not entry.get("op_mask", _ALL_BITS) & bit or not any(mask & _SUBUSER_BITS[operation] for mask in key_masks)
     )
 
 

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Risk, Step
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.s3 import commands
-from nasclustergui.subsystems.ceph.s3.model import Bucket, ExpiryRule, Retention
+from nasclustergui.subsystems.ceph.s3.model import Bucket, ExpiryRule, Retention, S3Operation
 from nasclustergui.subsystems.ceph.s3.routing import route_to_gateways
 from nasclustergui.subsystems.ceph.s3.validation import require_user, require_zone
 from nasclustergui.subsystems.ceph.steps import admin_step
@@ -37,6 +37,9 @@ def request_step(
     if not owner.own_keys:
         text = _("This change is made with a key of the owner, but {user} has none.").format(user=owner.id)
         raise InvalidInput(text, hint=_("Create a key first."), field="owner")
+    if S3Operation.WRITE in owner.denied_operations:
+        text = _("This change is made with a key of the owner, but {user} may not write.").format(user=owner.id)
+        raise InvalidInput(text, hint=_("Change its operation mask with “radosgw-admin user modify”."), field="owner")
     node, urls = route_to_gateways(state)
     operation, *options = arguments
     command = commands.s3_request(

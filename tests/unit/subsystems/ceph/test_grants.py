@@ -10,7 +10,9 @@ from nasclustergui.subsystems.ceph.cephfs.columns import key_columns
 from nasclustergui.subsystems.ceph.cephfs.model import PoolTag
 from nasclustergui.subsystems.ceph.cephfs.read import cephfs_keys
 from nasclustergui.subsystems.ceph.grants import bucket_grants, enabled_user_consequences, key_grants
+from nasclustergui.subsystems.ceph.s3.columns import user_badge
 from nasclustergui.subsystems.ceph.s3.model import Bucket, ObjectStore, S3User
+from nasclustergui.subsystems.ceph.s3.parse import parse_listing
 from nasclustergui.subsystems.ceph.s3.public_access import named_grantees
 from tests.recorded.ceph_troubles.cephfs import with_file_system
 
@@ -44,3 +46,32 @@ def test_bucket_is_reached_by_its_owner_and_by_named_users_unless_they_are_suspe
     rights = {grant.principal.name: grant.rights for grant in bucket_grants(store)}
     assert rights == {"web": Rights.READ_WRITE, "club$eve": Rights.WRITE_ONLY}
     assert [each.text for each in enabled_user_consequences(store, "bob")] == ["• bob → S3 bucket site (read-only)"]
+
+
+@pytest.mark.parametrize(
+    ("changes", "label", "rights"),
+    [
+        ({"op_mask": 7}, "Active", [Rights.READ_WRITE]),
+        ({"op_mask": 1}, "Read-only", [Rights.READ]),
+        ({"op_mask": 5}, "No uploads", [Rights.READ_WRITE]),
+        ({"op_mask": 6}, "Write only", [Rights.WRITE_ONLY]),
+        ({"op_mask": 3}, "No deletion", [Rights.READ_WRITE]),
+        ({"op_mask": 0}, "No access", []),
+        ({"subusers": {"app": 0}}, "Active", [Rights.READ_WRITE]),
+        ({"subusers": {"app": 1}, "keys": [{"id": "K", "subuser": "app", "active": True}]}, "Read-only", [Rights.READ]),
+        ({"keys": [{"id": "K", "subuser": "", "active": False}]}, "No S3 key", [Rights.READ_WRITE]),
+        ({"has_deny_policy": True}, "Deny policy", [Rights.READ_WRITE]),
+    ],
+)
+def test_restricted_s3_user_is_not_plainly_active(changes: dict[str, object], label: str, rights: list[Rights]) -> None:
+    user = {
+        **dict.fromkeys(("id", "display_name", "email"), "web"),
+        **dict.fromkeys(("suspended", "system"), False),
+        **dict.fromkeys(("quota", "bucket_quota")),
+        "max_buckets": 10,
+        "keys": [{"id": "K", "subuser": "", "active": True}],
+    }
+    listing = {"zone": "z", "zonegroup": "", "realm": "", "other_zones": [], "users": [user | changes], "buckets": []}
+    store = replace(parse_listing(json.dumps(listing)), buckets=(Bucket("site", owner="web"),))
+    assert user_badge(store.users[0]).label == label
+    assert [grant.rights for grant in bucket_grants(store)] == rights

@@ -90,7 +90,8 @@ def test_gateway_in_a_container_is_judged_by_its_rgw_zone(
     other_zones: tuple[str, ...], options: dict[str, object], harms: list[Harm]
 ) -> None:
     report = json.dumps([{"daemon": "rgw.node1", "logged_in": False, "faults": []}])
-    node = Mock(**{"run.side_effect": [Result(0, report, ""), Result(0, "client.rgw.node1\n", "")]})
+    keys = "client.rgw.node1\n\tcaps: [mon] allow rw\n\tcaps: [osd] allow rwx\n"
+    node = Mock(**{"run.side_effect": [Result(0, report, ""), Result(0, keys, "")]})
     client = Mock(**{"query.return_value": {"config get client.rgw.node1": options}})
     state = replace(with_store(other_zones=other_zones), admin_node="node1")
     with patch("nasclustergui.subsystems.ceph.boot_readiness.read_boot_units", return_value=()):
