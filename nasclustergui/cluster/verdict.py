@@ -19,6 +19,7 @@ from nasclustergui.cluster.discovery.findings import (
     dismissed_summary,
     unscanned_nodes,
 )
+from nasclustergui.cluster.disks.alerts import unread_disk_problems
 from nasclustergui.cluster.lost_drains import lost_drain_problems
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.object_status import derive_object_statuses
@@ -89,6 +90,7 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
         from nasclustergui.cluster.nodes.machine.health import machine_problems
 
         problems.extend(machine_problems(state))
+    problems.extend(unread_disk_problems(state))
     problems.extend(discovery_problems(state))
     problems.extend(power_problems(state))
     problems.extend(credential_problems(state))

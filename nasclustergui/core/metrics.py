@@ -7,13 +7,17 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class FileSystem:
-    """A line of `df -B1 -P -T`. Sizes are in bytes; `free` is the space available to non-root users."""
+    """A line of `df -B1 -P -T`. Sizes are in bytes; `free` is the space available to non-root users.
+
+    `is_unreadable` means that its mount point cannot be examined. df still reports the space of a dead file system.
+    """
 
     device: str
     type: str
     mount: str
     size: int
     free: int
+    is_unreadable: bool = False
 
     @property
     def used_percent(self) -> float:

@@ -12,6 +12,7 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.programs.catalog import UPS_SHUTDOWN
 from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.ups_faults import UpsFault, find_ups_faults
 from nasclustergui.remote.node import Node
 
 FILE_MARKER = "# Written by NAS Cluster GUI. The next UPS setup overwrites this file unless you remove this line."
@@ -46,7 +47,16 @@ class UpsReading:
 
     @property
     def has_data(self) -> bool:
-        return bool(self.flags) and "WAIT" not in self.flags
+        return UpsFault.NO_DATA not in self.faults
+
+    @property
+    def faults(self) -> list[UpsFault]:
+        return find_ups_faults(self.flags, self.charge_percent, self.alarm, self.test_result)
+
+    @property
+    def is_on_mains(self) -> bool:
+        draining = {UpsFault.ON_BATTERY, UpsFault.DISCHARGING, UpsFault.CALIBRATING}
+        return "OL" in self.flags and draining.isdisjoint(self.faults)
 
 
 @dataclass(frozen=True)

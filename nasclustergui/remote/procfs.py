@@ -31,6 +31,7 @@ _MEMINFO_LINE = re.compile(rb"\n(?:MemTotal|MemAvailable|MemFree|Buffers|Cached)
 _REMOTE_TYPES = frozenset({"nfs", "nfs4", "cifs", "smb3", "ceph", "9p", "afs"})
 _VIRTUAL_TYPES = frozenset({"tmpfs", "devtmpfs", "overlay", "squashfs", "ramfs", "efivarfs", "iso9660", "rootfs"})
 _DF_LINE = re.compile(r"(.+?)\s+(?:([a-z]\S*)\s+)?(\d+)\s+(\d+)\s+(-?\d+)\s+(?:\d+%|-)\s+(/.*)")
+_UNREADABLE = "@unreadable "  # Precedes a mount point, after the output of df.
 _DF_BLOCKS = re.compile(r"(\d+)(B|K|M|G)?-blocks")
 _UNITS = {None: 1, "B": 1, "K": 1 << 10, "M": 1 << 20, "G": 1 << 30}
 
@@ -140,6 +141,7 @@ def parse_df(text: str) -> tuple[FileSystem, ...]:
     if blocks is None:
         return ()
     size = int(blocks[1]) * _UNITS[blocks[2]]
+    unreadable = {line.removeprefix(_UNREADABLE) for line in lines if line.startswith(_UNREADABLE)}
     filesystems = []
     for line in lines[1:]:
         match = _DF_LINE.fullmatch(line)
@@ -155,7 +157,14 @@ def parse_df(text: str) -> tuple[FileSystem, ...]:
         is_virtual = kind in _VIRTUAL_TYPES and not is_full_root
         if not remote and not is_virtual and (kind or device.startswith("/")) and int(total):
             filesystems.append(
-                FileSystem(device=device, type=kind, mount=mount, size=int(total) * size, free=max(0, int(free)) * size)
+                FileSystem(
+                    device=device,
+                    type=kind,
+                    mount=mount,
+                    size=int(total) * size,
+                    free=max(0, int(free)) * size,
+                    is_unreadable=mount in unreadable,
+                )
             )
     return tuple(filesystems)
 

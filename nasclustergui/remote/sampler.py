@@ -47,6 +47,7 @@ END = b"\n@end\n"  # Includes the preceding newline, because a mount point may e
 # - A reply is written in one piece, because each write becomes an SSH packet, and packets cost the workstation CPU.
 # - df skips remote mounts (-l), where a dead server would hang it; `timeout -s KILL` covers other hangs. BusyBox df
 #   supports neither -l nor -x, so the parser filters as well.
+# - The test for unreadable mount points starts no process. It skips those that the user may not reach.
 # - Both scripts are one line without single quotes, exclamation marks or double backslashes, so that any login shell
 #   passes them on unchanged.
 _SCRIPT = ECHO_BEGIN_MARKER + (
@@ -55,6 +56,8 @@ _SCRIPT = ECHO_BEGIN_MARKER + (
     'then df="timeout -s KILL 3 df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs 2>/dev/null"; '
     'grep -qs "^[^ ]* / overlay " /proc/mounts && df="$df; timeout -s KILL 3 df -B1 -P -T /"; '
     'else df="timeout 3 df -P -T 2>/dev/null || timeout 3 df -P 2>/dev/null"; fi; '
+    r'df="$df; while read -r d m x; do case \$d in /dev/*) [ -e \"\$m\" ] || '
+    r'{ [ -x \"\${m%/*}/\" ] && echo \"@unreadable \$m\"; } ;; esac; done 2>/dev/null </proc/mounts"; '
     'facts="cat /etc/os-release 2>/dev/null; echo; echo @kernel; uname -r; echo @cores; '
     r'grep -c \"^cpu[0-9]\" /proc/stat"; '
     'perl -e 1 2>/dev/null && exec perl -e "$1" "$facts" "$df"; '

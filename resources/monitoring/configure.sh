@@ -123,9 +123,12 @@ start_collectors() {
   python3 -ISB "$folder/bricks.py" &&
     collector_units bricks 'Tells Prometheus which bricks run' 'OnCalendar=*:*:0/15' &&
     collector_units virtual_ips 'Tells Prometheus which virtual IPs this node holds' 'OnCalendar=*:*:0/20' &&
+    collector_units ups 'Tells Prometheus about faults of the UPS' 'OnCalendar=*:*:0/15' '[Unit]
+ConditionPathExists=|/etc/nut/upsmon.conf
+ConditionPathExists=|/var/lib/prometheus/node-exporter/nascluster-ups.prom' &&
     collector_units split_brain 'Tells Prometheus about split-brain' $'OnActiveSec=20\nOnUnitInactiveSec=60' \
       $'TimeoutStartSec=1h\nProtectSystem=full\nNice=10' &&
-    systemctl daemon-reload && systemctl enable -q --now nascluster-{bricks,split-brain,virtual-ips}.timer 2> /dev/null
+    systemctl daemon-reload && systemctl enable -q --now nascluster-{bricks,split-brain,ups,virtual-ips}.timer 2> /dev/null
 }
 
 if write_settings && write_options "$@" && systemctl enable -q "$unit" 2> /dev/null && systemctl restart "$unit" &&

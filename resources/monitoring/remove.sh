@@ -22,11 +22,13 @@ for unit; do
       systemctl daemon-reload
       ;;
     *-exporter)
-      for name in nascluster-bricks nascluster-split-brain nascluster-virtual-ips nascluster-probes; do
+      for name in nascluster-bricks nascluster-split-brain nascluster-ups nascluster-virtual-ips nascluster-probes; do
         systemctl disable -q --now "$name.timer" "$name.service" 2> /dev/null
         rm -f "/etc/systemd/system/$name".* "/etc/systemd/system/.$name".*~ "/var/lib/prometheus/node-exporter/$name".*
       done
       systemctl disable -q --now nascluster-smartd.service 2> /dev/null
+      systemctl stop nascluster-disk-health.timer nascluster-disk-health.service 2> /dev/null
+      rm -f /etc/systemd/system/nascluster-disk-health.* /etc/systemd/system/.nascluster-disk-health.*~
       rm -rf /usr/local/lib/nascluster-smartd /var/lib/nascluster-smartd /etc/udev/rules.d/90-nascluster-smartd.* \
         /etc/udev/rules.d/.90-nascluster-smartd.*~ /etc/systemd/system/.nascluster-smartd.*~ \
         /etc/systemd/system/nascluster-smartd.* /var/lib/prometheus/node-exporter/nascluster-smartd.*

@@ -26,6 +26,17 @@ from tests.lab.services.shares import MOUNT_POINT, SHARE
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 2, "disks": 2, "shares": True}
 MIB = 2**20
+# The lab has no UPS, and its disks have no SMART data.
+FAKE_DISK_AND_UPS = """cd /usr/local/sbin && echo '/dev/bus/0 -d megaraid,4 #' > /run/scan && cat > smartctl <<'END'
+#!/bin/sh
+[ "$1" != --scan ] || exec cat /run/scan
+case "$*" in
+  *megaraid*) echo '{"smartctl": {"exit_status": 128}, "serial_number": "Z1X9", "smart_status": {"passed": true}}' ;;
+  *) echo '{"smartctl": {}}' ;;
+esac
+END
+printf '#!/bin/sh\\necho ups.status: OL DISCHRG; echo battery.charge: 40\\n' > upsc && chmod 755 smartctl upsc &&
+mkdir -p /etc/nut && echo 'MONITOR ups@nut 1 user password slave' > /etc/nut/upsmon.conf"""
 
 
 def data_of(lab: Lab, *words: str) -> dict:
@@ -111,21 +122,51 @@ def test_connection_to_etcd_is_finished_only_with_files_that_work(cluster: Lab) 
             cluster.hub("etcdctl", f"--endpoints={etcd.endpoints[0]}", *files, "member", "list")
 
 
-def test_one_plan_makes_a_warning_of_smartd_arrive_by_mail_from_the_standby(cluster: Lab) -> None:
+def test_one_plan_makes_the_faults_of_disks_and_ups_arrive_by_mail_from_the_standby(cluster: Lab) -> None:
     for n in (1, 2):
         start_notification_servers(cluster, n)
     line = f"monitoring notify --mail admin@lab.test --sender nas@lab.test --server {SMTP_SERVER} --no-tls --yes"
     cluster.hub(*command_line(cluster.profile_path, *line.split(), "--standby=node2"), timeout=900)
     assert "This is a test" in cluster.exec(1, "cat", "/run/mail").stdout
     cluster.exec(1, "systemctl", "stop", "prometheus", "prometheus-alertmanager")
-    # The lab's disks have no SMART, so the script is called as smartd would.
-    warning = ("SMARTD_DEVICESTRING=/dev/sdb", 'SMARTD_DEVICEINFO=3.5" disk, S/N:Z1X9', "SMARTD_FAILTYPE=Health")
-    cluster.exec(2, "env", *warning, SMARTD.main_file)
-    assert wait_until(lambda: "Z1X9" in cluster.exec(2, "cat", "/run/mail").stdout, 400, pause=5)
+    cluster.sh(2, FAKE_DISK_AND_UPS)
+    cluster.exec(2, "systemctl", "start", "nascluster-disk-health.service")
+    for text in ("Z1X9", "discharging"):
+        assert wait_until(lambda text=text: text in cluster.exec(2, "cat", "/run/mail").stdout, 400, pause=5)
+    cluster.exec(1, "systemctl", "start", "prometheus", "prometheus-alertmanager")
+    cluster.exec(2, "rm", "/etc/nut/upsmon.conf")
+
+
+def test_disk_behind_a_controller_is_missing_until_it_is_forgotten(cluster: Lab) -> None:
+    def published() -> str:
+        cluster.exec(2, "systemctl", "start", "nascluster-disk-health.service")
+        return cluster.exec(2, "cat", "/var/lib/prometheus/node-exporter/nascluster-smartd.prom").stdout
+
+    cluster.sh(2, ": > /run/scan")
+    assert 'cause="Missing"' in published()
+    status, output, _errors = cli(cluster, cluster.profile_path, "node", "show", "node2")
+    assert (status, "dropped off the bus" in output) == (1, True)
+    CommandLine(cluster)("node disk forget node2 Z1X9 --yes")
+    assert "Z1X9" not in published()
+
+
+def test_upgrade_replaces_the_smartd_of_release_1_1(cluster: Lab) -> None:
+    folder = SMARTD.paths[0]
+    cluster.sh(
+        2,
+        f"systemctl stop nascluster-disk-health.timer && rm -r /etc/systemd/system/nascluster-disk-health.* "
+        f"{folder}/disk_health.py {folder}/nascluster_node && systemctl daemon-reload && "
+        f"echo '# nascluster-smartd 1' > {folder}/smartd_warning.sh && sed -i '2s,$, -m root,' {folder}/*.conf",
+    )
+    cluster.hub(*command_line(cluster.profile_path, "cluster", "upgrade", "--yes"), timeout=600)
+    cluster.exec(2, "systemctl", "is-active", "--quiet", "nascluster-disk-health.timer")
+    assert not cluster.sh(2, f"grep -l -e '-m root' -e 'smartd 1' {folder}/*", check=False).stdout
 
 
 def test_removing_prometheus_removes_smartd(cluster: Lab) -> None:
     CommandLine(cluster)(f"monitoring remove --yes --confirm {load_profile(cluster.profile_path).name}")
     assert not cluster.sh(
-        2, "find /etc /usr/local /var/lib/prometheus /run/nascluster* -name '*nascluster-smartd*'", check=False
+        2,
+        "find /etc /usr/local /var/lib/prometheus /run/nascluster* | grep -e nascluster-smartd -e disk-health",
+        check=False,
     ).stdout

@@ -384,9 +384,11 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "backup-missing",
         "backup-unusual",
         "brick-suspect",
+        "disk-errors",
         "disk-failing",
         "disk-fills",
         "disk-self-test",
+        "disks-unknown",
         "etcd-no-quorum",
         "import-failed",
         "probe-failed",
@@ -398,6 +400,8 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "thin-pool-data",
         "thin-pool-down",
         "thin-pool-metadata",
+        "ups-fault",
+        "ups-on-battery",
         "virtual-ip-down",
     )
     rules = [

@@ -45,4 +45,5 @@ def with_ups(status: str = "OL", **nodes: NutState) -> ClusterState:
 def troubles() -> Iterator[tuple[str, ClusterState]]:
     yield "the cluster was not started", running(cluster_scenes.healthy(), node1=NodeDaemons(awaits_start=True))
     yield "the UPS is on battery", with_ups("OB RB", node2=NutState())
+    yield "the UPS discharges on mains power", with_ups("OL DISCHRG")
     yield "a mount failed at boot", running(cluster_scenes.healthy(), node1=NodeDaemons(missing_mounts=("/shared",)))

@@ -19,7 +19,7 @@ from nasclustergui.machines.details.model import (
     MountedFileSystem,
     RaidArray,
 )
-from nasclustergui.machines.details.smart import SmartData
+from nasclustergui.machines.details.smart import SmartData, SmartUnavailableReason
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.sudo_refusals import SudoRefusal
 from nasclustergui.session.probes.large_packets import LossyPath, lossy_paths_problem
@@ -233,6 +233,8 @@ def _machines() -> Iterator[tuple[str, ClusterState]]:
         "a file system returns errors",
         replace(_pool(), machine_details={"node1": MachineDetails(MachineFacts(filesystems=(dead,)), 1.0)}),
     )
+    missing = SmartData("/dev/sdb (Z1)", SmartUnavailableReason.MISSING, serial="Z1", passed=True)
+    yield "a disk is missing", replace(_pool(), machine_details={"node1": MachineDetails(smart=(missing,))})
     array = RaidArray("md0", "raid1", "active", missing_members=1)
     yield (
         "an array lacks a disk",

@@ -110,6 +110,11 @@ PROBLEM_STATES = {
         _central_node_with(scraping_facts=ScrapingFacts(programs=())),
         receivers=Receivers(webhooks=("https://example.org/",)),
     ),
+    "smartd is that of release 1.1.0": _central_node_with(scraping_facts=ScrapingFacts(has_smartd_warning_script=True)),
+    "a node reports a failed self-test": replace(
+        healthy_monitoring(),
+        alerts=(Alert("disk-self-test", "node2", 1, 0, labels=(("cause", "SelfTest"), ("device", "/dev/sda"))),),
+    ),
     "Prometheus runs outdated probes": replace(
         _central_node_with(scraping_facts=ScrapingFacts(probes_checksum="old")),
         receivers=Receivers(webhooks=("https://example.org/",)),

@@ -1,4 +1,4 @@
-"""The commands `node disk list`, `node disk status`, `node disk prepare` and `node disk wipe`."""
+"""The commands of `node disk`."""
 
 from __future__ import annotations
 
@@ -7,13 +7,14 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.cluster.disks.inventory import ClusterDisk, cluster_disks, disk_columns, unlisted_nodes
+from nasclustergui.cluster.disks.plans import plan_forget_disk
 from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_without_progress
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_json, print_stderr
-from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.errors import InvalidInput, NasError, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
@@ -90,6 +91,18 @@ def prepare(session: Session, options: Namespace) -> Exit:
 def wipe(session: Session, options: Namespace) -> Exit:
     survey = _read_survey(session, options.name)
     return run_plan_command(session, plan_wipe_disk(survey, options.disk, session.profile.name), options)
+
+
+def forget(session: Session, options: Namespace) -> Exit:
+    require_known_nodes(session, [options.name], field="name")
+    inspector = session.nodes_manager.inspector
+    run_without_progress("disks", partial(inspector.read_smart, options.name))
+    details = inspector.cached_details(options.name) or MachineDetails()
+    if not any(disk.is_missing and disk.serial == options.serial for disk in details.smart or ()):
+        text = _("{node} has no missing disk with the serial number {serial}.")
+        hint = _("“nasclustergui node disk status” lists the missing disks.")
+        raise NotFound(text.format(node=options.name, serial=options.serial), hint=hint)
+    return run_plan_command(session, plan_forget_disk(options.name, options.serial, session.profile.name), options)
 
 
 def _read_survey(session: Session, node: str) -> DiskSurvey:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from nasclustergui.cluster.disks.objects import disk_row_key, disk_status, storage_path
 from nasclustergui.cluster.nodes.machine.health import components_on_disk
-from nasclustergui.cluster.nodes.machine.status_text import smart_unavailable_text, warning_signs
+from nasclustergui.cluster.nodes.machine.status_text import findings_text
 from nasclustergui.core.i18n import _
 from nasclustergui.core.topology import WORKING_STATES
 from nasclustergui.core.units import NBSP
@@ -51,7 +51,7 @@ class ClusterDisk(NamedTuple):
 
     @property
     def findings(self) -> str:
-        return ", ".join(warning_signs(self.smart)) or smart_unavailable_text(self.smart.unavailable_reason)
+        return findings_text(self.smart)
 
 
 def cluster_disks(state: ClusterState) -> list[ClusterDisk]:
@@ -70,11 +70,11 @@ def _node_disks(state: ClusterState, node: NodeState) -> Iterator[ClusterDisk]:
         return
     smart_by_device = {item.device: item for item in details.smart or ()}
     fallback = smart_by_device.get("", SmartData(""))  # Without smartctl, one entry applies to all disks.
-    behind_controller = (BlockDevice(name) for name in smart_by_device if " -d " in name)
+    unlisted = (BlockDevice(item.device) for item in details.smart or () if not item.is_block_device)
     is_stale = not node.online or bool(details.error or details.smart_error)
-    for device in (*(details.facts.devices or ()), *behind_controller):
+    for device in (*(details.facts.devices or ()), *unlisted):
         smart = smart_by_device.get(device.path, fallback)
-        status = disk_status(state, node.name, device, details.facts, smart)
+        status = disk_status(device, details.facts, smart)
         yield ClusterDisk(
             node=node.name,
             device=replace(device, model=device.model or smart.model, serial=device.serial or smart.serial),

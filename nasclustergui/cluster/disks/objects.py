@@ -12,7 +12,6 @@ from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
-from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
 if TYPE_CHECKING:
     from nasclustergui.machines.details.model import BlockDevice, MachineFacts
@@ -37,26 +36,12 @@ def has_io_errors(device: BlockDevice, facts: MachineFacts) -> bool:
     return any(item.has_io_errors and item.mount in device.mounts for item in facts.filesystems or ())
 
 
-def has_failed_self_test(state: ClusterState, node: str, device: BlockDevice) -> bool:
-    """Return whether smartd's alert names the disk, whose own assessment may still be good."""
-    monitoring = state.state_of(MONITORING)
-    alerts = (alert for alert in (monitoring.alerts if monitoring else ()) if alert.rule == "disk-self-test")
-    reports = (dict(alert.labels) for alert in alerts if alert.subject == node)
-    if device.serial:  # Its replacement may get the same device name.
-        return any(f"S/N:{device.serial}," in labels.get("disk", "").replace(": ", ":") for labels in reports)
-    return any(labels.get("device") == device.path for labels in reports)
-
-
-def disk_status(
-    state: ClusterState, node: str, device: BlockDevice, facts: MachineFacts | None, smart: SmartData | None
-) -> tuple[str, ...]:
+def disk_status(device: BlockDevice, facts: MachineFacts | None, smart: SmartData | None) -> tuple[str, ...]:
     """Return the display state and its label, or () if nothing is known."""
     from nasclustergui.cluster.nodes.machine.status_text import health_label
 
     if facts is not None and has_io_errors(device, facts):
         return "critical", _("I/O errors")
-    if has_failed_self_test(state, node, device):
-        return "critical", _("Self-test failed")
     return health_label(smart) if smart is not None else ()
 
 
@@ -65,7 +50,6 @@ class NodeStorage:
 
     def __init__(self, state: ClusterState, node: NodeState) -> None:
         details = state.machine_details.get(node.name)
-        self._state = state
         self._node = node
         self._facts = details.facts if details is not None else None
         self._smart = {item.device: item for item in details.smart or ()} if details is not None else {}
@@ -78,7 +62,7 @@ class NodeStorage:
     def objects(self) -> Iterator[ClusterObject]:
         for device in self._devices:
             name = device.path.removeprefix("/dev/")
-            status = disk_status(self._state, self._node.name, device, self._facts, self._smart.get(device.path))
+            status = disk_status(device, self._facts, self._smart.get(device.path))
             yield self._object(disk_row_key(device.path), name, _("Disk"), status)
         for mount in self._mounts.difference(*(device.mounts for device in self._devices)):
             status = ("critical", _("I/O errors")) if mount in self._failed_mounts else ()

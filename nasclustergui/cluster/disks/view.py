@@ -1,4 +1,4 @@
-"""The bar above a node's disks: what the selected disk holds, and the buttons that prepare and wipe a disk."""
+"""The bar above a node's disks: what the selected disk holds, and the buttons that prepare, wipe or forget a disk."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from functools import partial
 from PySide6.QtCore import Signal
 
 from nasclustergui.cluster.disks.dialog import PrepareDiskDialog
+from nasclustergui.cluster.disks.plans import plan_forget_disk
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
@@ -33,25 +34,34 @@ class DiskActionBar(ActionBar):
     def __init__(self, reader: BackgroundReader[NodesManager], profile: Profile) -> None:
         self.prepare_button = Button(_("Prepare a disk…"), icon="hard-drive", small=True)
         self.wipe_button = Button(_("Wipe…"), "danger-quiet", "trash-2", small=True)
-        super().__init__([self.prepare_button, self.wipe_button])
+        self.forget_button = Button(_("Forget…"), small=True)
+        super().__init__([self.forget_button, self.prepare_button, self.wipe_button])
+        self.forget_button.hide()
+        self.forget_button.clicked.connect(self._forget)
         self.prepare_button.clicked.connect(self._prepare)
         self.wipe_button.clicked.connect(self._wipe)
         self.survey: DiskSurvey | None = None
         self.reader = reader
         self._profile = profile
+        self._node = ""
         self._selected_path = ""
+        self._missing_serial = ""
         self._unavailable_reason = ""
         self._latest_request = 0
         self._update()
 
     def read(self, node: str) -> None:
         """Discard the survey and start a new one."""
+        self._node = node
         self._latest_request += 1
         self._show_survey(None, _("Checking the disks…"))
         on_result = partial(self._on_result, self._latest_request)
         self.reader.read(self, lambda machines, job: machines.survey_disks(node, job), on_result, on_result)
 
-    def select(self, path: str) -> None:
+    def select(self, path: str, missing_serial: str = "") -> None:
+        """Select a disk. `missing_serial` is its serial number if it is missing."""
+        self._missing_serial = missing_serial
+        self.forget_button.setVisible(bool(missing_serial))
         self._selected_path = path
         self._update()
 
@@ -88,6 +98,9 @@ class DiskActionBar(ActionBar):
         dialog.plan_ready.connect(self.plan_ready)
         dialog.finished.connect(dialog.deleteLater)
         dialog.open()
+
+    def _forget(self) -> None:
+        self.plan_ready.emit(plan_forget_disk(self._node, self._missing_serial, self._profile.name))
 
     def _wipe(self) -> None:
         assert self.survey is not None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from nasclustergui.cluster.power.ups.report import battery_text, distinct_devices, unprotected_reason
@@ -12,10 +11,8 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_duration
 from nasclustergui.machines.ups import NutState, UpsReading
+from nasclustergui.machines.ups_faults import UpsFault
 from nasclustergui.session.state import ClusterState
-
-# Each driver has its own words for ups.test.result. apcsmart reports "BT" for a weak battery and "NG" for an overload.
-_FAILED_TEST = re.compile(r"fail|error|warning|bad|^(BT|NG)$", re.IGNORECASE)
 
 
 def power_problems(state: ClusterState) -> Iterator[Problem]:
@@ -57,7 +54,7 @@ def ups_problems(state: ClusterState) -> Iterator[Problem]:
     stage_seconds = max((nut.stage_seconds for nut in nodes.values() if nut.is_managed), default=0)
     for device in devices:
         yield from _device_problems(device)
-        if stage_seconds and "OL" in device.flags and "LB" not in device.flags:
+        if stage_seconds and device.is_on_mains and "LB" not in device.flags:
             yield from _runtime_problems(device, shutdown_seconds(stage_seconds))
     is_in_use = bool(devices) or any(nut.managed_files for nut in nodes.values())
     stale = {device.address for device in devices if not device.has_data}
@@ -77,40 +74,44 @@ def ups_problems(state: ClusterState) -> Iterator[Problem]:
 
 
 def _device_problems(device: UpsReading) -> Iterator[Problem]:
-    def problem(kind: str, severity: Severity, title: str, text: str) -> Problem:
+    def problem(fault: UpsFault, severity: Severity, title: str, text: str) -> Problem:
         details = join_sentences(device.error, battery_text(device), text)
-        return _ups_problem(f"{device.address}/{kind}", severity, title.format(ups=device.address), details)
+        return _ups_problem(f"{device.address}/{fault.value}", severity, title.format(ups=device.address), details)
 
-    flags = set(device.flags)
-    if not device.has_data:
-        text = _("A power failure would go unnoticed. Check the UPS's cable, its driver and the NUT server.")
-        yield problem("stale", Severity.WARN, _("UPS {ups} delivers no current data"), text)
-    elif "FSD" in flags and "LB" not in flags:
-        yield problem(
-            "forced",
-            Severity.CRITICAL,
-            _("UPS {ups} reports a forced shutdown"),
-            _("The protected nodes are shutting down."),
+    faults = device.faults
+    unnoticed = _("A power failure would go unnoticed. Check the UPS's cable, its driver and the NUT server.")
+    shutting_down = _("The protected nodes are shutting down.")
+    may_not_last = _("It may not last for a shutdown if the power fails now.")
+    if UpsFault.NO_DATA in faults:
+        yield problem(UpsFault.NO_DATA, Severity.WARN, _("UPS {ups} delivers no current data"), unnoticed)
+    elif UpsFault.ON_BATTERY in faults and UpsFault.LOW_BATTERY in faults:
+        yield problem(UpsFault.LOW_BATTERY, Severity.CRITICAL, _("The battery of UPS {ups} is low"), shutting_down)
+    elif UpsFault.FORCED_SHUTDOWN in faults:
+        title = _("UPS {ups} reports a forced shutdown")
+        yield problem(UpsFault.FORCED_SHUTDOWN, Severity.CRITICAL, title, shutting_down)
+    elif UpsFault.DISCHARGING in faults:
+        text = _(
+            "The power may have failed, but the UPS does not say so, and the nodes will not shut down by themselves. "
+            "If this model always does so, give usbhid-ups the option “onlinedischarge_onbattery” "
+            "(“onlinedischarge” before NUT 2.8.2)."
         )
-    elif {"OB", "LB"} <= flags:
-        yield problem(
-            "low", Severity.CRITICAL, _("The battery of UPS {ups} is low"), _("The protected nodes are shutting down.")
-        )
-    elif "LB" in flags:
-        text = _("It may not last for a shutdown if the power fails now.")
-        yield problem("low", Severity.WARN, _("The battery of UPS {ups} is low"), text)
-    elif "OB" in flags:
+        yield problem(UpsFault.DISCHARGING, Severity.CRITICAL, _("The battery of UPS {ups} is discharging"), text)
+    elif UpsFault.LOW_BATTERY in faults:
+        yield problem(UpsFault.LOW_BATTERY, Severity.WARN, _("The battery of UPS {ups} is low"), may_not_last)
+    elif UpsFault.ON_BATTERY in faults:
         text = _("The protected nodes shut down when the battery is low.")
-        yield problem("battery", Severity.CRITICAL, _("UPS {ups} is on battery"), text)
-    text = _("It may not last for a shutdown if the power fails now.")
-    if "RB" in flags:
-        yield problem("replace", Severity.WARN, _("The battery of UPS {ups} must be replaced"), text)
-    if flags & {"OVER", "BYPASS", "OFF"}:
-        yield problem("output", Severity.WARN, _("UPS {ups} is overloaded, bypassed or off"), text)
-    if "ALARM" in flags or device.alarm:
-        yield problem("alarm", Severity.WARN, _("UPS {ups} reports an alarm"), printable(device.alarm))
-    if _FAILED_TEST.search(device.test_result):
-        yield problem("test", Severity.WARN, _("UPS {ups} did not pass its self-test"), printable(device.test_result))
+        yield problem(UpsFault.ON_BATTERY, Severity.CRITICAL, _("UPS {ups} is on battery"), text)
+    warnings = {
+        UpsFault.CALIBRATING: (_("UPS {ups} is calibrating its battery"), may_not_last),
+        UpsFault.UNKNOWN_SOURCE: (_("UPS {ups} does not report whether it has mains power"), unnoticed),
+        UpsFault.WORN_BATTERY: (_("The battery of UPS {ups} must be replaced"), may_not_last),
+        UpsFault.OUTPUT: (_("UPS {ups} is overloaded, bypassed or off"), may_not_last),
+        UpsFault.ALARM: (_("UPS {ups} reports an alarm"), printable(device.alarm)),
+        UpsFault.FAILED_TEST: (_("UPS {ups} did not pass its self-test"), printable(device.test_result)),
+    }
+    for fault in faults:
+        if fault in warnings:
+            yield problem(fault, Severity.WARN, *warnings[fault])
 
 
 def _runtime_problems(device: UpsReading, needed_seconds: int) -> Iterator[Problem]:

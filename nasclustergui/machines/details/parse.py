@@ -31,7 +31,7 @@ from nasclustergui.machines.details.sections import (
     split_sections,
     text_of,
 )
-from nasclustergui.machines.details.smart import SmartData, SmartUnavailableReason, parse_smart
+from nasclustergui.machines.details.smart import SmartData, assess_disks
 from nasclustergui.machines.fstab import unescape_mount_path
 
 T = TypeVar("T")
@@ -201,11 +201,7 @@ def _parse_time_sync(sections: Mapping[str, str]) -> TimeSync:
 
 def parse_smart_report(node: str, result: Result) -> tuple[SmartData, ...]:
     """Parse the output of SMART_SCRIPT. Raises UnexpectedOutput if it is truncated."""
-    sections = split_sections(node, result)
-    if any(name == "not-installed" for name, _text in sections):
-        return (SmartData("", SmartUnavailableReason.NOT_INSTALLED),)
-    outputs = ((name.removeprefix("smart "), text) for name, text in sections if name.startswith("smart "))
-    return tuple(parse_smart(device, text) for device, text in outputs)
+    return assess_disks(split_sections(node, result)).disks
 
 
 def parse_updates(node: str, result: Result) -> AvailableUpdates:

@@ -19,6 +19,7 @@ from nasclustergui.machines.scripts import run_revised_script
 from nasclustergui.remote.node import Node, Nodes
 
 UPDATES_MAX_AGE = 900.0  # seconds; apt uses seconds of CPU time, and its lists only change once a day
+FAILED_UPDATES_MAX_AGE = 60.0
 
 
 class MachineInspector:
@@ -48,12 +49,14 @@ class MachineInspector:
 
     def read_smart(self, name: str, job: Job) -> None:
         """Read the SMART data of all disks, without waking disks in standby."""
-        self._read_and_store(name, "smart", lambda node: parse.parse_smart_report(name, node.run(scripts.SMART, job)))
+        self._read_and_store(name, "smart", lambda node: parse.parse_smart_report(name, _query_smart(node, job)))
 
     def read_updates(self, name: str, job: Job, force: bool = False) -> None:
         """Read the available updates, unless a recent result is cached and `force` is not set."""
         cached = self.cached_details(name)
-        if force or not cached or not cached.updates_at or wall_time() - cached.updates_at >= UPDATES_MAX_AGE:
+        has_failed = cached is not None and cached.updates is not None and cached.updates.updates is None
+        max_age = FAILED_UPDATES_MAX_AGE if has_failed else UPDATES_MAX_AGE
+        if force or not cached or not cached.updates_at or wall_time() - cached.updates_at >= max_age:
             self._read_and_store(name, "updates", lambda node: parse.parse_updates(name, _query_updates(node, job)))
 
     def read_all(self, names: Iterable[str], job: Job) -> None:
@@ -84,6 +87,10 @@ class MachineInspector:
 
 def _query_facts(node: Node, job: Job) -> Result:
     return run_revised_script(node, scripts.FACTS, job, earlier_digests=scripts.EARLIER_FACTS_DIGESTS)
+
+
+def _query_smart(node: Node, job: Job) -> Result:
+    return run_revised_script(node, scripts.SMART, job, earlier_digests=scripts.EARLIER_SMART_DIGESTS)
 
 
 def _query_updates(node: Node, job: Job) -> Result:

@@ -23,4 +23,5 @@ FACTS = shell(FACTS_SCRIPT, timeout=45.0)  # seconds; each section has its own s
 SMART = shell(SMART_SCRIPT, timeout=240.0)  # an unresponsive disk takes 13 s
 UPDATES = shell(UPDATES_SCRIPT, timeout=75.0)
 EARLIER_FACTS_DIGESTS = ("3ffdbcbe3bca3cbc",)
+EARLIER_SMART_DIGESTS = ("7725cbd652a9e95e",)
 EARLIER_UPDATES_DIGESTS = ("4985b74787682af5", "b25f1b135acbab42")

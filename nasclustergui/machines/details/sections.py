@@ -62,30 +62,5 @@ def as_count(value: object) -> int | None:
 
 def text_of(row: JsonRow, key: str) -> str:
     """Return the string stored under `key`, or "" for any other type."""
-    return as_text(row.get(key))
-
-
-def get_nested(data: object, *names: str) -> Any:
-    """Return the value at this path of keys in nested mappings, or None if there is none."""
-    for name in names:
-        if not isinstance(data, Mapping):
-            return None
-        data = data.get(name)
-    return data
-
-
-def as_rows(value: object) -> list[JsonRow]:
-    """Return the objects in a list, or an empty list for any other type."""
-    return [row for row in value if isinstance(row, dict)] if isinstance(value, list) else []
-
-
-def as_text(value: object) -> str:
-    """Return a string stripped of whitespace, or "" for any other type."""
+    value = row.get(key)
     return value.strip() if isinstance(value, str) else ""
-
-
-def as_bounded_int(value: object, limit: int = 1 << 48) -> int | None:
-    """Return an integer from 0 to below `limit`, otherwise None. Larger values are packed fields or mean "unknown"."""
-    if isinstance(value, bool) or not isinstance(value, int):
-        return None
-    return value if 0 <= value < limit else None

@@ -33,11 +33,12 @@ _HEARTBEAT_UNIT = "nascluster-heartbeat.service"
 _HAS_VOLUMES = "ls /var/lib/glusterd/vols/*/info"
 _VERIFY_UNITS = (
     *("nascluster-verify-agent@.service", "nascluster-verify.service", "nascluster-verify@.service"),
-    *("nascluster-verify-agent.socket", "nascluster-verify.timer"),
+    *("nascluster-verify-agent.socket", "nascluster-verify.timer", "nascluster-verify-watch.service"),
 )
 _RECYCLE_UNITS = ("nascluster-recycle.service", "nascluster-recycle.timer")
 _ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.service", "nascluster-announce-mdns.service")
 _DNS_UNITS = ("nascluster-dns.service", "nascluster-dns.timer")
+_SMARTD_UNITS = ("nascluster-smartd.service", "nascluster-disk-health.service", "nascluster-disk-health.timer")
 _PROBES_UNITS = ("nascluster-probes.service", "nascluster-probes.timer")
 
 
@@ -90,9 +91,9 @@ CONSUL_HEARTBEAT = NodeProgram(
 BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
-    version=5,
+    version=6,
     own_files=lambda: {
-        **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py"),
+        **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py", "restart_glusterd_only.sh"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),
         f"{_BRICK_GUARD}/version": f"{BRICK_GUARD.version}\n",
     },
@@ -106,7 +107,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=4,
+    version=5,
     own_files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),
@@ -146,8 +147,11 @@ SNAPSHOT_SCRIPT = NodeProgram(
 RECYCLE_BIN_CLEANER = NodeProgram(
     name="recycle",
     title=N_("Recycle bin cleaner"),
-    version=2,
-    own_files=lambda: _copies(_RECYCLE, "share", "recycle_bins.py") | _copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
+    version=3,
+    own_files=lambda: {
+        **_copies(_RECYCLE, "share", "recycle_bins.py", "prepare_bin.py"),
+        **_copies(UNITS_DIR, "share", *_RECYCLE_UNITS),
+    },
     main_file=f"{_RECYCLE}/recycle_bins.py",
     paths=(_RECYCLE,),
     units=_RECYCLE_UNITS,
@@ -183,7 +187,7 @@ DNS_RENEWAL = NodeProgram(
 NFS_EVENTS = NodeProgram(
     name="nfs-events",
     title=N_("CTDB event script for NFS"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(UNITS_DIR, "share/nfs", "nfs-ganesha.service"),
         _NFS_EVENTS: resource_text("share", "nfs", "events.sh"),
@@ -212,7 +216,7 @@ FILE_IMPORT = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=5,
+    version=6,
     own_files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),
@@ -286,27 +290,29 @@ INSTALLED_PROBES = NodeProgram(
 METRICS_COLLECTORS = NodeProgram(
     name="collectors",
     title=N_("Metrics of bricks and virtual IPs"),
-    version=2,
-    own_files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "virtual_ips.py"),
+    version=3,
+    own_files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "ups.py", "virtual_ips.py"),
     main_file=f"{_COLLECTORS}/bricks.py",
     paths=(_COLLECTORS,),
-    units=("nascluster-bricks.*", "nascluster-split-brain.*", "nascluster-virtual-ips.*"),
+    units=("nascluster-bricks.*", "nascluster-split-brain.*", "nascluster-ups.*", "nascluster-virtual-ips.*"),
     removal_command="monitoring remove",
 )
 SMARTD = NodeProgram(
     name="smartd",
-    title=N_("Disk self-tests"),
-    version=1,
+    title=N_("Disk health and self-tests"),
+    version=2,
     own_files=lambda: {
-        **_copies(_SMARTD, "monitoring", "smartd_warning.sh"),
-        **_copies(UNITS_DIR, "monitoring", "nascluster-smartd.service"),
+        **_copies(_SMARTD, "monitoring", "disk_health.py"),
+        f"{_SMARTD}/smart.sh": load_compact_script("machine", "sections.sh", "smart.sh"),
+        **_copies(UNITS_DIR, "monitoring", *_SMARTD_UNITS),
         **_copies("/etc/udev/rules.d", "monitoring", "90-nascluster-smartd.rules"),
     },
-    main_file=f"{_SMARTD}/smartd_warning.sh",
+    main_file=f"{_SMARTD}/disk_health.py",
     paths=(_SMARTD, "/etc/udev/rules.d/90-nascluster-smartd.rules"),
-    units=("nascluster-smartd.service",),
+    units=_SMARTD_UNITS,
     services=("nascluster-smartd.service",),
-    packages=("smartmontools",),
+    packages=("smartmontools", "python3"),
+    presence_test=f"test -e {_SMARTD}/disk_health.py || test -e {_SMARTD}/smartd_warning.sh",
     removal_command="monitoring remove",
 )
 ALERTMANAGER_LOG_FILTER = NodeProgram(

@@ -22,7 +22,11 @@ def backup_services() -> Iterator[BackupService]:
         key="prometheus",
         title="Prometheus",
         stage=RebuildStage.MONITORING,
-        units=(*(f"{name}.service" for name in PACKAGES.values()), *(f"nascluster-{name}*" for name in _HELPERS)),
+        units=(
+            *(f"{name}.service" for name in PACKAGES.values()),
+            *(f"nascluster-{name}*" for name in _HELPERS),
+            "nascluster-ups.*",
+        ),
         paths=(
             "/etc/prometheus",
             "/etc/default/prometheus*",

@@ -37,14 +37,18 @@ _BUILTIN_MEASURES = {
     "thin-pool-metadata": N_("Thin pool metadata (%)"),
     "disk-fills": N_("Disk usage forecast for 3 days (%)"),
     "bricks-unknown": N_("Age of the brick status (s)"),
+    "disks-unknown": N_("Age of the disk status (s)"),
 }
 # The conditions of those that test whether something is up
 _BUILTIN_CONDITIONS = {
     "node-silent": N_("Node unreachable for {time}"),
     "brick-down": N_("Brick offline for {time}"),
     "thin-pool-down": N_("Thin pool not writable for {time}"),
-    "disk-failing": N_("smartd has warned within the last day"),
-    "disk-self-test": N_("A self-test has failed within the last day"),
+    "disk-failing": N_("Disk failing or missing for {time}"),
+    "disk-self-test": N_("Self-test failed for {time}"),
+    "disk-errors": N_("Disk with errors for {time}"),
+    "ups-on-battery": N_("UPS on battery for {time}"),
+    "ups-fault": N_("UPS with a fault for {time}"),
     "brick-suspect": N_("Brick suspect for {time}"),
     "split-brain": N_("Files in split-brain for {time}"),
     "split-brain-unknown": N_("Split-brain check failing for {time}"),

@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step, in_parallel
+from nasclustergui.machines.programs.catalog import SMARTD
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.monitoring.alerts import spare_secrets
@@ -25,7 +26,7 @@ from nasclustergui.subsystems.monitoring.drift import setup_planner
 from nasclustergui.subsystems.monitoring.model import ALERTMANAGER, NODE_EXPORTER, MonitoringState
 from nasclustergui.subsystems.monitoring.plans import member_list_steps, member_steps
 from nasclustergui.subsystems.monitoring.scraping.probes import monitored_probes, probe_steps
-from nasclustergui.subsystems.monitoring.scraping.smartd import runs_smartd, smartd_steps
+from nasclustergui.subsystems.monitoring.scraping.smartd import has_outdated_smartd, runs_smartd, smartd_steps
 
 
 def read_node_needs(state: MonitoringState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
@@ -89,9 +90,9 @@ def port_filter_need(state: MonitoringState, node: str) -> NodeNeed:
 
 
 def _smartd_needs(state: MonitoringState) -> Iterator[NodeNeed]:
-    if any(map(runs_smartd, state.nodes)):
+    if any(runs_smartd(node_state) or has_outdated_smartd(node_state) for node_state in state.nodes):
         for node, steps in groupby(smartd_steps(state), key=lambda step: step.node):
-            yield NodeNeed(f"monitoring/smartd/{node}", _("Disk self-tests"), node, NeedCause.NEW_NODE, tuple(steps))
+            yield NodeNeed(f"monitoring/smartd/{node}", SMARTD.label, node, NeedCause.NEW_NODE, tuple(steps))
 
 
 def _read_receiver_needs(state: MonitoringState, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:

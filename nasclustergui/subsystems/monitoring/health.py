@@ -23,6 +23,7 @@ from nasclustergui.subsystems.monitoring.model import (
     MonitoringState,
 )
 from nasclustergui.subsystems.monitoring.scraping.probes import lacks_probes
+from nasclustergui.subsystems.monitoring.scraping.smartd import has_outdated_smartd
 
 # A plan stores a rule or silence shortly before the central node receives it. That is not worth an event.
 _TRANSIENT_PROBLEM_KEYS = ("monitoring/unloaded-rules", "monitoring/lost-silences", "monitoring/outdated-receivers")
@@ -53,6 +54,7 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             subject="monitoring",
         )
     yield from _outdated_probes_problem(state)
+    yield from _outdated_smartd_problem(state)
     if state.external_error:
         yield Problem(
             key="monitoring/external-server",
@@ -113,6 +115,19 @@ def _outdated_probes_problem(state: MonitoringState) -> Iterator[Problem]:
             ),
             advice=(_("Set up Prometheus again, or use “cluster upgrade”."),),
             action=Action("monitoring.setup", subject="", label=_("Set up Prometheus…")),
+            subject="monitoring",
+        )
+
+
+def _outdated_smartd_problem(state: MonitoringState) -> Iterator[Problem]:
+    if nodes := [node_state.node for node_state in state.nodes if has_outdated_smartd(node_state)]:
+        yield Problem(
+            key="monitoring/old-smartd",
+            severity=Severity.WARN,
+            title=_("The disk checks on {nodes} are outdated").format(nodes=summarize_names(nodes)),
+            text=_("A failed self-test is reported for only a day, and a missing disk not at all."),
+            advice=(_("Update the cluster (“cluster upgrade”)."),),
+            action=Action("cluster.update", subject="", label=_("Update cluster…")),
             subject="monitoring",
         )
 

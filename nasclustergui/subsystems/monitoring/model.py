@@ -69,6 +69,7 @@ class ScrapingFacts(NamedTuple):
         supports_ip_filter: False if systemd was found to ignore the restriction.
         probes_checksum: Of the probes that the node runs for Prometheus; empty if it runs none.
         runs_smartd: Whether the application's instance of smartd is running.
+        has_smartd_warning_script: Whether the node has the script through which smartd reported in release 1.1.0.
         programs: The name and status of each installed program that the setup brings along; None if not read.
     """
 
@@ -82,6 +83,7 @@ class ScrapingFacts(NamedTuple):
     has_smartmontools: bool = False
     runs_smartd: bool = False
     programs: tuple[tuple[str, ProgramStatus], ...] | None = None
+    has_smartd_warning_script: bool = False
 
 
 class MonitoredProbes(NamedTuple):

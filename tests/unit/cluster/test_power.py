@@ -80,7 +80,7 @@ def test_the_start_leaves_nothing_out_silently():
     with pytest.raises(InvalidInput, match="ceph-flags"):
         plan_cluster_start(power_facts(NodePower(records=frozenset({"ceph-flags"}))))
     unreadable = replace(cluster_scenes.healthy(), read_errors={"etcd": NasError("No leader.")})
-    assert ClientsAreServed().pending_text(unreadable) == "No leader."
+    assert ClientsAreServed().find_obstacle(unreadable).text == "No leader."
 
 
 @pytest.mark.parametrize(
@@ -163,7 +163,15 @@ def test_passwords_are_not_shown_or_stored():
 
 @pytest.mark.parametrize(
     ("status", "kinds"),
-    [("OL CHRG", []), ("OB", ["battery"]), ("FSD OB LB", ["low"]), ("OL RB", ["replace"]), ("", ["stale"])],
+    [
+        ("OL CHRG", []),
+        ("OB", ["battery"]),
+        ("FSD OB LB", ["low"]),
+        ("OL RB", ["replace"]),
+        ("", ["stale"]),
+        ("OL DISCHRG", ["discharging"]),
+        ("FSD OL LB", ["forced"]),
+    ],
 )
 def test_ups_problems(status, kinds):
     assert [problem.key.rpartition("/")[2] for problem in power_problems(with_ups(status))] == kinds

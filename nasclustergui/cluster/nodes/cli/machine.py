@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from typing import Any
 
+from nasclustergui.cluster.disks.objects import disk_status
 from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
 from nasclustergui.cluster.nodes.machine import status_text
 from nasclustergui.console.exit_codes import Exit
@@ -21,9 +22,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.core.units import DASH, format_count, format_duration, format_percent, format_size
 from nasclustergui.machines.details.compare import WORKSTATION, clock_skews, compare_versions, newer_kernel
-from nasclustergui.machines.details.model import AvailableUpdates, MachineDetails, MachineFacts
+from nasclustergui.machines.details.model import AvailableUpdates, BlockDevice, MachineDetails, MachineFacts
 from nasclustergui.machines.details.network import mtu_differences
-from nasclustergui.machines.details.smart import SmartData
+from nasclustergui.machines.details.smart import DiskHealth, SmartData
 from nasclustergui.session.session import Session
 
 CONNECT_TIMEOUT = 8.0
@@ -31,7 +32,7 @@ TableRows = list[tuple[str, ...]]  # table rows, starting with the header
 
 
 def show(session: Session, options: Namespace) -> Exit:
-    """Print the details of one node. Return FAILED if one of its disks is failing."""
+    """Print the details of one node. Return FAILED if one of its disks is failing, missing or returns I/O errors."""
     name = options.name
     require_known_nodes(session, [name], field="name")
     machines = session.nodes_manager.inspector
@@ -48,9 +49,9 @@ def show(session: Session, options: Namespace) -> Exit:
         print_json(_reading_data(name, reading))
     else:
         _print_reading(reading)
-    # `health_label` returns (display state, label)
-    failing = any(status_text.health_label(smart).theme_state == "critical" for smart in reading.smart or ())
-    return Exit.FAILED if failing else Exit.OK
+    is_failing = any(smart.health is DiskHealth.FAILING for smart in reading.smart or ())
+    has_io_errors = any(item.has_io_errors for item in (reading.facts or MachineFacts()).filesystems or ())
+    return Exit.FAILED if is_failing or has_io_errors else Exit.OK
 
 
 def versions(session: Session, options: Namespace) -> Exit:
@@ -164,7 +165,7 @@ def _reading_data(name: str, reading: MachineDetails) -> dict[str, Any]:
 def _print_reading(reading: MachineDetails) -> None:
     facts = reading.facts or MachineFacts()
     print_table(_overview_rows(facts, reading))
-    if facts.devices:
+    if facts.devices or any(smart.device for smart in reading.smart or ()):
         print_line()
         print_table(_disk_rows(facts, reading.smart or ()))
     if facts.filesystems:
@@ -213,23 +214,18 @@ def _disk_rows(facts: MachineFacts, smart: tuple[SmartData, ...]) -> TableRows:
     lines: TableRows = [first]
     for device in facts.devices or ():
         disk_smart = by_device.pop(device.path, by_device.get("", SmartData(device.path)))
-        lines.append(
-            _disk_row(device.path, device.model, device.serial, capacity=format_size(device.size), smart=disk_smart)
-        )
-    lines += [
-        _disk_row(path=item.device, model="", serial="", capacity=DASH, smart=item)
-        for name, item in by_device.items()
-        if name
-    ]
+        lines.append(_disk_row(device, facts, disk_smart))
+    lines += [_disk_row(BlockDevice(name), facts, item) for name, item in by_device.items() if name]
     return lines
 
 
-def _disk_row(path: str, model: str, serial: str, capacity: str, smart: SmartData) -> tuple[str, ...]:
-    remark = ", ".join(status_text.warning_signs(smart)) or status_text.smart_unavailable_text(smart.unavailable_reason)
+def _disk_row(device: BlockDevice, facts: MachineFacts, smart: SmartData) -> tuple[str, ...]:
     hours = DASH if smart.hours is None else format_duration(smart.hours * 3600)
     wear = DASH if smart.wear is None else format_percent(smart.wear)
-    state = status_text.health_label(smart).text
-    return path, model or smart.model or DASH, serial or smart.serial or DASH, capacity, state, wear, hours, remark
+    _theme_state, status = disk_status(device, facts, smart)
+    model = device.model or smart.model or DASH
+    serial = device.serial or smart.serial or DASH
+    return device.path, model, serial, format_size(device.size), status, wear, hours, status_text.findings_text(smart)
 
 
 def _filesystem_rows(facts: MachineFacts) -> TableRows:

@@ -114,6 +114,9 @@ def _add_disk_commands(commands: CommandGroup) -> None:
     wipe_help = _("make an unused disk blank; everything on it is lost")
     wipe = disks.add_command("wipe", wipe_help, "cluster.disks.cli:wipe", runs_plan=True)
     _with_node_argument(wipe).add_argument("disk", metavar="DISK", help=disk_help)
+    forget_help = _("stop reporting a disk that was removed on purpose as missing")
+    forget = disks.add_command("forget", forget_help, "cluster.disks.cli:forget", runs_plan=True)
+    _with_node_argument(forget).add_argument("serial", metavar="SERIAL", help=_("the disk's serial number"))
 
 
 def _add_program_commands(commands: CommandGroup) -> None:

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from nasclustergui.cluster.disks.objects import (
     disk_row_key,
-    has_failed_self_test,
     has_io_errors,
     mount_row_key,
     storage_path,
 )
 from nasclustergui.cluster.nodes.machine.health import components_on_disk, disk_errors
-from nasclustergui.cluster.nodes.machine.status_text import health_label, smart_unavailable_text, warning_signs
+from nasclustergui.cluster.nodes.machine.status_text import findings_text, health_label, smart_unavailable_text
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.missing_packages import MissingPackages
@@ -126,7 +125,7 @@ def disk_rows(state: ClusterState, node: str, facts: MachineFacts, smart: tuple[
         _disk_row(state, node, facts, device=device, smart=smart_by_device.get(device.path, fallback), mounted=mounted)
         for device in facts.devices or ()
     ]
-    rows += [_controller_disk_row(item) for item in smart or () if " -d " in item.device]  # smartctl -d TYPE
+    rows += [_unlisted_disk_row(item) for item in smart or () if not item.is_block_device]
     rows += [_array_row(array) for array in facts.raid_arrays]
     placed = {mount for device in facts.devices or () for mount in device.mounts}
     rows += [_filesystem_row(item) for mount, item in mounted.items() if mount not in placed]
@@ -149,12 +148,9 @@ def _disk_row(
     serial = _("Serial number {serial}").format(serial=device.serial or (smart.serial if smart else "") or DASH)
     tip = "\n".join(filter(None, (device.path, secondary_text, serial)))
     name_cell = Cell(name, CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=tip)
-    health_cell = _health_cell(smart)
-    if has_failed_self_test(state, node, device):
-        health_cell = Cell(_("Self-test failed"), CellKind.STATE, state="critical")
     cells = (
         name_cell,
-        _io_errors_cell() if has_io_errors(device, facts) else health_cell,
+        _io_errors_cell() if has_io_errors(device, facts) else _health_cell(smart),
         Cell(format_size(device.size), CellKind.NUMBER),
         EMPTY_CELL,
         EMPTY_CELL,
@@ -184,7 +180,7 @@ def _health_cell(smart: SmartData | None) -> Cell:
     if smart is None:
         return Cell(DASH, color_role="text_muted")
     state, status_label = health_label(smart)
-    symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
+    symptoms = findings_text(smart)
     # already stated in the note above the table
     secondary_text = "" if smart.unavailable_reason is SmartUnavailableReason.NOT_INSTALLED else symptoms
     return Cell(
@@ -209,15 +205,16 @@ def _smart_cells(smart: SmartData | None) -> tuple[Cell, ...]:
     )
 
 
-def _controller_disk_row(smart: SmartData) -> Row:
-    """Return the row of a disk behind a RAID controller, which the kernel does not list."""
-    secondary_text = " · ".join(filter(None, (smart.model, _("behind the RAID controller"))))
-    name = Cell(
-        smart.device.partition(" -d ")[2], CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=smart.device
-    )
+def _unlisted_disk_row(smart: SmartData) -> Row:
+    """Return the row of a disk that the kernel does not list: it is behind a RAID controller, or missing."""
+    _controller, _option, slot = smart.device.partition(" -d ")
+    secondary_text = " · ".join(filter(None, (smart.model, _("behind the RAID controller") if slot else "")))
+    text = slot or smart.device.removeprefix("/dev/")
+    name = Cell(text, CellKind.NAME, "hard-drive", secondary_text, bold=True, tip=smart.device)
     return Row(
         disk_row_key(smart.device),
         (name, _health_cell(smart), number_cell(DASH), EMPTY_CELL, EMPTY_CELL, *_smart_cells(smart)),
+        data=smart,
     )
 
 

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.cluster.nodes.machine.status_text import skew_description, smart_unavailable_text, warning_signs
+from nasclustergui.cluster.disks.alerts import disk_problem_key, fault_title
+from nasclustergui.cluster.nodes.machine.status_text import findings_text, skew_description
 from nasclustergui.core.disks import find_mount_point
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.details.compare import WORKSTATION, ClockSkew, clock_skews
 from nasclustergui.machines.details.model import MachineDetails, MachineFacts, RaidArray
-from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailableReason
+from nasclustergui.machines.details.smart import DiskFault, SmartData
 from nasclustergui.machines.joining.model import ClockOffset
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
@@ -88,36 +89,25 @@ def _file_system_problems(state: ClusterState, node: str, facts: MachineFacts) -
 
 
 def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: SmartData) -> Iterator[Problem]:
-    failing = smart.health is DiskHealth.FAILING
-    if not failing and not smart.has_io_errors and smart.unavailable_reason is not SmartUnavailableReason.NO_ANSWER:
+    fault = smart.fault
+    if fault is None:
         return
     components = components_on_disk(state, node, reading.facts, smart.device)
-    placeholders = {"disk": smart.device.removeprefix("/dev/"), "node": node}
-    if failing:
-        title = _("Disk {disk} in {node} is failing").format(**placeholders)
-    elif smart.has_io_errors and smart.reports_error_totals:
-        title = _("Disk {disk} in {node} has uncorrectable errors").format(**placeholders)
-    elif smart.has_io_errors:
-        title = _("Disk {disk} in {node} has unreadable sectors").format(**placeholders)
-    else:
-        title = _("Disk {disk} in {node} is not responding").format(**placeholders)
-    symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
+    findings = findings_text(smart)
     identity = " ".join(filter(None, (smart.model, smart.serial)))
     text = join_sentences(
-        symptoms[:1].upper() + symptoms[1:],
+        findings[:1].upper() + findings[1:],
         _bricks_text(components),
         identity and _("Model and serial number: {disk}.").format(disk=identity),
     )
     if (node_state := state.nodes.node(node)) is not None and not node_state.online:
         text = join_sentences(text, _("Last read at {time}.").format(time=short_time(reading.smart_at)))
-    key = f"nodes/{node}/smart/{smart.device}"
-    severity = Severity.CRITICAL if failing else Severity.WARN
     yield Problem(
-        key=key,
-        severity=severity,
-        title=title,
+        key=disk_problem_key(node, smart.device),
+        severity=Severity.CRITICAL if fault.is_critical else Severity.WARN,
+        title=fault_title(fault, node, smart.device),
         text=text,
-        advice=_disk_advice(components),
+        advice=_missing_disk_advice(node, smart) if fault is DiskFault.MISSING else _disk_advice(components),
         action=_disk_action(node, components),
         subject=node,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS if components else Urgency.NORMAL,
@@ -129,6 +119,11 @@ def _bricks_text(components: tuple[NodeComponent, ...]) -> str:
         return ""
     names = ", ".join(f"{component.path} ({component.belongs_to})" for component in components)
     return _("Bricks on this disk: {names}.").format(names=names)
+
+
+def _missing_disk_advice(node: str, smart: SmartData) -> tuple[str, ...]:
+    forget = _("If it was removed on purpose, forget it (“node disk forget {node} {serial}”).")
+    return _("Check its cable and the kernel log, or replace it."), forget.format(node=node, serial=smart.serial)
 
 
 def _disk_advice(components: tuple[NodeComponent, ...]) -> tuple[str, ...]:

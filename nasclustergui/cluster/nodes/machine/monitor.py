@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 
 from PySide6.QtCore import QObject, QTimer, Signal
 
+from nasclustergui.cluster.disks.alerts import disk_alerts
 from nasclustergui.cluster.nodes.machine.health import disk_errors
 from nasclustergui.core.job import Job
 from nasclustergui.machines.details.model import MachineDetails
@@ -18,6 +19,7 @@ from nasclustergui.ui.jobs.runner import JobRunner
 
 POLL_INTERVAL_MS = 600_000  # disks fail over days and clocks drift over hours, so this is often enough
 FIRST_POLL_DELAY_MS = 30_000  # delay after a node comes online, when it is still busy
+RETRY_DELAY_MS = 60_000  # delay until a node that a poll could not read is tried once more
 SEEK_DEBOUNCE_MS = 300  # delay after a jump in a recording
 DEADLINE_MS = 300_000  # time limit for one poll of all machines
 
@@ -37,11 +39,14 @@ class MachineMonitor(QObject):
         self._names: tuple[str, ...] = ()
         self._online: frozenset[str] = frozenset()
         self._running_jobs: dict[tuple[str, str], Job] = {}
-        self._disk_errors: dict[str, tuple[str, ...]] = {}
+        self._symptoms: dict[tuple[str, str], frozenset[object]] = {}
         self._closed = False
         read_all = lambda job: machines.read_all(sorted(self._online), job)  # noqa: E731
         self._poller = Poller(jobs, read_all, POLL_INTERVAL_MS, name="machines", deadline_ms=DEADLINE_MS, parent=self)
         self._poller.result_ready.connect(lambda _state: self.changed.emit())
+        self._retry_timer = QTimer(self, singleShot=True, interval=RETRY_DELAY_MS)
+        self._retry_timer.timeout.connect(self._read_failed_nodes)
+        self._poller.result_ready.connect(lambda _state: self._retry_timer.start())
         self._delayed_poll = QTimer(self, singleShot=True)
         self._delayed_poll.timeout.connect(self.poll_all)
 
@@ -56,11 +61,30 @@ class MachineMonitor(QObject):
         if online - self._online and not self._delayed_poll.isActive():
             self._delayed_poll.start(FIRST_POLL_DELAY_MS)
         self._online = online
-        for name in online:
-            errors = disk_errors(state, name)
-            if errors != self._disk_errors.get(name, ()) and (name, "facts") not in self._running_jobs:
-                self._disk_errors[name] = errors
+        alerts = disk_alerts(state)
+        for node in state.nodes.nodes:
+            if node.online:
+                unreadable = (item.mount for item in node.filesystems if item.is_unreadable)
+                errors = (*disk_errors(state, node.name), *unreadable)
+                self._read_on_change(node.name, "facts", errors, self._inspector.read_facts)
+                faults = (alert.labels for alert in alerts if alert.subject == node.name)
+                self._read_on_change(node.name, "disks", faults, self._inspector.read_smart)
+
+    def _read_on_change(
+        self, name: str, part: str, symptoms: Iterable[object], work: Callable[[str, Job], None]
+    ) -> None:
+        key = (name, part)
+        current = frozenset(symptoms)
+        if current != self._symptoms.get(key, frozenset()) and key not in self._running_jobs:
+            self._symptoms[key] = current
+            self._read(name, part, work)
+
+    def _read_failed_nodes(self) -> None:
+        for name, reading in self.readings().items():
+            if reading.error:
                 self._read(name, "facts", self._inspector.read_facts)
+            if reading.error or reading.smart_error:
+                self._read(name, "disks", self._inspector.read_smart)
 
     def reset(self) -> None:
         """Discard the cache after a jump in a recording, and poll again once the user stops dragging."""
@@ -100,6 +124,7 @@ class MachineMonitor(QObject):
     def close(self) -> None:
         self._closed = True
         self._delayed_poll.stop()
+        self._retry_timer.stop()
         self._poller.stop()
         for job in self._running_jobs.values():
             job.cancel()

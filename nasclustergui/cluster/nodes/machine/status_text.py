@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import DASH, format_count, format_decimal, format_duration
 from nasclustergui.machines.details.compare import KERNEL, SYSTEM, ClockSkew, newer_kernel
 from nasclustergui.machines.details.model import AvailableUpdates, Hardware, MachineFacts, TimeSync
-from nasclustergui.machines.details.smart import DiskHealth, SmartData, SmartUnavailableReason
+from nasclustergui.machines.details.smart import DiskFault, DiskHealth, SmartData, SmartUnavailableReason
 from nasclustergui.machines.joining.model import ClockOffset
 
 MAX_PACKAGE_LIST_AGE = 3 * 86400.0  # seconds; with older package lists, "no updates" is not reliable
@@ -23,7 +23,11 @@ class HealthLabel(NamedTuple):
 
 
 def health_label(smart: SmartData) -> HealthLabel:
-    if smart.unavailable_reason is SmartUnavailableReason.NO_ANSWER:
+    if smart.fault is DiskFault.MISSING:
+        return HealthLabel("critical", _("Missing"))
+    if smart.fault is DiskFault.SELF_TEST:
+        return HealthLabel("critical", _("Self-test failed"))
+    if smart.unavailable_reason is SmartUnavailableReason.NO_ANSWER and smart.health is not DiskHealth.FAILING:
         return HealthLabel("warn", _("Not responding"))
     return {
         DiskHealth.GOOD: HealthLabel("ok", _("Healthy")),
@@ -47,7 +51,8 @@ def smart_unavailable_text(reason: SmartUnavailableReason) -> str:
         SmartUnavailableReason.UNSUPPORTED: _("The disk does not report its health."),
         SmartUnavailableReason.OFF: _("SMART is disabled on this disk."),
         SmartUnavailableReason.ASLEEP: _("The disk is in standby and was not woken up."),
-        SmartUnavailableReason.NO_ANSWER: _("The disk did not respond within 10 s and may be failing."),
+        SmartUnavailableReason.NO_ANSWER: _("The disk does not respond and may be failing."),
+        SmartUnavailableReason.MISSING: _("The disk has dropped off the bus, or was removed."),
         SmartUnavailableReason.UNREADABLE: _("The output of smartctl could not be parsed."),
     }[reason]
 
@@ -57,6 +62,8 @@ def warning_signs(smart: SmartData) -> list[str]:
     messages = []
     if smart.passed is False:
         messages.append(_("SMART self-assessment failed"))
+    if smart.self_test_failed:
+        messages.append(_("a self-test has failed, and no long one has passed since"))
     if n := smart.uncorrectable:
         text = ngettext("{n} unreadable sector", "{n} unreadable sectors", n)
         if smart.reports_error_totals:
@@ -79,6 +86,15 @@ def warning_signs(smart: SmartData) -> list[str]:
     if smart.spare is not None and smart.spare_limit is not None and smart.spare <= smart.spare_limit:
         messages.append(_("only {n} percent of its spare blocks remain").format(n=smart.spare))
     return messages
+
+
+def findings_text(smart: SmartData) -> str:
+    """Return why there is no current SMART data, and the last known warning signs."""
+    reason = smart_unavailable_text(smart.unavailable_reason)
+    signs = ", ".join(warning_signs(smart))
+    if reason and signs:
+        return join_sentences(reason, _("Last known: {findings}.").format(findings=signs))
+    return reason or signs
 
 
 def offset_text(value: float, uncertainty: float) -> str:

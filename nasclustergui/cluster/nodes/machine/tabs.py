@@ -19,6 +19,7 @@ from nasclustergui.cluster.nodes.machine.widgets import freshness_caption
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.machines.details.model import MachineDetails
+from nasclustergui.machines.details.smart import SmartData
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.pages.menus import MenuGroups
@@ -170,7 +171,7 @@ class DisksTab(MachineTab):
         self._disk_actions = disk_actions
         self.action_bar = disk_actions
         self._layout.insertWidget(0, disk_actions)
-        self.tree.current_row_changed.connect(lambda key: disk_actions.select(key.removeprefix("disk/")))
+        self.tree.current_row_changed.connect(self._on_row_selected)
         disk_actions.surveyed.connect(self._on_surveyed)
         disk_actions.reader.invalidated.connect(self._refresh)
 
@@ -178,6 +179,12 @@ class DisksTab(MachineTab):
         if self._node is not None and self._is_in_sight():
             self._disk_actions.read(self._node.name)
         super()._refresh(force)
+
+    def _on_row_selected(self, key: str) -> None:
+        row = self.tree.current_row()
+        disk = row.data if row is not None else None
+        missing_serial = disk.serial if isinstance(disk, SmartData) and disk.is_missing else ""
+        self._disk_actions.select(key.removeprefix("disk/"), missing_serial)
 
     def _on_surveyed(self) -> None:
         self.view.survey = self._disk_actions.survey

@@ -39,7 +39,7 @@ from nasclustergui.machines.ups import NutState
 
 _SERVER_UNITS = (DRIVER_UNIT, SERVER_UNIT)
 _IS_ON_MAINS = (
-    'status=$(timeout 5 upsc "$1" ups.status) && echo "$status" && echo "$status" | grep -w OL | grep -qvw FSD'
+    'status=$(timeout 5 upsc "$1" ups.status) && echo "$status" && echo "$status" | grep -w OL | grep -qvwE "OB|FSD"'
 )
 
 

@@ -71,9 +71,11 @@ def battery_text(device: UpsReading) -> str:
 def ups_summaries(nodes: Mapping[str, NutState]) -> list[str]:
     """Return one line for each UPS."""
     labels = {"OL": _("On mains power"), "OB": _("On battery"), "LB": _("Low battery"), "RB": _("Replace battery")}
+    labels |= {"CHRG": _("Charging"), "DISCHRG": _("Discharging"), "CAL": _("Calibrating")}
     lines = []
     for device in distinct_devices(nodes):
-        status = [labels.get(flag, flag) for flag in device.flags] if device.has_data else [_("No data")]
+        flags = [flag for flag in device.flags if flag != "OL" or device.is_on_mains]
+        status = [labels.get(flag, flag) for flag in flags] if device.has_data else [_("No data")]
         details = " · ".join(filter(None, (*status, battery_text(device), device.model)))
         lines.append(_("UPS {ups}: {details}").format(ups=device.address, details=details))
     return lines

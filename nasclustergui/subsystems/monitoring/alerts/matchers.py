@@ -6,6 +6,7 @@ A silence names problems by prefixes of their keys:
     nodes/NODE/KIND                 A problem of a node
     gluster/VOLUME/KIND             A problem of a volume; an empty KIND stands for all of them
     gluster/VOLUME/set/INDEX        A problem of one replica or disperse set
+    power/ups/ADDRESS/KIND          A fault of a UPS
     etcd/leader                     etcd has no quorum
     balancer/address/NAME           A problem of a virtual IP
     backup/JOB/KIND                 A problem of a backup job
@@ -18,6 +19,7 @@ import re
 
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
+from nasclustergui.subsystems.monitoring.alerts.rules import DISK_HEALTH_RULES, UPS_POWER_FAILURES
 from nasclustergui.subsystems.monitoring.labels import labels_of_problem_key
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import Silence
@@ -33,11 +35,21 @@ _LABELS_OF_BACKUP_PROBLEM = {
     "unusual": {"alertname": "backup-unusual"},
 }
 _BACKUP_RULES = ("backup-failed", "backup-overdue", "backup-missing", "backup-unusual")
-_RULES_WITHOUT_NODE = ("split-brain", "etcd-no-quorum", "virtual-ip-down", "snapshot-failed", *_BACKUP_RULES)
+_RULES_WITHOUT_NODE = (
+    "split-brain",
+    "etcd-no-quorum",
+    "virtual-ip-down",
+    "snapshot-failed",
+    "ups-on-battery",
+    "ups-fault",
+    *_BACKUP_RULES,
+)
+_UPS_PROBLEMS_WITHOUT_ALERT = ("read", "unprotected", "runtime", "threshold")
 _BRICK_PROBLEMS = {"", "set", "down", "server-quorum", "unknown"}  # Problem kinds of a volume with offline bricks
 # The rules and problems of a node that its maintenance does not explain
 _STORAGE_RULES = (
-    "disk-full|disk-fills|disk-failing|disk-self-test|thin-pool-data|thin-pool-metadata|thin-pool-down|brick-suspect"
+    "disk-full|disk-fills|disk-failing|disk-self-test|disk-errors|"
+    "thin-pool-data|thin-pool-metadata|thin-pool-down|brick-suspect"
 )
 _STORAGE_PROBLEM = re.compile(
     rf"(monitoring/({_STORAGE_RULES})|nodes/[^/]+/(disk|file-system|smart|array)|gluster/thin-pool)/"
@@ -60,6 +72,8 @@ def alert_labels(key: str) -> dict[str, str]:
             return {"alertname": rule, "instance" if ":" in subject else NODE_LABEL: subject, **series}
         case ["nodes", node, kind, *_rest] if kind in _RULE_OF_NODE_PROBLEM:
             return {"alertname": _RULE_OF_NODE_PROBLEM[kind], NODE_LABEL: node}
+        case ["nodes", node, "smart", *device] if any(device):
+            return {"alertname": DISK_HEALTH_RULES[0], NODE_LABEL: node, "device": "/".join(device)}
         case ["gluster", volume, kind, *set_index] if kind in _BRICK_PROBLEMS:
             return {"alertname": "brick-down", "volume": volume, "set": "".join(set_index)}
         case ["gluster", ""]:
@@ -68,6 +82,9 @@ def alert_labels(key: str) -> dict[str, str]:
             return {"alertname": "split-brain", "volume": volume}
         case ["gluster", volume, "schedule", period]:
             return {"alertname": "snapshot-failed", "volume": volume, "period": period}
+        case ["power", "ups", ups, cause] if cause and cause not in _UPS_PROBLEMS_WITHOUT_ALERT:
+            rule = "ups-on-battery" if cause in UPS_POWER_FAILURES else "ups-fault"
+            return {"alertname": rule, "ups": ups, "cause": cause}
         case ["etcd", "" | "leader"]:
             return {"alertname": "etcd-no-quorum"}
         case ["balancer", "" | "address", *name]:
@@ -97,6 +114,14 @@ def matcher_sets(silence: Silence) -> list[list[str]]:
     return sets
 
 
+def _all_alert_labels(key: str) -> list[dict[str, str]]:
+    """The problem of a disk has one key, whichever rule reports its fault."""
+    labels = alert_labels(key)
+    if key.startswith("nodes/") and "device" in labels:
+        return [labels | {"alertname": rule} for rule in DISK_HEALTH_RULES]
+    return [labels]
+
+
 def _label_sets(silence: Silence) -> list[dict[str, str]]:
     """Return the labels of the alerts that the silence's key prefixes stand for."""
     whole_volumes = (
@@ -106,5 +131,5 @@ def _label_sets(silence: Silence) -> list[dict[str, str]]:
     excluded = set(_RULES_WITHOUT_NODE if silence.nodes else ())
     if silence.severity is not None and silence.severity < Severity.CRITICAL:
         excluded.add("virtual-ip-down")  # A virtual IP without a standby has the same key as one that no node holds
-    label_sets = (alert_labels(key) for key in keys if not is_about_one_disk(key))
+    label_sets = (labels for key in keys if not is_about_one_disk(key) for labels in _all_alert_labels(key))
     return [labels for labels in label_sets if labels and labels["alertname"] not in excluded]

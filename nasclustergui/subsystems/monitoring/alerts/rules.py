@@ -91,7 +91,15 @@ _BACKUP_MISSING_QUERY = (
 )
 # See resources/share_import/nascluster_import/metrics.py.
 _IMPORT_FAILED_QUERY = f"time() - max by ({NODE_LABEL}, share, cause) (nascluster_import_deadline_seconds)"
-_SMARTD_WARNING_SECONDS = 26 * 3600  # smartd repeats a warning daily; see resources/monitoring/smartd_warning.sh.
+# See resources/monitoring/disk_health.py. The smartd of release 1.1.0 renews the time of a warning only daily.
+_DISK_FAULT_SECONDS = 26 * 3600
+_MINOR_DISK_FAULTS = "UncorrectedErrors|OfflineUncorrectableSector|CurrentPendingSector|NoAnswer"
+_DISK_REPORT_AGE_QUERY = (
+    f"max by ({NODE_LABEL}, instance) (node_time_seconds) - "
+    f"max by ({NODE_LABEL}, instance) (nascluster_disk_report_seconds)"
+)
+DISK_HEALTH_RULES = ("disk-failing", "disk-self-test", "disk-errors")
+UPS_POWER_FAILURES = ("battery", "discharging", "forced")  # See resources/node/nascluster_node/ups.py.
 
 
 class FiringPeriod(NamedTuple):
@@ -113,8 +121,13 @@ class RulePreview(NamedTuple):
     since: float | None = None
 
 
-def _smartd_query(cause: str) -> str:
-    return f'time() - nascluster_smartd_warning_seconds{{job="node",{cause}}} < bool {_SMARTD_WARNING_SECONDS}'
+def _disk_fault_query(cause: str) -> str:
+    return f'time() - nascluster_smartd_warning_seconds{{job="node",{cause}}} < bool {_DISK_FAULT_SECONDS}'
+
+
+def _ups_fault_query(operator: str) -> str:
+    causes = "|".join(UPS_POWER_FAILURES)
+    return f'max by (ups, cause) (nascluster_ups_fault{{job="node",cause{operator}"{causes}"}})'
 
 
 def builtin_rules() -> dict[str, AlertRule]:
@@ -143,12 +156,11 @@ def default_rules() -> dict[str, AlertRule]:
         ),
         AlertRule("bricks-unknown", query=_BRICK_REPORT_AGE_QUERY, threshold=300, for_seconds=60, note=bricks_note),
         AlertRule(
-            "disk-self-test",
-            query=_smartd_query('cause="SelfTest"'),
-            threshold=0,
-            for_seconds=60,
-            severity=Severity.CRITICAL,
-            note=_("The disk has failed a self-test. Replace it."),
+            "disks-unknown",
+            query=_DISK_REPORT_AGE_QUERY,
+            threshold=1800,
+            for_seconds=300,
+            note=_("The disks of this node are no longer checked. Check nascluster-disk-health.service."),
         ),
     )
     return {rule.name: rule for rule in rules}
@@ -171,11 +183,41 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
         outage("brick-down", query=_BRICK_UP_QUERY, note=brick_note),
         AlertRule(
             "disk-failing",
-            query=_smartd_query('cause!="SelfTest"'),
+            query=_disk_fault_query(f'cause!~"SelfTest|{_MINOR_DISK_FAULTS}"'),
             threshold=0,
             for_seconds=60,
             severity=critical,
-            note=_("smartd reports that the disk is failing or cannot be read. Check it under Nodes → Disks."),
+            note=_("The disk is failing, or has dropped off the bus. Check it under Nodes → Disks."),
+        ),
+        AlertRule(
+            "disk-self-test",
+            query=_disk_fault_query('cause="SelfTest"'),
+            threshold=0,
+            for_seconds=60,
+            severity=critical,
+            note=_("The disk has failed a self-test. Replace it."),
+        ),
+        AlertRule(
+            "disk-errors",
+            query=_disk_fault_query(f'cause=~"{_MINOR_DISK_FAULTS}"'),
+            threshold=0,
+            for_seconds=60,
+            note=_("The disk has unreadable sectors, or does not respond. Check it under Nodes → Disks."),
+        ),
+        AlertRule(
+            "ups-on-battery",
+            query=_ups_fault_query("=~"),
+            threshold=0,
+            for_seconds=30,
+            severity=critical,
+            note=_("The UPS is draining its battery, or is shutting the nodes down. Check the power."),
+        ),
+        AlertRule(
+            "ups-fault",
+            query=_ups_fault_query("!~"),
+            threshold=0,
+            for_seconds=600,
+            note=_("The UPS may not protect the nodes in a power failure. Check it under Cluster → UPS."),
         ),
         AlertRule(
             "split-brain",

@@ -20,6 +20,7 @@ SETUP_PROGRAMS = (
     catalog.METRICS_COLLECTORS,
     catalog.ALERTMANAGER_LOG_FILTER,
 )
+SMARTD_WARNING_SCRIPT = f"{catalog.SMARTD.paths[0]}/smartd_warning.sh"
 ACCESS_FILE = "/etc/systemd/system/prometheus.service.d/nascluster-access.conf"
 _PRINT_VERSIONS = "\n".join(
     shlex.join(("print_programs", *status_arguments(program, compare_files=False))) for program in SETUP_PROGRAMS
@@ -32,6 +33,7 @@ read -r checksum < {EXPORTER_FOLDER}/started && grep -Eq ':{EXPORTER_PORT:04X} [
   sed -n 's/^# Nodes:/@nodes/p; s/^# Others:/@others/p; s/^# Not enforced/@unfiltered/p' {ACCESS_FILE}
 [ ! -x /usr/sbin/smartd ] || echo @smartmontools
 [ ! -d /run/nascluster-smartd ] || echo @smartd
+[ ! -e {SMARTD_WARNING_SCRIPT} ] || echo @smartd-warning-script
 {with_print_programs(_PRINT_VERSIONS)}
 echo @end"""
 
@@ -52,5 +54,6 @@ def parse_scraping_facts(result: Result) -> ScrapingFacts | None:
         probes_checksum="".join(tags.get("probes", ())),
         has_smartmontools="smartmontools" in tags,
         runs_smartd="smartd" in tags,
+        has_smartd_warning_script="smartd-warning-script" in tags,
         programs=tuple((name, status) for name, status in statuses.items() if status is not None),
     )

@@ -6,9 +6,18 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.subsystems.monitoring.model import Receivers, ScrapingFacts
+from nasclustergui.subsystems.monitoring.health import problems
+from nasclustergui.subsystems.monitoring.model import (
+    NODE_EXPORTER,
+    MonitoringComponent,
+    MonitoringNode,
+    MonitoringState,
+    Receivers,
+    ScrapingFacts,
+)
 from nasclustergui.subsystems.monitoring.notify_plans import plan_notifications
 from nasclustergui.subsystems.monitoring.plans import suggested_standby_node
+from nasclustergui.subsystems.monitoring.scraping.smartd import smartd_steps
 from tests.support.monitoring_states import healthy_monitoring, no_monitoring
 
 MAIL = Receivers(("a@example.org",), "mx:25", "nas@example.org")
@@ -52,3 +61,13 @@ def test_suggested_standby_is_another_node_that_responds() -> None:
     nodes = (first, replace(second, unreachable=True), third)
     assert suggested_standby_node(replace(state, nodes=nodes)) == third.node
     assert suggested_standby_node(replace(state, nodes=nodes[:2])) == ""
+
+
+def test_smartd_that_still_judges_is_reported_and_replaced() -> None:
+    exporter = MonitoringComponent(NODE_EXPORTER, running=True, is_managed_by_app=True)
+    facts = ScrapingFacts(has_smartmontools=True, runs_smartd=True, has_smartd_warning_script=True)
+    state = MonitoringState(nodes=(MonitoringNode("node1", components=(exporter,), scraping_facts=facts),))
+    assert "monitoring/old-smartd" in [problem.key for problem in problems(state, ())]
+    *_program, settings, _restart, deletion = smartd_steps(state)
+    assert not {b"-C", b"-m"} & set(settings.command.stdin.split())
+    assert "smartd_warning.sh" in deletion.title

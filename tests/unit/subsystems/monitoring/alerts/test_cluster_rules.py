@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.core.events import Severity
+from nasclustergui.machines.details.smart import DiskFault
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
@@ -20,6 +21,8 @@ UP = 'up{node="a"}'
 CONFIGURED = 'nascluster_virtual_ip_configured_seconds{node="a",address="x"}'
 DEAD_HOLDER = {UP: "1 1 0x30", CONFIGURED: "1 2", 'nascluster_virtual_ip_report_seconds{node="a"}': "1 2"}
 SMARTD_WARNING = 'nascluster_smartd_warning_seconds{job="node",cause="Health"}'
+PENDING_SECTORS = SMARTD_WARNING.replace("Health", "CurrentPendingSector")
+UPS_DISCHARGING = 'nascluster_ups_fault{job="node",ups="a",cause="discharging"}'
 LEADER = 'etcd_server_has_leader{job="services",node="a"}'
 BACKUP_FAILURE = {'nascluster_backup_failure_seconds{backup="x",kind="backup",cause="c",node="a"}': "100x30"}
 BACKUP_SUCCESS = 'nascluster_backup_success_seconds{backup="x",kind="backup",node="b"}'
@@ -90,6 +93,11 @@ def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
         pytest.param("brick-suspect", {'nascluster_brick_suspect{job="node"}': "1x30"}, True, id="suspect brick"),
         pytest.param("disk-failing", {SMARTD_WARNING: "60x30"}, True, id="smartd has warned"),
         pytest.param("disk-failing", {SMARTD_WARNING: "-99000x30"}, False, id="smartd no longer warns"),
+        pytest.param("disk-failing", {SMARTD_WARNING.replace("Health", "Missing"): "60x30"}, True, id="missing disk"),
+        pytest.param("disk-failing", {PENDING_SECTORS: "60x30"}, False, id="pending sectors are not critical"),
+        pytest.param("disk-errors", {PENDING_SECTORS: "60x30"}, True, id="pending sectors"),
+        pytest.param("ups-on-battery", {UPS_DISCHARGING: "1x30"}, True, id="OL DISCHRG"),
+        pytest.param("ups-fault", {UPS_DISCHARGING: "1x30"}, False, id="a power failure alerts once"),
         pytest.param("etcd-no-quorum", {UP: "1x30"}, False, id="no etcd"),
         pytest.param("etcd-no-quorum", {LEADER: "1 1"}, True, id="all members are gone"),
         pytest.param(
@@ -139,3 +147,8 @@ def test_silences_cover_the_cluster_rules() -> None:
     address = Silence("", ("balancer/address/web",))
     assert matcher_sets(address) == [['alertname="virtual-ip-down"', 'vrrp_instance="web"']]
     assert matcher_sets(address._replace(severity=Severity.WARN)) == []
+
+
+def test_minor_disk_faults_are_those_of_the_judge() -> None:
+    query = prometheus_only_rules()["disk-errors"].query
+    assert all((fault.value in query) is not fault.is_critical for fault in DiskFault)

@@ -1,0 +1,14 @@
+"""The faults of a UPS. The code is that of the nodes, in `nascluster_node/ups.py`, so notifications agree with it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from nasclustergui.core.node_library import library_source
+
+__all__ = ["UpsFault", "find_ups_faults"]
+
+if TYPE_CHECKING:
+    from nascluster_node.ups import UpsFault, find_ups_faults
+else:
+    exec(compile(library_source("ups"), "nascluster_node.ups", "exec"))
