@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.disks import Disk
+from nasclustergui.core.i18n import _
 from nasclustergui.machines.block_devices.candidates import BlankDisk
 from nasclustergui.machines.block_devices.commands import filesystem_device
 from nasclustergui.machines.block_devices.model import THIN_USABLE_PERCENT, BrickDiskSpec, DiskSurvey
@@ -29,6 +30,19 @@ def blank_disks_for_same_path(diagnosis: BrickDiagnosis, disks: Iterable[Disk]) 
         for disk in disks
         if isinstance(disk, BlankDisk) and disk.node == storage.node and disk.usable
     ]
+
+
+def with_blank_disk_advice(diagnosis: BrickDiagnosis, disks: Sequence[Disk]) -> BrickDiagnosis:
+    """Return the diagnosis without the advice to install a blank disk if its node already has one."""
+    node = diagnosis.storage.node
+    has_blank_disk = any(disk.is_blank and disk.usable and disk.node == node for disk in disks)
+    if diagnosis.fault is not BrickFault.NOT_MOUNTED or not has_blank_disk:
+        return diagnosis
+    if blank_disks_for_same_path(diagnosis, disks):
+        advice = _("{node} has a blank disk. The plan can format it and mount it at the same path.")
+    else:
+        advice = _("{node} has a blank disk. Use it at another location, or mount a formatted disk and check again.")
+    return replace(diagnosis, advice=advice.format(node=node))
 
 
 def expected_storage(disk: BlankDisk, path: str, *, thin: bool) -> BrickStorageState:

@@ -36,6 +36,8 @@ class VolumeDiagnosis:
         pool_state: The pool's state at the time of the diagnosis.
         only_good_copy_by_brick: The bricks that hold the only good copy of some entries, by name.
         bricks_checked_for_only_copy: The failed bricks and the one explicitly requested.
+        bricks_with_unknown_heals: Those of `only_good_copy_by_brick` against which nothing is known, except that the
+            pending heals are not. That is normal for a minute after a disk has failed.
     """
 
     pool_state: GlusterState
@@ -43,6 +45,7 @@ class VolumeDiagnosis:
     bricks: tuple[BrickDiagnosis, ...]
     only_good_copy_by_brick: dict[str, OnlyGoodCopy]
     bricks_checked_for_only_copy: frozenset[str] = frozenset()
+    bricks_with_unknown_heals: frozenset[str] = frozenset()
 
     @property
     def failed_bricks(self) -> tuple[BrickDiagnosis, ...]:
@@ -92,7 +95,15 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, brick_to_replace: str = "
         bricks=tuple(_with_physical_disks(pool, diagnosis, job) for diagnosis in diagnoses),
         only_good_copy_by_brick=only_copies,
         bricks_checked_for_only_copy=frozenset(candidates),
+        bricks_with_unknown_heals=frozenset(
+            brick for brick, copy in only_copies.items() if _rests_on_unknown_heals(volume_info, copy)
+        ),
     )
+
+
+def _rests_on_unknown_heals(volume: Volume, only_copy: OnlyGoodCopy) -> bool:
+    nothing_pending = dict.fromkeys((brick.name for brick in volume.bricks), 0)
+    return only_copy.entry_count is None and not only_good_copies(volume, [only_copy.brick], nothing_pending)
 
 
 def _with_physical_disks(pool: Pool, diagnosis: BrickDiagnosis, job: Job) -> BrickDiagnosis:

@@ -66,7 +66,7 @@ class RemedyChoice(QWidget):
         self.notes = NoteList()
         self.rename_checkbox = QCheckBox(_("Rename the old directory"))
         self.accept_risk_checkbox = QCheckBox(_("Use this location anyway"))
-        self.accept_data_loss_checkbox = QCheckBox(_("Accept losing the data that only this brick holds"))
+        self.accept_data_loss_checkbox = QCheckBox(_data_loss_label(heals_unknown=False))
         self.thin_box = thin_lvm_checkbox()
         self._same_path_disks: Sequence[BlankDisk] = ()
         self.blank_disk_box = QComboBox()
@@ -144,7 +144,11 @@ class RemedyChoice(QWidget):
         self._group.setExclusive(True)
         self._update_visibility()
 
-    def show_warnings(self, warnings: DestinationWarnings, only_copy: bool) -> None:
+    def show_warnings(self, warnings: DestinationWarnings, only_copy: bool, *, heals_unknown: bool = False) -> None:
+        label = _data_loss_label(heals_unknown=heals_unknown)
+        if label != self.accept_data_loss_checkbox.text():  # Accepting a risk is not accepting a loss.
+            self.accept_data_loss_checkbox.setText(label)
+            self.accept_data_loss_checkbox.setChecked(False)
         self.notes.show_notes(warnings.notes)
         self.notes.setVisible(bool(warnings.notes))
         for check, wanted in (
@@ -219,3 +223,9 @@ class RemedyChoice(QWidget):
     def _show_disks(self) -> None:
         taken = [self.disk_slot.disk.key] if self.disk_slot.disk is not None else []
         self.disks.show_disks(self._all_disks, taken)
+
+
+def _data_loss_label(*, heals_unknown: bool) -> str:
+    if heals_unknown:
+        return _("Continue although the pending heals are unknown")
+    return _("Accept losing the data that only this brick holds")

@@ -6,9 +6,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from enum import StrEnum
 
-from PySide6.QtCore import QSize
+from PySide6.QtCore import QSize, QTimer
 from PySide6.QtWidgets import QLayout, QWidget
 
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -18,7 +19,11 @@ from nasclustergui.core.units import format_count
 from nasclustergui.machines.block_devices.candidates import BlankDisk
 from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog
 from nasclustergui.subsystems.gluster.dialogs.blank_disks import preselect_thin_lvm, with_disk_preparation_steps
-from nasclustergui.subsystems.gluster.disk_replacement.blank_disk import blank_disks_for_same_path, expected_storage
+from nasclustergui.subsystems.gluster.disk_replacement.blank_disk import (
+    blank_disks_for_same_path,
+    expected_storage,
+    with_blank_disk_advice,
+)
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
     BrickDiagnosisPanel,
     DestinationWarnings,
@@ -66,6 +71,7 @@ from nasclustergui.ui.widgets.scrolling import FormScrollArea
 SIZE = QSize(1280, 780)
 STAGES_WIDTH = 216
 MAX_VISIBLE_ROWS = 4
+REREAD_DELAYS_MS = (3_000, 5_000, 5_000, 10_000, 10_000, 10_000, 15_000, 30_000)  # The last one repeats.
 
 
 class DiskWizardMode(StrEnum):
@@ -117,6 +123,12 @@ class DiskWizard(FooterPlanDialog):
         self._diagnosis_error = ""
         self._disks: tuple[Disk, ...] = ()
         self._brick_with_suggestion = ""
+        self._suggested_disk: Disk | None = None
+        self._preselected_remedy = BrickRemedy.NOTHING
+        self._reread_count = 0
+        self._reread_timer = QTimer(self, singleShot=True)
+        self._reread_timer.timeout.connect(self._reread_heals)
+        self.finished.connect(lambda _result: self._reread_timer.stop())
         self._host_of: Callable[[str], str] = lambda node: node
         headers = [(_("Brick"), STRETCH), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
         self.tree = Tree(
@@ -176,6 +188,7 @@ class DiskWizard(FooterPlanDialog):
 
     def refresh_diagnosis(self) -> None:
         """Repeat the diagnosis. The previous result stays visible until the new one arrives."""
+        self._reread_timer.stop()
         self._inspected_brick = ""
         self._destination = None
         self._destination_error = ""
@@ -183,6 +196,11 @@ class DiskWizard(FooterPlanDialog):
         self.refresh_button.set_enabled(False, _("Checking…"))
         if self.findings is None:
             self.stack.show_loading("")
+        self._diagnose(self.brick)
+
+    def _reread_heals(self) -> None:
+        """Repeat the diagnosis without disturbing the choices."""
+        self._reread_count += 1
         self._diagnose(self.brick)
 
     def show_findings(self, findings: VolumeDiagnosis) -> None:
@@ -198,6 +216,8 @@ class DiskWizard(FooterPlanDialog):
         self._fit_tree(len(ordered))
         self.tree.select_key(self.brick)
         self._show_brick(keep=self.remedy_choice.remedy())
+        if findings.bricks_with_unknown_heals and not is_playback():
+            self._reread_timer.start(REREAD_DELAYS_MS[min(self._reread_count, len(REREAD_DELAYS_MS) - 1)])
 
     def show_diagnosis_error(self, error: NasError) -> None:
         self.refresh_button.set_enabled(True, disabled_reason="")
@@ -240,7 +260,11 @@ class DiskWizard(FooterPlanDialog):
     # ---- Selection
 
     def diagnosis(self) -> BrickDiagnosis | None:
-        return self.findings.for_brick(self.brick) if self.findings is not None else None
+        diagnosis = self.findings.for_brick(self.brick) if self.findings is not None else None
+        return with_blank_disk_advice(diagnosis, self._disks) if diagnosis is not None else None
+
+    def _are_heals_unknown(self) -> bool:
+        return self.findings is not None and self.brick in self.findings.bricks_with_unknown_heals
 
     def _on_brick_selected(self, key: str) -> None:
         if self.findings is None or not key or key == self.brick:
@@ -264,17 +288,31 @@ class DiskWizard(FooterPlanDialog):
         if diagnosis is None or findings is None:
             return
         only_copy = findings.only_good_copy_by_brick.get(diagnosis.brick)
-        self.diagnosis_panel.show_brick(
-            diagnosis, findings.volume.uuid, only_copy.reason if only_copy is not None else ""
-        )
+        only_copy_reason = only_copy.reason if only_copy is not None else ""
+        if self._are_heals_unknown():
+            only_copy_reason = _(
+                "It is not known yet whether the other bricks have every change. "
+                "The pending heals are read again automatically."
+            )
+        self.diagnosis_panel.show_brick(diagnosis, findings.volume.uuid, only_copy_reason)
         blockers = self._applicable_remedies(findings, diagnosis)
-        remedy = keep if blockers.get(keep) == "" else self._preferred_remedy(findings, diagnosis, blockers)
+        remedy = keep
+        preferred = self._preferred_remedy(findings, diagnosis, blockers)
+        if blockers.get(keep) != "" or (preferred is BrickRemedy.RESET_BRICK and self._is_choice_untouched()):
+            remedy = preferred
+            self._preselected_remedy = preferred
         if not self.remedy_choice.directory_edit.text():
             self.remedy_choice.directory_edit.setText(findings.volume.name)
         self.remedy_choice.set_same_path_disks(blank_disks_for_same_path(diagnosis, self._disks))
         self.remedy_choice.set_remedies(blockers, remedy)
         self._show_disks()
         self._on_remedy_changed()
+
+    def _is_choice_untouched(self) -> bool:
+        """Return whether the remedy and the disk are still the wizard's own, as before a new disk is listed."""
+        disk = self.remedy_choice.disk_slot.disk
+        is_suggested = disk is None or (self._suggested_disk is not None and disk.key == self._suggested_disk.key)
+        return is_suggested and self.remedy_choice.remedy() is self._preselected_remedy
 
     def _show_disks(self) -> None:
         """List the disks. Suggest a spare once for a failed disk, so that the user can remove it from the slot."""
@@ -286,6 +324,7 @@ class DiskWizard(FooterPlanDialog):
             return
         if choice.disk_slot.disk is None and (spare := find_spare(self.volume, diagnosis, disks)):
             self._brick_with_suggestion = self.brick
+            self._suggested_disk = spare
             choice.disk_slot.set_disk(spare)
             choice.disks.select_key(spare.key)
 
@@ -315,10 +354,9 @@ class DiskWizard(FooterPlanDialog):
             DiskWizardMode.REPLACE: BrickRemedy.REPLACE_BRICK,
             DiskWizardMode.RESET: BrickRemedy.RESET_BRICK,
         }.get(self.mode, BrickRemedy.NOTHING)
-        return next(
-            (remedy for remedy in (requested, recommend_remedy(findings, diagnosis)) if blockers.get(remedy) == ""),
-            BrickRemedy.NOTHING,
-        )
+        has_new_disk = bool(blank_disks_for_same_path(diagnosis, self._disks))
+        recommended = BrickRemedy.RESET_BRICK if has_new_disk else recommend_remedy(findings, diagnosis)
+        return next((remedy for remedy in (requested, recommended) if blockers.get(remedy) == ""), BrickRemedy.NOTHING)
 
     def _on_remedy_changed(self) -> None:
         self._error_text = ""
@@ -388,7 +426,7 @@ class DiskWizard(FooterPlanDialog):
                 remedy in (BrickRemedy.RESET_BRICK, BrickRemedy.REPLACE_BRICK, BrickRemedy.UNMOUNT)
                 and self.brick in findings.only_good_copy_by_brick
             )
-        self.remedy_choice.show_warnings(warnings, loses_data)
+        self.remedy_choice.show_warnings(warnings, loses_data, heals_unknown=self._are_heals_unknown())
         self.update_footer()
 
     def missing_input_text(self) -> str:
@@ -405,11 +443,11 @@ class DiskWizard(FooterPlanDialog):
                 return problem or _("Checking the new location")
         elif self.remedy_choice.blank_disk() and self._destination_error:
             return self._destination_error
+        data_loss_text = _("Some data exists only on this brick: accept the loss, or bring the brick online first")
+        if self._are_heals_unknown():
+            data_loss_text = _("The pending heals are unknown, and are being read again")
         for check, text in (
-            (
-                self.remedy_choice.accept_data_loss_checkbox,
-                _("Some data exists only on this brick: accept the loss, or bring the brick online first"),
-            ),
+            (self.remedy_choice.accept_data_loss_checkbox, data_loss_text),
             (
                 self.remedy_choice.rename_checkbox,
                 _("The directory is not empty: have it renamed, or select another one"),

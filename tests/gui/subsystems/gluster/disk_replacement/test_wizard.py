@@ -388,3 +388,41 @@ def test_failed_disk_is_named_gets_a_spare_once_and_can_be_unmounted(opened: Ope
     assert choice.disk_slot.disk is None
     choice.radios[BrickRemedy.UNMOUNT].click()
     assert dialog.make_plan().steps[-1].title.startswith("Unmount /bricks/sdd on /dev/sdd (")
+
+
+def test_unknown_heals_are_no_loss_and_are_read_again(opened: Opened, qtbot: QtBot) -> None:
+    unknown = replace(make_diagnosis(BROKEN, only="Unknown."), bricks_with_unknown_heals=frozenset({FAILED}))
+    dialog, requests = opened(unknown)
+    dialog.remedy_choice.radios[BrickRemedy.UNMOUNT].click()
+    assert dialog.missing_input_text() == "The pending heals are unknown, and are being read again"
+    assert "losing" not in dialog.remedy_choice.accept_data_loss_checkbox.text()
+    dialog._reread_timer.start(0)
+    qtbot.waitUntil(lambda: len(requests.finds) == 2)
+    dialog.show_findings(make_diagnosis(BROKEN))
+    assert (dialog.remedy_choice.remedy(), dialog.missing_input_text()) == (BrickRemedy.UNMOUNT, "")
+    assert not dialog._reread_timer.isActive()
+
+
+def test_accepting_unknown_heals_does_not_accept_a_loss(opened: Opened) -> None:
+    known_loss = make_diagnosis(BROKEN, only="Lost.")
+    dialog, _requests = opened(replace(known_loss, bricks_with_unknown_heals=frozenset({FAILED})))
+    dialog.remedy_choice.radios[BrickRemedy.UNMOUNT].click()
+    dialog.remedy_choice.accept_data_loss_checkbox.click()
+    assert not dialog.missing_input_text()
+    dialog.show_findings(known_loss)
+    assert "accept the loss" in dialog.missing_input_text()
+
+
+@pytest.mark.parametrize("is_listed_first", [True, False])
+def test_swapped_disk_is_preselected_at_the_same_path(opened: Opened, is_listed_first: bool) -> None:
+    unmounted = replace(EMPTY, mount=MountEntry("/dev/sda1", "/", "ext4"), fstab_mount_point="/bricks/sdd")
+    disks = unused_disks(survey_of(disk_output("sdx"), "@fstab /bricks/sdd UUID=old", node="node3"), rack="")
+    dialog, _requests = opened(None if is_listed_first else make_diagnosis(unmounted))
+    dialog.set_disks(tuple(disks), str)
+    if is_listed_first:
+        dialog.show_findings(make_diagnosis(unmounted))
+    assert dialog.remedy_choice.remedy() is BrickRemedy.RESET_BRICK
+    assert not any("Install a blank disk" in label.text() for label in dialog.diagnosis_panel.message_labels)
+    dialog.remedy_choice.radios[BrickRemedy.REPLACE_BRICK].click()
+    dialog.show_findings(make_diagnosis(unmounted))
+    assert dialog.remedy_choice.remedy() is BrickRemedy.REPLACE_BRICK
