@@ -12,7 +12,7 @@ without_restarts() (
   if ! grep -qs NASCLUSTER_PROTECTED_UNITS $policy; then
     rm -f $saved
     [ ! -e $policy ] || ln -P $policy $saved || exit
-    printf "#!/bin/sh\n%s" "${restart_policy:?}" | install /dev/stdin $policy.nascluster || exit
+    printf "#!/bin/sh\n%s" "${restart_policy:?}" >$policy.nascluster && chmod 755 $policy.nascluster || exit
     sync $policy.nascluster && mv $policy.nascluster $policy || exit
   fi
   NASCLUSTER_PROTECTED_UNITS=$units "$@"

@@ -21,6 +21,7 @@ from nasclustergui.machines import grafana_packages
 from nasclustergui.machines.files import (
     NO_BACKUP,
     replace_file_step,
+    with_replace_file,
     write_files_step,
 )
 from nasclustergui.machines.firewall.closing import close_port_steps
@@ -211,7 +212,7 @@ def _service_steps(
     version = config_version(spec)
     if not is_up_to_date(facts, spec):
         yield write_files_step(node, _("Write the configuration, data sources and dashboards"), grafana_files(spec))
-        command = shell(load_compact_script("grafana", "start.sh"), timeout=START_TIMEOUT)
+        command = shell(with_replace_file(load_compact_script("grafana", "start.sh")), timeout=START_TIMEOUT)
         step = grafana_packages.setup_step(_("Start {name}").format(name="Grafana"), node, command)
         yield step.with_postconditions(
             unit_is_enabled(UNIT),

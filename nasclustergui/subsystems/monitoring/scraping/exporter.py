@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import unit_is_enabled
-from nasclustergui.machines.files import files_checksum, write_files_step
+from nasclustergui.machines.files import files_checksum, with_replace_file, write_files_step
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_listens
 from nasclustergui.machines.programs.catalog import SERVICE_EXPORTER
@@ -19,7 +19,9 @@ from nasclustergui.subsystems.monitoring.model import MonitoringNode
 from nasclustergui.subsystems.monitoring.scraping.read import EXPORTER_FOLDER, EXPORTER_PORT
 
 UNIT = "nascluster-exporter"
-_START = 'systemctl enable -q "$1" && systemctl restart "$1" && echo "$2" | install -m 644 /dev/stdin "$3/started"'
+_START = """systemctl enable -q "$1" && systemctl restart "$1" &&
+  replace_file --backup none --mode 644 "$3/started" echo "$2"
+"""
 
 
 def exporter_settings_files() -> dict[str, str]:
@@ -51,7 +53,7 @@ def exporter_steps(node_state: MonitoringNode) -> Iterator[Step]:
 
 
 def _start_step(node: str, checksum: str) -> Step:
-    command = shell(_START, UNIT, checksum, EXPORTER_FOLDER, timeout=120.0)
+    command = shell(with_replace_file(_START), UNIT, checksum, EXPORTER_FOLDER, timeout=120.0)
     return Step(_("Start the service exporter"), node, command, driver="nodes").with_postconditions(
         unit_is_enabled(UNIT), unit_listens(UNIT, EXPORTER_PORT)
     )

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
 from nasclustergui.core.probes import Endpoint, Probe, ProbeSite
-from nasclustergui.machines.files import write_files_step
+from nasclustergui.machines.files import with_replace_file, write_files_step
 from nasclustergui.machines.programs.catalog import INSTALLED_PROBES
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
@@ -23,7 +23,7 @@ TIMER = "nascluster-probes.timer"
 METRICS_FILE = "/var/lib/prometheus/node-exporter/nascluster-probes.prom"
 NETWORK_VANTAGE_POINTS = 3  # Enough for a majority.
 _START = """rm -f "$4" && systemctl daemon-reload && systemctl enable -q "$1" && systemctl restart "$1" &&
-  echo "$2" | install -m 644 /dev/stdin "$3/started"
+  replace_file --backup none --mode 644 "$3/started" echo "$2"
 """
 
 
@@ -83,7 +83,7 @@ def probe_steps(node_state: MonitoringNode, probes: MonitoredProbes | None) -> I
         yield program_step(INSTALLED_PROBES, node, _("Install the probes"))
     path = f"{PROBES_FOLDER}/probes.json"
     yield write_files_step(node, _("Write {file}").format(file=path), {path: json.dumps(own, indent=1) + "\n"})
-    start = shell(_START, TIMER, probes.checksum, PROBES_FOLDER, METRICS_FILE)
+    start = shell(with_replace_file(_START), TIMER, probes.checksum, PROBES_FOLDER, METRICS_FILE)
     has_reported = command_succeeds(_("The probes have run"), shell('test -s "$1"', METRICS_FILE), timeout=40.0)
     yield Step(_("Start the probes"), node, start, driver="nodes").with_postconditions(
         unit_is_enabled(TIMER), has_reported
