@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import time
-from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
-from nasclustergui.core.errors import NasError
+from nasclustergui.core.errors import CommandFailed, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystems.ceph import commands
@@ -68,9 +67,13 @@ class ImageInventory(BackgroundListing[_Inventory]):
     def _list_keys(self, state: CephState, job: Job) -> tuple[KeyWithoutPools, ...]:
         """List the keys if that is due, and otherwise return the last ones."""
         if time.monotonic() >= self._keys_due_at:
-            with suppress(NasError):  # The profile's Ceph user may lack the right to list them.
+            delay = KEY_REFRESH_SECONDS
+            try:
                 node = self.context.nodes[state.admin_node]
                 result = run_checked(node, commands.key_capabilities(state.profile), job)
                 self._keys = tuple(keys_without_pools(result.stdout))
-            self._keys_due_at = time.monotonic() + KEY_REFRESH_SECONDS
+            except NasError as error:
+                if not isinstance(error, CommandFailed):  # The profile's Ceph user may lack the right to list them.
+                    delay = 0.0
+            self._keys_due_at = time.monotonic() + delay
         return self._keys

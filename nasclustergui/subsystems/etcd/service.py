@@ -37,7 +37,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.etcd.users import SecondaryLogin
-    from nasclustergui.subsystems.etcd.certificates.expiry import CertificateExpiryCache, ExpiryTimes
+    from nasclustergui.subsystems.etcd.certificates.expiry import CertificateExpiryCache, ExpiryReading, ExpiryTimes
     from nasclustergui.subsystems.etcd.coordination.holdings import HeldLeases
     from nasclustergui.subsystems.etcd.manager import EtcdManager
     from nasclustergui.subsystems.etcd.peer_links import MemberPairs, PeerLinkCheck
@@ -106,10 +106,12 @@ class EtcdService(Manager[EtcdState]):
         state = results.get("state", Cancelled())
         if not isinstance(state, EtcdState):
             raise state
-        expiry_times = results.get("expiry")
-        return replace(state, certificate_expiries=expiry_times) if isinstance(expiry_times, tuple) else state
+        expiry = results.get("expiry")
+        if expiry is None or isinstance(expiry, Exception):
+            return state
+        return replace(state, certificate_expiries=expiry.times)
 
-    def _read_expiry_times(self, job: Job) -> ExpiryTimes:
+    def _read_expiry_times(self, job: Job) -> ExpiryReading:
         from nasclustergui.subsystems.etcd.certificates.expiry import read_expiry_times
 
         return read_expiry_times(self.etcd_client(), self._cluster.nodes, job, probe_all=self._cluster.is_polling)

@@ -96,8 +96,8 @@ class ScalingManager(Manager[ScalingState]):
                 for name, item in results
             )
             self._engines = tuple(engines)
-            is_in_use = texts or any(item.installed_version for item in self._engines)
-            self._next_node_read = time.monotonic() + (ENGINE_POLL_INTERVAL if is_in_use else IDLE_POLL_INTERVAL)
+            may_be_in_use = texts or any(item.installed_version or item.error for item in self._engines)
+            self._next_node_read = time.monotonic() + (ENGINE_POLL_INTERVAL if may_be_in_use else IDLE_POLL_INTERVAL)
         samples = {
             node.name: node.last_sample for node in self._cluster.nodes_manager.current_state().nodes if node.online
         }

@@ -6,6 +6,7 @@ import threading
 import time
 from collections.abc import Callable
 from functools import partial
+from typing import NamedTuple
 
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
@@ -22,22 +23,32 @@ from nasclustergui.subsystems.etcd.certificates.model import CertificateInventor
 from nasclustergui.subsystems.etcd.certificates.read import read_node_files
 
 EXPIRY_CHECK_INTERVAL = 3600.0
+MAX_RETRY_DELAY = 300.0
+FIRST_RETRY_DELAY = 15.0  # It doubles with each further failure, since etcd logs every probe.
 ExpiryTimes = tuple[tuple[str, float], ...]
 
 
-def read_expiry_times(client: EtcdClient, nodes: Nodes, job: Job, *, probe_all: bool) -> ExpiryTimes:
+class ExpiryReading(NamedTuple):
+    """`is_complete` is False if a node or an endpoint could not be read."""
+
+    times: ExpiryTimes
+    is_complete: bool = True
+
+
+def read_expiry_times(client: EtcdClient, nodes: Nodes, job: Job, *, probe_all: bool) -> ExpiryReading:
     """Return (endpoint URL or file, expiry as Unix time) for each readable certificate, without its copies on nodes.
 
     It takes one command per node. etcd logs every probe as a rejected connection, so without `probe_all` an endpoint
     is probed only if no node has reported its certificate. Raises InvalidInput if a file in the profile is unusable.
     """
     if not any(endpoint.tls for endpoint in client.endpoints):
-        return ()
+        return ExpiryReading(())
     inventory = read_node_files(nodes, job)
     if probe_all:
         found = {source.url: source.certificate for source in endpoint_states(client)}
     else:
         found = _endpoint_certificates(client, nodes, inventory, job)
+    is_complete = not inventory.errors_by_node and all(found.get(each.url) for each in client.endpoints if each.tls)
     found |= {file.path: file.certificate for file in own_files(client)}
     certificates = {owner: certificate for owner, certificate in found.items() if certificate is not None}
     for file in inventory.files:
@@ -46,7 +57,8 @@ def read_expiry_times(client: EtcdClient, nodes: Nodes, job: Job, *, probe_all: 
         listed = {(certificate.public_key, certificate.not_after) for certificate in certificates.values()}
         if file.certificate and (file.certificate.public_key, file.certificate.not_after) not in listed:
             certificates[f"{file.node}:{file.path}"] = file.certificate
-    return tuple((owner, certificate.not_after) for owner, certificate in certificates.items())
+    times = tuple((owner, certificate.not_after) for owner, certificate in certificates.items())
+    return ExpiryReading(times, is_complete)
 
 
 def _endpoint_certificates(
@@ -65,13 +77,17 @@ def _endpoint_certificates(
 
 
 class CertificateExpiryCache:
-    """A cache of certificate expiry times that refreshes hourly in a background thread, so calls never block."""
+    """A cache of certificate expiry times that refreshes hourly in a background thread, so calls never block.
 
-    def __init__(self, read: Callable[[], ExpiryTimes], clock: Callable[[], float] = time.monotonic) -> None:
+    A reading that fails or is incomplete is repeated sooner.
+    """
+
+    def __init__(self, read: Callable[[], ExpiryReading], clock: Callable[[], float] = time.monotonic) -> None:
         self._read = read
         self._clock = clock
         self._expiry_times: ExpiryTimes = ()
         self._next_check = 0.0
+        self._retry_delay = FIRST_RETRY_DELAY
         self._thread: threading.Thread | None = None
 
     def __call__(self) -> ExpiryTimes:
@@ -89,6 +105,11 @@ class CertificateExpiryCache:
 
     def _run(self) -> None:
         try:
-            self._expiry_times = self._read()
-        except (NasError, Cancelled):
-            return  # the regular read of etcd reports the error
+            self._expiry_times, is_complete = self._read()
+        except (NasError, Cancelled):  # The regular read of etcd reports the error.
+            is_complete = False
+        if is_complete:
+            self._retry_delay = FIRST_RETRY_DELAY
+        else:
+            self._next_check = min(self._next_check, self._clock() + self._retry_delay)
+            self._retry_delay = min(2 * self._retry_delay, MAX_RETRY_DELAY)

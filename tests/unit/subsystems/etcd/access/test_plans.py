@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
@@ -25,7 +26,12 @@ from nasclustergui.subsystems.etcd.access.model import (
     permission_text,
 )
 from nasclustergui.subsystems.etcd.access.plans import AuthPasswords, plan_disable_auth, plan_enable_auth
-from nasclustergui.subsystems.etcd.certificates.expiry import EXPIRY_CHECK_INTERVAL, CertificateExpiryCache
+from nasclustergui.subsystems.etcd.certificates.expiry import (
+    EXPIRY_CHECK_INTERVAL,
+    FIRST_RETRY_DELAY,
+    CertificateExpiryCache,
+    ExpiryReading,
+)
 from nasclustergui.subsystems.etcd.health import SECONDS_PER_DAY, problems
 from nasclustergui.subsystems.etcd.model import EtcdState
 
@@ -185,15 +191,27 @@ def test_expiring_certificate_is_a_problem() -> None:
     }
 
 
+def test_failed_or_incomplete_reading_of_the_expiry_is_repeated_soon() -> None:
+    now = [1.0]
+    results = [InvalidInput("No."), ExpiryReading((), is_complete=False), ExpiryReading((("x", 1.0),))]
+    cache = CertificateExpiryCache(Mock(side_effect=results), lambda: now[0])
+    for delay in (0, FIRST_RETRY_DELAY, 2 * FIRST_RETRY_DELAY):
+        now[0] += delay
+        cache()
+        assert cache._thread is not None
+        cache._thread.join()
+    assert cache() == (("x", 1.0),)
+
+
 def test_certificate_expiry_is_read_hourly_without_blocking() -> None:
     now = [1.0]
     seen = []
     go = threading.Event()
 
-    def look() -> tuple[tuple[str, float], ...]:
+    def look() -> ExpiryReading:
         go.wait(10)
         seen.append(now[0])
-        return (("x", 1.0),)
+        return ExpiryReading((("x", 1.0),))
 
     watch = CertificateExpiryCache(look, lambda: now[0])
     assert watch() == ()
