@@ -19,6 +19,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 2, "etcd": False}
 NODES = (1, 2, 3)
 MARKS = "/var/lib/nascluster/suspect-bricks"
+DEFAULT_ACL = "0x0200000001000700ffffffff02000700e110000004000500ffffffff10000700ffffffff20000500ffffffff"
 WRITER = """
 mkdir /mnt/busy-$1 && cd /mnt/busy-$1 && exec 3>>log
 for i in $(seq 5000); do
@@ -155,6 +156,45 @@ def test_suspect_bricks_heal_by_themselves_after_a_boot(cluster: Lab, volume: La
     for node in NODES:
         volume.wait_for(node, f"[ ! -e {file} ]")
     volume.check_bricks()
+
+
+def test_removed_copies_are_listed_and_restored(cluster: Lab, volume: LabVolume) -> None:
+    volume.create()
+    cluster.sh(1, f"gluster volume quota {volume.name} enable")
+    cluster.sh(1, f"gluster volume quota {volume.name} limit-usage /d1 1GB")
+    volume.wait_for(1, "! pgrep -f 'quota_craw[l]'")
+    cluster.sh(1, f"setfattr -n trusted.glusterfs.quota.limit-set -v 0x01 {volume.brick}/d1")
+    volume.damage(1, {"/d1": "acl"})
+    volume.damage(2, {"/d5/f5": "bit"})
+    assert volume.verify().keys() == {"/d1", "/d5/f5"}
+    shown = volume.run("status", status=1)
+    assert "system.posix_acl_access: user::rw-,user:1234:r--" in shown
+    assert "limit-set" not in shown
+    volume.run("repair")
+
+    for node in (1, 2):
+        volume.damage(node, {"/d2": "tree", "/d3/f3": "lost"})
+    for kind in ("owner", "acl", "ntacl"):
+        volume.damage(3, {"/d2": kind, "/d2/f2": kind})
+    cluster.sh(3, f"setfattr -n system.posix_acl_default -v {DEFAULT_ACL} {volume.brick}/d2")  # Not for its old files
+    attributes = "stat -c '%u %g %a' d2 d2/*; stat -c %Y d2/f2; sha256sum d2/*; getfattr -d -m '^(sy|se.*NT|u)' d2 d2/*"
+    before = cluster.sh(3, f"cd {volume.brick}; touch -d 2019-01-01 d3/f3; {attributes}").stdout
+    mark = json.dumps({"version": 1, "brick": volume.brick, "reason": "unclean-boot", "since": time.time() - 600})
+    cluster.exec(3, "sh", "-c", f"mkdir -p {MARKS}; cat >{MARKS}/{quote(volume.brick, safe='')}.json", text=mark)
+    cluster.sh(3, "systemctl start nascluster-verify")
+    volume.wait_for(3, f"[ ! -e {volume.brick}/d2 ]")
+    status = volume.status("--watch")
+    assert [(item["path"], item["verdict"]) for item in status["differences"]] == [("/d3/f3", {"name": []})]
+    assert "a repair has removed 6 entries" in run_app(cluster, "status")
+
+    volume.run("restore", "/d2", "/d5/f5")
+    assert "Restored as /d5/f5.restored-" in volume.run("replaced")
+    for node in NODES:
+        assert cluster.sh(node, f"cd {volume.brick}; {attributes}").stdout == before
+    cluster.sh(1, "cmp /mnt/d5/f5 /mnt/d5/f5.restored-*; [ $? = 1 ]")
+    assert [item["path"] for item in volume.status()["replaced"]] == ["/d1"]
+    volume.run("acknowledge")
+    assert volume.status()["replaced"] == []
 
 
 def test_busy_volume_has_no_differences(cluster: Lab, volume: LabVolume) -> None:

@@ -99,7 +99,7 @@ def _steps(volume: Volume, copies: Sequence[ReplacedCopy], verb: str, title: str
                 options = (f"--brick={brick.path}", f"--ids={','.join(ids[start : start + _MAX_IDS_PER_STEP])}")
                 command = program.set_command(verb, volume.name, index, *options, timeout=None)
                 step_title = title.format(brick=brick.name)
-                step = gluster_step(step_title, brick.node, command, same_volume(volume), export_success_marker="")
+                step = gluster_step(step_title, brick.node, command, [same_volume(volume)], export_success_marker="")
                 yield replace(step, unverified_reason=reason)
 
 
