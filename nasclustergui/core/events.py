@@ -46,6 +46,14 @@ class Urgency(IntEnum):
     CLUSTER_BLOCKED = 5  # No node responds, or no login succeeds and this node's host key is not trusted.
 
 
+class Resolution(StrEnum):
+    """How a condition ends. It decides how long a plan waits for it; see `core/patience.py`."""
+
+    AUTOMATIC = "automatic"  # By itself, like a heal.
+    UNCERTAIN = "uncertain"  # It may, like a daemon that is either starting or broken.
+    MANUAL = "manual"  # Only through an administrator, like a split-brain.
+
+
 @dataclass(frozen=True)
 class Action:
     """What a problem's button does. The window routes it to the page or dialog that handles it.
@@ -94,6 +102,9 @@ class Problem:
         covered_paths: The node and path of directories whose disk space it reports on. The nodes' own warnings about
             these disks are then left out.
         object_paths: The objects that it affects, besides those that `Subsystem.problem_objects` derives from its key.
+        resolution: Whether it ends by itself. A problem that is BUSY always does.
+        fails_clients: Whether clients are not served while it is critical, although it is not ranked as an outage and
+            no probe may be left to fail.
     """
 
     key: str
@@ -114,6 +125,17 @@ class Problem:
     due_to_maintenance: bool = False
     covered_paths: tuple[tuple[str, str], ...] = ()
     object_paths: tuple[str, ...] = ()
+    resolution: Resolution = Resolution.UNCERTAIN
+    fails_clients: bool = False
+
+    @property
+    def resolves_itself(self) -> bool:
+        return self.resolution is Resolution.AUTOMATIC or self.severity is Severity.BUSY
+
+    @property
+    def is_outage(self) -> bool:
+        """Whether at least some clients are not served."""
+        return self.severity is Severity.CRITICAL and (self.fails_clients or self.urgency == Urgency.SERVICE_OUTAGE)
 
 
 class TimelineEventKind(StrEnum):

@@ -76,7 +76,8 @@ class FailureEffect:
             is not mistaken for the present state.
         text: The cause and what it means.
         advice: How to avoid it.
-        temporary: Whether the condition ends by itself.
+        temporary: Whether the condition ends by itself. A plan waits for it while its texts or its estimate change,
+            and otherwise for a limited time, which is short if the harm is UNKNOWN and there is no estimate.
         seconds_left_range: When it will end, as (low, likely, high), or None if unknown.
         last_good_bricks: Failed bricks that hold the last good replica of some data.
         surviving_nodes: The surviving nodes that run the same object. In an outage, they are affected too, such as the

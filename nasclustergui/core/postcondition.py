@@ -10,6 +10,7 @@ from nasclustergui import deprecated_names
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.patience import Obstacle
 
 DEFAULT_TIMEOUT = 20.0  # seconds
 # Special values of `Postcondition.verifier`
@@ -80,6 +81,14 @@ def unit_is_enabled(unit: str, *, node: str = "") -> Postcondition:
 
 class PostconditionUnsatisfiable(NasError):
     """Raised by a verifier when waiting longer cannot make its postcondition true."""
+
+
+class PostconditionPending(NasError):
+    """Raised by a verifier instead of returning a difference, so that a long timeout is not spent on it in vain."""
+
+    def __init__(self, obstacle: Obstacle) -> None:
+        super().__init__(obstacle.text)
+        self.obstacle = obstacle
 
 
 class PostconditionFailed(NasError):

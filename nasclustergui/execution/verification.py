@@ -8,12 +8,14 @@ from collections.abc import Mapping, Sequence
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, OutcomeUnknown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.patience import Patience
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import (
     COMMAND_VERIFIER,
     TASK_WAITER_VERIFIER,
     Postcondition,
     PostconditionFailed,
+    PostconditionPending,
     PostconditionUnsatisfiable,
 )
 from nasclustergui.core.waiting import StallReporter
@@ -47,6 +49,7 @@ def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver
     deadline = time.monotonic() + condition.timeout
     pause = FIRST_PAUSE
     stall = StallReporter(job)
+    patience = Patience()
     while True:
         # A slow attempt that started before the deadline is followed by one more.
         is_last_attempt = time.monotonic() >= deadline
@@ -54,6 +57,13 @@ def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver
             difference = _difference(condition, step, drivers, job)
         except PostconditionUnsatisfiable as error:
             raise PostconditionFailed(step.title, condition.description, [error.message_with_hint]) from error
+        except PostconditionPending as pending:
+            difference = pending.obstacle.text
+            if patience.has_run_out(pending.obstacle):
+                differences = [difference, pending.obstacle.stop_reason]
+                raise PostconditionFailed(step.title, condition.description, differences) from pending
+            if is_last_attempt:
+                raise PostconditionFailed(step.title, condition.description, [difference]) from pending
         except NasError as error:
             if is_last_attempt:
                 raise _not_verifiable(condition, step, error) from error

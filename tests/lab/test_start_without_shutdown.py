@@ -1,11 +1,13 @@
 """What is in effect on the nodes is compared with their configuration, also when no shutdown has left records."""
 
+import json
 from pathlib import Path
 
 import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from tests.lab.cluster import Lab
+from tests.lab.power import run_app
 from tests.lab.rebuilding import adopt_cluster, change
 from tests.lab.services.etcd import PKI, etcdctl
 
@@ -31,6 +33,20 @@ def test_missing_mounts_are_reported_and_mounted(cluster: Lab, tmp_path: Path) -
 
     cluster.exec(2, "mountpoint", "/shared")
     assert "Not mounted" not in workstation.run("status").stdout
+
+
+def test_plans_do_not_wait_for_an_administrator(cluster: Lab) -> None:
+    bricks = " ".join(f"node{n}:/bricks/d1/data" for n in (1, 2, 3))
+    cluster.sh(1, f"gluster --mode=script volume create data replica 3 {bricks} && gluster volume start data")
+    work = ("--run", "systemctl stop glusterd", "--yes")
+    output = run_app(cluster, "node", "maintain", "node2", *work, status=Exit.FAILED)
+    assert "systemd has left glusterd.service stopped on node2" in output
+    run_app(cluster, "node", "maintain", "--end", "--yes")
+    cluster.exec(2, "systemctl", "start", "glusterd")
+
+    cluster.sh(3, "kill $(cat /run/gluster/vols/data/*.pid)")
+    result = json.loads(run_app(cluster, "cluster", "start", "--yes", "--json"))["result"]
+    assert "gluster/data/set/1" in [problem["key"] for problem in result["problems"]]
 
 
 def test_copied_certificates_are_named_and_repaired(cluster: Lab, tmp_path: Path) -> None:

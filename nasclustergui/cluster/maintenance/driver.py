@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
 from nasclustergui.cluster.maintenance.model import MaintenancePhase, NodeMaintenanceProgress
+from nasclustergui.cluster.maintenance.obstacles import StartupState, gate_obstacle, judge_recovery, read_startup_state
 from nasclustergui.cluster.maintenance.results import report_old_kernel, report_outdated_daemons, report_start_obstacles
 from nasclustergui.cluster.probes.texts import result_title
 from nasclustergui.cluster.reboot.checks import run_live_checks
@@ -16,19 +17,23 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, NodeError, PlanOutdated
+from nasclustergui.core.events import Resolution
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.job import Job
+from nasclustergui.core.patience import Obstacle, Patience
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import format_count, format_duration
-from nasclustergui.core.waiting import wait_for, wait_for_progress
+from nasclustergui.core.waiting import wait_for
 from nasclustergui.execution.checks import BaseDriver, CheckTable
+from nasclustergui.machines.daemons.model import NodeDaemons
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.health import is_reachable
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.subsystem import ETCD
-from nasclustergui.subsystems.gluster.model import VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.safety import up_to_date_bricks
+from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice, is_heal_daemon_disabled
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
 DRIVER = "maintenance"
@@ -37,7 +42,7 @@ POLL_INTERVAL = 2.0  # seconds
 # a failure counts only after this many seconds and polls; see `PersistentCondition`
 MIN_FAILURE_SECONDS = 15.0
 MIN_FAILURE_POLLS = 4
-RECOVERY_TIMEOUT = 1200.0  # seconds allowed for a boot, or for a recovery without progress
+RECOVERY_TIMEOUT = 1200.0  # seconds allowed for a boot, or for an outage of the workstation's network
 MAX_ETCD_LAG = 1000  # etcd log entries that a member may lag behind
 _READ_BOOT_ID = Command(("cat", "/proc/sys/kernel/random/boot_id"), timeout=5.0, needs_root=False)
 _FAILED_STATES = ("critical", "stale", "unknown")  # values of `component.row_severity` that mean: not known to work
@@ -136,8 +141,12 @@ class MaintenanceDriver(BaseDriver):
             job.sleep(POLL_INTERVAL)
 
     def wait_for_go(self, node: str, job: Job, *, will_reboot: bool, will_switch_over: bool) -> ClusterState:
-        """Wait for a GO for the node, and return the state at that time. Raises PlanOutdated if it remains NO."""
+        """Wait for a GO for the node, and return the state at that time.
+
+        Raises PlanOutdated if it remains NO, or if the reasons to wait do not change.
+        """
         refused = PersistentCondition()
+        patience = Patience()
         while True:
             state = self._read_state(job)
             checks = run_live_checks(self.session, state, (node,), job, will_reboot=will_reboot)
@@ -150,6 +159,9 @@ class MaintenanceDriver(BaseDriver):
                 return replace(state, probes=checks.endpoints)
             if refused.update(decision.answer is RebootAnswer.NO):
                 raise _refusal_error(decision)
+            obstacle = gate_obstacle(decision, state)
+            if patience.has_run_out(obstacle):
+                raise _refusal_error(decision, obstacle.stop_reason)
             job.report_progress(
                 _("Waiting to take down {node}: {reason}").format(node=node, reason=decision.reasons[0].effect.title)
             )
@@ -175,11 +187,15 @@ class MaintenanceDriver(BaseDriver):
         wait_for(find_pending, job, timeout=RECOVERY_TIMEOUT, interval=POLL_INTERVAL / 2, timeout_error=timeout_error)
 
     def _wait_for_recovery(self, node: str, job: Job) -> None:
-        """Wait until everything that worked on the node works again and has caught up."""
+        """Wait until everything that worked on the node works again and has caught up.
+
+        Raises NasError as soon as it is clear that this takes an administrator.
+        """
         before = self.state_before
         self.state_before = None
         working_before = expected_components(before) if before is not None else {}
         failed = PersistentCondition()
+        patience = Patience()
 
         def find_pending() -> str:
             nonlocal working_before
@@ -194,21 +210,30 @@ class MaintenanceDriver(BaseDriver):
                 hint = _("No further nodes are changed. Fix this first, then resume the maintenance.")
                 raise NasError(text.format(node=node, problems=summarize_names(failed_elsewhere)), hint=hint)
             pending = (
-                next(iter(not_recovered.values()), "")
+                _as_obstacle(next(iter(not_recovered.values()), ""))
                 or _lagging_component(state, node)
-                or self._not_recovered(before, state, node, job)
-                or self._new_probe_failure(before, state, node, job)
+                or _as_obstacle(self._not_recovered(before, state, node, job))
+                or _as_obstacle(self._new_probe_failure(before, state, node, job))
             )
-            if pending:
-                job.report_progress(_("{node} is online, waiting for: {pending}").format(node=node, pending=pending))
-            return pending
+            if pending is None:
+                return ""
+            job.report_progress(_("{node} is online, waiting for: {pending}").format(node=node, pending=pending.text))
+            obstacle = judge_recovery(pending, node, before, state, self._read_startup(before, node, job))
+            if patience.has_run_out(obstacle):
+                text = _("{node} is back online but has not fully recovered: {problems}.")
+                hint = join_sentences(obstacle.stop_reason, _("Fix this, then resume the maintenance."))
+                raise NasError(text.format(node=node, problems=obstacle.text), hint=hint)
+            return pending.text
 
-        def timeout_error(pending: str) -> NasError:
-            text = _("{node} is back online but has not fully recovered: {problems}.")
-            return NasError(text.format(node=node, problems=pending), hint=_("Fix this, then resume the maintenance."))
-
-        wait_for_progress(find_pending, job, RECOVERY_TIMEOUT, POLL_INTERVAL, timeout_error)
+        wait_for(find_pending, job, interval=POLL_INTERVAL, reports_progress=False)
         job.seconds_left_range = None
+
+    def _read_startup(self, before: ClusterState | None, node: str, job: Job) -> StartupState:
+        scans = before.discovery.scans if before is not None else {}
+        try:
+            return read_startup_state(self.session.nodes[node], scans.get(node, NodeDaemons()), job)
+        except NasError:
+            return StartupState()
 
     def _not_recovered(self, before: ClusterState | None, state: ClusterState, node: str, job: Job) -> str:
         """Name the first thing that a subsystem is still waiting for, or a subsystem that has become unreadable."""
@@ -238,10 +263,15 @@ class MaintenanceDriver(BaseDriver):
         return next((result_title(result) for result in new if before is not None or result.probe.node == node), "")
 
 
-def _refusal_error(decision: RebootDecision) -> PlanOutdated:
-    effects = [reason.effect for reason in decision.reasons if answer_for_effect(reason.effect) is RebootAnswer.NO]
+def _as_obstacle(text: str) -> Obstacle | None:
+    return Obstacle(text) if text else None
+
+
+def _refusal_error(decision: RebootDecision, stop_reason: str = "") -> PlanOutdated:
+    effects = [reason.effect for reason in decision.reasons if answer_for_effect(reason.effect) is decision.answer]
     text = join_sentences(decision.title, *(part for effect in effects[:3] for part in (effect.title, effect.text)))
-    return PlanOutdated(text, hint=join_sentences(effects[0].advice, decision.remedy_hint, _("Then try again.")))
+    hint = join_sentences(stop_reason, effects[0].advice, decision.remedy_hint, _("Then try again."))
+    return PlanOutdated(text, hint=hint)
 
 
 def expected_components(before: ClusterState) -> ComponentNames:
@@ -276,9 +306,9 @@ def node_components(state: ClusterState, node: str, working_only: bool = False) 
     return {(node, component.key): f"{component.name} ({node})" for component in included}
 
 
-def _lagging_component(state: ClusterState, node: str) -> str:
-    """Name what the node has not reconnected to or caught up with yet, or return ""."""
-    return _swarm_lag(state, node) or _gluster_lag(state, node) or _etcd_lag(state, node)
+def _lagging_component(state: ClusterState, node: str) -> Obstacle | None:
+    """Return what the node has not reconnected to or caught up with yet."""
+    return _as_obstacle(_swarm_lag(state, node)) or _gluster_lag(state, node) or _etcd_lag(state, node)
 
 
 def _swarm_lag(state: ClusterState, node: str) -> str:
@@ -287,7 +317,7 @@ def _swarm_lag(state: ClusterState, node: str) -> str:
     return f"Docker ({node})" if member is not None and not is_reachable(member) else ""
 
 
-def _gluster_lag(state: ClusterState, node: str) -> str:
+def _gluster_lag(state: ClusterState, node: str) -> Obstacle | None:
     pool = state.fresh_state_of(GLUSTER)
     for volume in pool.volumes if pool is not None else ():
         own_sets = [
@@ -301,23 +331,33 @@ def _gluster_lag(state: ClusterState, node: str) -> str:
         if orphaned_brick := next(
             (brick.name for brick_set in own_sets for brick in brick_set if brick.has_orphaned_process), ""
         ):
-            return orphaned_brick
+            return Obstacle(orphaned_brick)
         if any(brick.heal_pending is None for brick_set in own_sets for brick in brick_set if brick.online):
-            return _("heal status of {volume}").format(volume=volume.name)
+            return Obstacle(_("heal status of {volume}").format(volume=volume.name))
         clean = (
             pair for brick_set in own_sets for pair in zip(brick_set, up_to_date_bricks(volume, brick_set), strict=True)
         )
         if not all(is_clean for brick, is_clean in clean if (brick.node or brick.host) == node):
-            n = volume.heal_pending or 0
-            text = ngettext("{n} file of {volume} is pending heal", "{n} files of {volume} are pending heal", n)
-            return text.format(n=format_count(n), volume=volume.name)
-    return ""
+            return _pending_heal(volume, [brick for brick_set in own_sets for brick in brick_set])
+    return None
 
 
-def _etcd_lag(state: ClusterState, node: str) -> str:
+def _pending_heal(volume: Volume, bricks: Sequence[Brick]) -> Obstacle:
+    n = volume.heal_pending or 0
+    text = ngettext("{n} file of {volume} is pending heal", "{n} files of {volume} are pending heal", n)
+    text = text.format(n=format_count(n), volume=volume.name)
+    if any(brick.split_brain_count for brick in bricks):
+        advice = _("Resolve the split-brain of {volume} first.").format(volume=volume.name)
+        return Obstacle(text, Resolution.MANUAL, advice)
+    if advice := heal_daemon_advice(volume, bricks):
+        return Obstacle(text, Resolution.MANUAL if is_heal_daemon_disabled(volume) else Resolution.UNCERTAIN, advice)
+    return Obstacle(text, Resolution.AUTOMATIC)
+
+
+def _etcd_lag(state: ClusterState, node: str) -> Obstacle | None:
     etcd = state.fresh_state_of(ETCD)
     if etcd is None or etcd.leader is None:
-        return ""
+        return None
     member = next((member for member in etcd.members if member.node == node), None)
     lag = (etcd.leader.raft_index or 0) - (member.raft_index or 0) if member is not None else 0
-    return _("etcd replication") if lag > MAX_ETCD_LAG else ""
+    return Obstacle(_("etcd replication"), Resolution.AUTOMATIC) if lag > MAX_ETCD_LAG else None

@@ -91,7 +91,7 @@ def _plan_services(facts: PowerFacts, without: tuple[str, ...], timeout: float) 
             steps.append(replace(step, unverified_reason=_("It is verified after everything else has been started.")))
             final_conditions.append(_is_started(task, node))
     steps += map(_mount_step, _nodes_to_mount(facts, without))
-    description = _("All services respond, and the probes pass")
+    description = _("All services respond, and clients are served")
     final_conditions.append(ClientsAreServed(without=left_out).as_postcondition(description, timeout=timeout))
     steps.append(_waiting_step(_("Wait until clients are served"), "probe", *final_conditions))
     steps += (replace(step, is_cleanup=bool(silences)) for step in ends.values())
@@ -177,7 +177,7 @@ def _consequences(facts: PowerFacts, without: tuple[str, ...]) -> Iterator[Conse
             "packets to the others, if a shutdown has stored their addresses."
         )
         yield Consequence(Severity.INFO, _("Switch on {nodes}").format(nodes=summarize_names(awaited)), text)
-    text = _("Steps for anything else are left out. The plan ends when the probes pass.")
+    text = _("Steps for anything else are left out. The plan ends when clients are served.")
     yield Consequence(Severity.INFO, _("Only what a shutdown has stopped is started"), text)
     if _nodes_to_mount(facts, without):
         text = _("This hides files that were written to their directories meanwhile. Restart what uses them.")

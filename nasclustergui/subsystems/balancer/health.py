@@ -451,5 +451,6 @@ def _holder_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem]:
         action=show,
         subject=vip.name,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,
+        fails_clients=not holder_nodes,
         caused_by_nodes=_missing_router_nodes(state, vip) if len(holder_nodes) <= 1 else (),
     )

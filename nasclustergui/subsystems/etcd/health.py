@@ -52,6 +52,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
         advice = start_advice or (network,)
         yield Problem(
             key="etcd/leader",
+            fails_clients=True,
             severity=Severity.CRITICAL,
             title=_("etcd has no leader"),
             text=text,

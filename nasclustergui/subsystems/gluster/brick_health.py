@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
-from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
@@ -42,6 +42,7 @@ def volume_problem(
     *,
     urgency: Urgency = Urgency.NORMAL,
     hidden_if_unreachable: str = "",
+    resolution: Resolution = Resolution.UNCERTAIN,
     **values: str,
 ) -> Problem:
     """Create a problem for a volume. `values` fills the placeholders of the title other than `{volume}`.
@@ -60,6 +61,7 @@ def volume_problem(
         subject=volume.name,
         urgency=urgency,
         hidden_by_outage_of=hidden_if_unreachable,
+        resolution=resolution,
     )
 
 
@@ -109,8 +111,11 @@ def _with_disk_faults(problem: Problem, volume: Volume, offline_bricks: Sequence
         return problem
     causes = (cause.format(nodes=summarize_names(dict.fromkeys(nodes))) for cause, nodes in nodes_by_cause.items())
     descriptions = dict.fromkeys(brick.disk_fault.description for brick in offline_bricks if brick.disk_fault)
+    kinds = {brick.disk_fault.kind if brick.disk_fault else None for brick in offline_bricks}
+    are_broken = kinds <= {BrickFault.DISK_ERRORS, BrickFault.READ_ONLY}  # A missing disk may still be mounted.
     return replace(
         problem,
+        resolution=Resolution.MANUAL if are_broken else Resolution.UNCERTAIN,
         title=f"{problem.title} ({', '.join(causes)})",
         text=join_sentences(*descriptions, problem.text),
         covered_paths=tuple((brick.node, brick.path) for brick in offline_bricks if _disk_cause(volume, brick)),

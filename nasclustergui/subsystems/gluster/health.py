@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from nasclustergui.core.disks import MOUNTED_BY_GLUSTERD
-from nasclustergui.core.events import Action, Problem, Severity, Urgency, sort_by_severity
+from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urgency, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.attributes.health import differing_attributes_problem
@@ -137,6 +137,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
         action=action,
         subject=name,
         hidden_by_outage_of=hidden_if_unreachable,
+        resolution=Resolution.MANUAL if peer.state is PeerState.REJECTED else Resolution.UNCERTAIN,
     )
     return _with_unknown_bricks(problem, peer, state) if peer.state is PeerState.REJECTED else problem
 
@@ -275,6 +276,7 @@ def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:
             text=text,
             advice=advice,
             action=resolve,
+            resolution=Resolution.MANUAL,
             n=format_count(n),
         )
     if n := volume.heal_pending or 0:

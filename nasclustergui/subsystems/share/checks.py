@@ -9,13 +9,16 @@ from typing import Annotated, Any
 from nasclustergui.core.check import Check
 from nasclustergui.core.check_args import JSON
 from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.events import Resolution
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
+from nasclustergui.core.patience import Obstacle
 from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import PostconditionPending
 from nasclustergui.core.probes import Probe, ProbeOutcome, ProbeSite
 from nasclustergui.remote.node import Nodes
 from nasclustergui.remote.probes import probe_from_node
-from nasclustergui.subsystems.share.model import RESUME_COMMANDS, ShareState
+from nasclustergui.subsystems.share.model import RESUME_COMMANDS, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, query_node, read_config, read_sessions
 from nasclustergui.subsystems.share.sessions.model import file_handles
@@ -55,9 +58,13 @@ class CtdbHasStarted(Check[Nodes], postcondition="ctdb-started"):
     node: str
 
     def find_difference(self, nodes: Nodes, step: Step, job: Job) -> str:
-        if pending := self.pending_text(query_node(nodes[self.node], "status", parse_status, job)):
-            job.report_progress(pending)
-        return pending
+        status = query_node(nodes[self.node], "status", parse_status, job)
+        if not (pending := self.pending_text(status)):
+            return ""
+        job.report_progress(pending)
+        member = status.ctdb.member(status.private_address) if status.ctdb else None
+        is_banned = member is not None and CtdbFlag.BANNED in member.flags  # A ban expires.
+        raise PostconditionPending(Obstacle(pending, Resolution.AUTOMATIC if is_banned else Resolution.UNCERTAIN))
 
     def pending_text(self, status: NodeStatus) -> str:
         if status.ctdb is None:

@@ -64,6 +64,7 @@ def _gateway_problems(state: CephState, settings: S3Settings) -> Iterator[Proble
     if not running:
         yield Problem(
             key="ceph/s3/no-gateway",
+            fails_clients=True,
             severity=Severity.CRITICAL,
             title=_("No S3 gateway is running"),
             text=_("Clients of {url} get no answer.").format(url=settings.url),

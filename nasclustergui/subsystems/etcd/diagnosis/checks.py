@@ -9,8 +9,9 @@ from nasclustergui.core.check_args import LINES
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import join_sentences
 from nasclustergui.core.job import Job
+from nasclustergui.core.patience import Obstacle
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import PostconditionUnsatisfiable
+from nasclustergui.core.postcondition import PostconditionPending, PostconditionUnsatisfiable
 from nasclustergui.subsystems.etcd.checks import EtcdCheck
 from nasclustergui.subsystems.etcd.diagnosis.advice import explain_offline_members, explain_outage
 from nasclustergui.subsystems.etcd.diagnosis.read import diagnose_members
@@ -43,4 +44,4 @@ class MembersStarted(EtcdCheck, postcondition="members.started"):
         if any(member.stays_down for member in members):
             raise PostconditionUnsatisfiable(text)
         job.report_progress(text)
-        return text
+        raise PostconditionPending(Obstacle(text))

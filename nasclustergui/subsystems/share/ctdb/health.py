@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import combinations
 
-from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.subsystems.share.availability import healthy_nodes, node_names, node_status
-from nasclustergui.subsystems.share.model import Ctdb, RejectedSetting, ShareNode, ShareState
+from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, RejectedSetting, ShareNode, ShareState
 from nasclustergui.ui.theme.states import DisplayState
 
 OUTAGE_PROBLEM_KEY = "share/ctdb/outage"
@@ -126,6 +126,7 @@ def _config_problem(node: ShareNode, rejected: RejectedSetting) -> Problem:
         severity=Severity.CRITICAL,
         title=_("Samba on {node} cannot load its configuration").format(node=node.name),
         text=join_sentences(rejected.message, _("New connections to the node can fail, and Samba would not start.")),
+        resolution=Resolution.MANUAL,
         advice=(advice if rejected.file else _("Correct the setting, then run “testparm”."),),
         action=show_nodes_action(node.name),
         subject=node.name,
@@ -152,6 +153,7 @@ def _cluster_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
             text=_("The node must be healthy and have the address in its public_addresses file."),
             action=show_nodes_action(),
             caused_by_problems=(OUTAGE_PROBLEM_KEY,),
+            fails_clients=True,
         )
     if not ctdb.cluster_lock and len(ctdb.members) > 1:
         yield Problem(
@@ -234,6 +236,8 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         title = _("Samba's status cannot be read on {node}").format(node=node.name)
     else:
         return
+    member = state.ctdb_member(node.name)
+    is_banned = member is not None and CtdbFlag.BANNED in member.flags  # A ban expires.
     yield Problem(
         key=f"share/nodes/{node.name}",
         severity=severity,
@@ -245,4 +249,5 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         hidden_by_outage_of=node.name,
         silenced_with_nodes=(node.name,),
         caused_by_problems=(OUTAGE_PROBLEM_KEY, LINK_PROBLEM_KEY),
+        resolution=Resolution.AUTOMATIC if is_banned else Resolution.UNCERTAIN,
     )

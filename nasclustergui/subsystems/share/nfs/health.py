@@ -35,6 +35,7 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
             text=text.format(volume=export.volume, directory=f"/{export.directory}"),
             action=_show_action(),
             subject=export.path,
+            fails_clients=export.volume not in state.volumes or state.volumes[export.volume].is_started,
         )
     if state.nfs.config is None:
         return
@@ -135,6 +136,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         text=text,
         action=action,
         subject=node,
+        fails_clients=fails_clients,
         hidden_by_outage_of=node,
         silenced_with_nodes=(node,),
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Resolution, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.availability import (
@@ -104,6 +104,7 @@ def _fault_problems(state: ShareState) -> Iterator[Problem]:
                 subject=node.name,
                 silenced_with_nodes=(node.name,),
                 caused_by_problems=(OUTAGE_PROBLEM_KEY,),
+                fails_clients=True,
             )
 
 
@@ -237,6 +238,7 @@ def _unavailable_reason(state: ShareState, share: SmbShare) -> str:
 
 
 def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
+    is_stopped = any(is_volume_stopped(state, share) for share in shares)  # Then no clients are meant to be served.
     if unavailable := [share for share in shares if not serving_nodes(state, share)]:
         yield Problem(
             key=f"share/volumes/{volume}/unavailable",
@@ -249,6 +251,8 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
             action=_show_action(unavailable[0]),
             subject=volume,
             caused_by_problems=(OUTAGE_PROBLEM_KEY,),
+            resolution=Resolution.MANUAL if is_stopped else Resolution.UNCERTAIN,
+            fails_clients=not is_stopped,
         )
     for node in state.nodes:
         if affected := [share for share in shares if node.name in share.nodes and lacks_mount(node, share)]:
@@ -263,6 +267,7 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
                 subject=node.name,
                 silenced_with_nodes=(node.name,),
                 caused_by_problems=(f"share/volumes/{volume}/unavailable",),
+                fails_clients=not is_stopped,
             )
         elif affected := [share for share in shares if _lacks_snapshot_mount(state, node, share)]:
             yield Problem(
