@@ -100,6 +100,8 @@ class Probe:
             failures count, but the endpoint does not reach its level through it.
         may_be_unused: Whether the target may be closed on purpose, like Consul's DNS. UNREACHABLE, DENIED and MISSING
             then count only once the vantage point has reached `service`, whatever the site.
+        allowed_clients: If the service was restricted on purpose, patterns such as "10.0.4.*" for the addresses that
+            it admits. A workstation at another address is not expected to reach it, whatever it has reached before.
         is_lasting: Whether it stays right, also after failovers and restarts, until the configuration is changed.
             Only then can Prometheus run it while the application is closed.
         interval: For an expensive probe, the least number of seconds between two runs while it succeeds.
@@ -127,6 +129,7 @@ class Probe:
     explained_by: tuple[str, ...] = ()
     advice: str = ""
     is_stand_in: bool = False
+    allowed_clients: tuple[str, ...] = ()
 
     @cached_property
     def key(self) -> str:

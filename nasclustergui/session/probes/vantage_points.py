@@ -5,7 +5,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
+from fnmatch import fnmatchcase
 from functools import partial
+from ipaddress import ip_address, ip_network
 from typing import Any, NamedTuple
 
 from nasclustergui.core.errors import Cancelled, NasError
@@ -13,7 +15,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_outcomes, time_limited_job
 from nasclustergui.core.probes import WORKSTATION, FailureKind, Observation, Probe, ProbeFailed, ProbeOutcome, ProbeSite
-from nasclustergui.local.reached_services import ReachedServices, workstation_name
+from nasclustergui.local.reached_services import Pair, ReachedServices, workstation_name
 from nasclustergui.remote.probes import observation, probe_from_node, probe_from_workstation
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -67,11 +69,7 @@ class VantagePoints:
         for batch, members in batches.items():
             tasks[f"probes {batch}"] = partial(self._run_batch, batch, members)
         pairs = [pair for result in gather_outcomes(tasks, job).values() if isinstance(result, list) for pair in result]
-        self._reached.add(
-            self._memory_key(seen.vantage, probe)
-            for probe, seen in pairs
-            if seen.succeeded and (probe.site is ProbeSite.NETWORK or probe.may_be_unused)
-        )
+        self._remember(pairs)
         observations: Observations = {probe.key: [] for probe in probes}
         for probe, seen in pairs:
             observations[probe.key].append(self._judge(probe, seen))
@@ -135,10 +133,32 @@ class VantagePoints:
             return seen
         return replace(seen, outcome=ProbeOutcome.NOT_CHECKED)
 
-    def _has_reached(self, vantage: str, probe: Probe) -> bool:
-        return self._memory_key(vantage, probe) in self._reached
+    def _remember(self, pairs: Sequence[tuple[Probe, Observation]]) -> None:
+        """Note what each vantage point has reached, and which working services are closed to it altogether."""
+        working = {probe.key for probe, seen in pairs if seen.succeeded}
+        opened: set[Pair] = set()
+        closed: set[Pair] = set()
+        not_closed: set[Pair] = set()
+        for probe, seen in pairs:
+            key = self._memory_key(seen.vantage, probe)
+            is_network = probe.site is ProbeSite.NETWORK
+            if seen.succeeded and (is_network or probe.may_be_unused) and not self._is_locked_out(seen.vantage, probe):
+                opened.add(key)
+            if seen.failure not in _CLOSED_NETWORK_FAILURES:
+                not_closed.add(key)
+            elif is_network and probe.key in working and not probe.may_be_unused:
+                closed.add(key)
+        self._reached.note(opened=opened, closed=closed - not_closed)
 
-    def _memory_key(self, vantage: str, probe: Probe) -> tuple[str, str]:
+    def _has_reached(self, vantage: str, probe: Probe) -> bool:
+        return not self._is_locked_out(vantage, probe) and self._memory_key(vantage, probe) in self._reached
+
+    def _is_locked_out(self, vantage: str, probe: Probe) -> bool:
+        if vantage != WORKSTATION or not probe.allowed_clients:
+            return False
+        return not any(_admits(entry, self._source_address) for entry in probe.allowed_clients)
+
+    def _memory_key(self, vantage: str, probe: Probe) -> Pair:
         """Name the vantage point and the service.
 
         A node's own addresses say nothing about whether it reaches those of other nodes, nor IPv4 about IPv6.
@@ -150,3 +170,11 @@ class VantagePoints:
         if ":" in str(probe.arguments.get("host", "")):
             place += " over IPv6"
         return place, probe.service or probe.key
+
+
+def _admits(entry: str, address: str) -> bool:
+    """Match an address with a network such as "10.0.4.0/24", or with a pattern."""
+    try:
+        return ip_address(address) in ip_network(entry, strict=False)
+    except ValueError:
+        return fnmatchcase(address, entry)

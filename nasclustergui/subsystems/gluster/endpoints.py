@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.gluster.client_access import inherited_allow_list, managed_allow_list
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, Brick, GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, has_current_data, volume_access
 
@@ -41,6 +42,7 @@ def endpoints(state: GlusterState, profile: Profile) -> Iterator[Endpoint]:
     node_interval = LARGE_POOL_INTERVAL if len(state.peers) > SMALL_POOL else 0.0
     round_trip_interval = MANY_VOLUMES_INTERVAL if len(state.volumes) > FEW_VOLUMES else 0.0
     disconnected = state.disconnected_uuids
+    pool_clients = inherited_allow_list(state)  # The firewalls do not tell volumes apart.
     for volume in state.volumes:
         if volume.status is not VolumeStatus.STARTED:
             continue
@@ -52,6 +54,8 @@ def endpoints(state: GlusterState, profile: Profile) -> Iterator[Endpoint]:
             *_mount_probes(volume),
             *_round_trip_probes(volume, round_trip_interval),
         )
+        if allowed := managed_allow_list(volume.options) if MANAGED_OPTION in volume.options else pool_clients:
+            probes = tuple(replace(probe, allowed_clients=allowed) if probe.service else probe for probe in probes)
         yield Endpoint(
             key=f"{KEY_PREFIX}{volume.name}",
             kind=_("GlusterFS volume"),

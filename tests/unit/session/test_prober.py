@@ -23,6 +23,7 @@ from nasclustergui.core.probes import (
     ProbeOutcome,
     ProbeSite,
 )
+from nasclustergui.local import reached_services
 from nasclustergui.local.reached_services import ReachedServices
 from nasclustergui.remote.probes import observation, probe_from_node
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
@@ -144,6 +145,40 @@ def test_what_was_reached_before_is_remembered_until_the_workstation_moves(netwo
     network.nodes.source_address = ScriptedNodes.source_address
     ReachedServices(network.state.profile.name).forget()
     assert network.failures() == set()
+
+
+def test_a_momentary_opening_is_not_remembered(network: Network, monkeypatch: pytest.MonkeyPatch) -> None:
+    def probe_at(seconds: float, *, is_open: bool) -> set[tuple[str, str]]:
+        monkeypatch.setattr(reached_services, "wall_time", lambda: 1000.0 + seconds)
+        network.fault = (lambda _vantage, _probe: None) if is_open else closed_to_workstation
+        return network.failures()
+
+    for seconds, is_open in ((0, False), (10, True), (100, True), (110, False), (5000, True), (5010, False)):
+        assert probe_at(seconds, is_open=is_open) == set()
+    probe_at(6000, is_open=True)
+    probe_at(6000 + reached_services.LASTING_OPENING, is_open=True)
+    assert probe_at(7000, is_open=False) == {(WORKSTATION, name) for name in NAMES}
+
+
+@pytest.mark.parametrize(
+    ("allowed", "is_fault"), [("10.20.0.11", False), ("10.21.*", False), ("10.20.0.*", True), ("10.20.0.0/28", True)]
+)
+def test_a_port_that_was_closed_on_purpose_is_ignored(network: Network, allowed: str, is_fault: bool) -> None:
+    network.probe()
+    network.probes = tuple(replace(probe, allowed_clients=(allowed,)) for probe in SMB)
+    network.fault = closed_to_workstation
+    assert bool(network.failures()) == is_fault
+    network.fault = lambda vantage, probe: FailureKind.UNREACHABLE if vantage != probe.node else None
+    assert ("node1", "node2") in network.failures()
+
+
+def test_forgetting_reaches_a_running_process(network: Network) -> None:
+    window = network.prober()
+    window.probe_once(network.state, JOB)
+    network.fault = closed_to_workstation
+    assert window.probe_once(network.state, JOB).failed_results
+    ReachedServices(network.state.profile.name).forget()
+    assert not window.probe_once(network.state, JOB).failed_results
 
 
 def test_what_was_reached_over_ipv4_says_nothing_about_ipv6(network: Network) -> None:
