@@ -32,7 +32,7 @@ from nasclustergui.core.plan_json import plan_data, plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_steps_of_chained_plans
 from nasclustergui.core.script import consequence_lines, risk_label, to_script
-from nasclustergui.core.side_effects import NEW_OUTAGE
+from nasclustergui.core.side_effects import FAILED_CHECK, NEW_OUTAGE
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.core.units import format_duration
 
@@ -158,7 +158,7 @@ def _run_plan(
             _print_outcome(plan, outcomes, "done", options, error=error)
             return exit_code(error)
     _print_outcome(plan, outcomes, job.side_effects.outcome, options, job=job)
-    return Exit.NEW_OUTAGE if job.side_effects.outages else Exit.OK
+    return {NEW_OUTAGE: Exit.NEW_OUTAGE, FAILED_CHECK: Exit.NOT_IN_EFFECT}.get(job.side_effects.outcome, Exit.OK)
 
 
 def _print_outcome(
@@ -196,6 +196,7 @@ def _print_outcome(
     summaries = {
         "done": _("Done."),
         NEW_OUTAGE: _("Applied, but there is a new outage."),
+        FAILED_CHECK: _("Applied, but the result does not work."),
         "cancelled": _("Cancelled."),
         "unknown": _("Outcome unknown."),
         "not in effect": _("Applied, but not in effect."),

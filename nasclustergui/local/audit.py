@@ -72,7 +72,8 @@ class AuditEntry:
         exit_code: None if there was no result.
         output: The command's output, shortened in the middle.
         outcome: For a result or an end: "done", "failed", "unknown", "cancelled", "not in effect", "not run" or
-            "left running". For an end also "new outage". For a terminal: "opened" or "closed".
+            "left running". For an end also "new outage" and "check failed".
+            For a terminal: "opened" or "closed".
         confirmed: The name that the user typed.
         dry_run: Whether nothing was run.
         undo: Whether the command rolled back a step.

@@ -141,8 +141,8 @@ class AuditedChange:
         host: The user's workstation.
         nodes: The nodes on which commands ran, without duplicates.
         locked_resources: The resource paths that it changed.
-        outcome: "done", "failed", "unknown", "cancelled", "not in effect", "new outage", "left running", or "" if no
-            end is recorded. For a terminal: "opened" or "closed".
+        outcome: "done", "failed", "unknown", "cancelled", "not in effect", "new outage", "check failed",
+            "left running", or "" if no end is recorded. For a terminal: "opened" or "closed".
         ended_at: The Unix time when it ended, or None if no end is recorded.
         offsets: The byte offsets of its lines in the file.
         search_text: The lower-case text that filters search.

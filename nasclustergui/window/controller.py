@@ -484,6 +484,9 @@ class ClusterController(QObject):
         elif job.side_effects.outages:
             severity = Severity.CRITICAL
             title = _("New outage after: {title}")
+        elif job.side_effects.failed_checks:
+            severity = Severity.CRITICAL
+            title = _("Check failed after: {title}")
         else:
             severity = Severity.OK
             title = _("Done: {title}")

@@ -65,11 +65,19 @@ class PlanToasts:
             text = _("Applied, but there is a new outage: {title}").format(title=job.side_effects.outages[0].title)
             self._window.toasts.show(DisplayState.CRITICAL, text, (_("Show"), self._show_jobs), *undo)
             return
+        if job.side_effects.failed_checks:
+            text = _("Applied, but the result does not work: {title}")
+            text = text.format(title=job.side_effects.failed_checks[0].title)
+            self._window.toasts.show(DisplayState.CRITICAL, text, (_("Show"), self._show_jobs), *undo)
+            return
+        if job.side_effects.problems:
+            text = _("Done, with a new problem: {title}").format(title=job.side_effects.problems[0].title)
+            self._window.toasts.show(DisplayState.WARNING, text, (_("Show"), self._show_jobs), *undo)
         follow_up = next(filter(None, (subsystem.next_action(plan) for subsystem in subsystems())), None)
         if follow_up is not None:
             text, action = follow_up
             self._window.toasts.show(DisplayState.OK, text, self._link(action), *undo)
-        else:
+        elif job.result_text or not job.side_effects.problems:
             text = job.result_text or _("Done: {title}").format(title=plan.title)
             self._window.toasts.show(DisplayState.OK, text, (_("Show"), self._show_jobs), *undo)
 

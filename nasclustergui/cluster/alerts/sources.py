@@ -11,7 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.side_effects import NEW_OUTAGE
+from nasclustergui.core.side_effects import FAILED_CHECK, NEW_OUTAGE
 from nasclustergui.local.audit_reader import AuditChangeReader, AuditedChange
 from nasclustergui.local.paths import timeline_dir
 from nasclustergui.local.timeline_store import RETENTION_DAYS, TimelineSegment, read_segments
@@ -68,6 +68,7 @@ def _change_event(change: AuditedChange) -> Event:
         "failed": (Severity.CRITICAL, _("Failed: {title}")),
         "not in effect": (Severity.CRITICAL, _("Applied, but not in effect: {title}")),
         NEW_OUTAGE: (Severity.CRITICAL, _("New outage after: {title}")),
+        FAILED_CHECK: (Severity.CRITICAL, _("Check failed after: {title}")),
         "cancelled": (Severity.INFO, _("Cancelled: {title}")),
         "unknown": (Severity.CRITICAL, _("Outcome unknown: {title}")),
     }

@@ -19,7 +19,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, location_label
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.resource_paths import resources_overlap
-from nasclustergui.core.side_effects import NEW_OUTAGE
+from nasclustergui.core.side_effects import FAILED_CHECK, NEW_OUTAGE
 from nasclustergui.core.units import exact_time, format_duration
 from nasclustergui.local.audit_reader import AuditChangeReader, AuditedChange, read_entries_at, verify_log
 from nasclustergui.ui.jobs.runner import JobRunner, is_finished
@@ -32,6 +32,7 @@ OUTCOME_DISPLAY_STATES = {
     "unknown": "unknown",
     "cancelled": "stopped",
     NEW_OUTAGE: "critical",
+    FAILED_CHECK: "critical",
     "not in effect": "critical",  # the commands succeeded, but their expected effect was not observed
 }
 SHELL_SESSION_OUTCOMES = ("opened", "closed")  # terminal sessions have a title but no plan
@@ -143,6 +144,7 @@ def outcome_label(outcome: str) -> str:
         "cancelled": _("Cancelled"),
         "not in effect": _("Not in effect"),
         NEW_OUTAGE: _("New outage"),
+        FAILED_CHECK: _("Check failed"),
         "left running": _("Left running at exit"),
     }
     return labels.get(outcome, _("No result recorded"))
@@ -204,7 +206,7 @@ def _undo_plan(
 ) -> tuple[Plan | None, str]:
     if change.outcome in SHELL_SESSION_OUTCOMES:
         return None, _("Terminal input is not recorded.")
-    if change.outcome not in ("done", NEW_OUTAGE):
+    if change.outcome not in ("done", NEW_OUTAGE, FAILED_CHECK):
         return None, _("This change cannot be undone because it did not succeed. The commands show how far it got.")
     try:
         plan = from_json(str(entries[0].get("back", "")))  # the first entry stores the undo plan as "back"

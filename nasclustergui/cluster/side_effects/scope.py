@@ -24,6 +24,8 @@ _DEPENDENTS = {
     "k3s": ("balancer",),
 }
 _POOL_RESOURCES = ("gluster/all", "gluster/peers")
+# Plans for shares and exports warn of who gets access and of restarts. None of them is meant to leave a lasting outage.
+_SHARE_PROTOCOLS = ("share/smb", "share/nfs")
 
 
 def subsystems_to_compare(plan: Plan, profile: Profile) -> frozenset[str]:
@@ -52,6 +54,12 @@ def is_own_node(plan: Plan, node: str) -> bool:
     return not {"node", resource_path("node", node)}.isdisjoint(plan.locked_resources)
 
 
+def may_end_service(plan: Plan) -> bool:
+    """Return whether one of the plan's warnings may mean that its own object no longer serves clients."""
+    required = Severity.CRITICAL if _changed_protocols(plan) else Severity.WARN
+    return any(consequence.severity >= required for consequence in plan.consequences)
+
+
 def has_warned_of(plan: Plan, endpoint: Endpoint) -> bool:
     """Return whether the plan has a warning, and the endpoint is its own object or is built on it.
 
@@ -63,7 +71,19 @@ def has_warned_of(plan: Plan, endpoint: Endpoint) -> bool:
     return has_warning and is_own_object(plan, endpoint.key, *endpoint.depends_on)
 
 
+def _changed_protocols(plan: Plan) -> set[str]:
+    """Return the paths of SMB and NFS if the plan changes them, but not the servers and addresses that they share."""
+    paths = set(plan.locked_resources)
+    return paths.intersection(_SHARE_PROTOCOLS) if paths.isdisjoint(("share", "share/addresses")) else set()
+
+
 def _own_paths(plan: Plan) -> Iterator[str]:
+    protocols = _changed_protocols(plan)
+    yield from protocols
+    yield from (path for path in _subsystems_and_volumes(plan) if path != "share" or not protocols)
+
+
+def _subsystems_and_volumes(plan: Plan) -> Iterator[str]:
     yield from {step.driver for step in plan.steps} - {"gluster"}
     for path in plan.locked_resources:
         subsystem, *names = path.split("/")

@@ -86,7 +86,7 @@ class SideEffectWatch:
         )
 
     def _compare_until_settled(self, before: ClusterState, plans: Sequence[Plan], job: Job) -> SideEffects:
-        """Give new outages time to end by themselves. The steps are done by now, so nothing is raised."""
+        """Give new failures time to end by themselves. The steps are done by now, so nothing is raised."""
 
         def compare() -> SideEffects:
             return find_side_effects(before, read_after(self._session, plans[0], before, job), plans)
@@ -96,13 +96,16 @@ class SideEffectWatch:
         try:
             effects = compare()
             deadline = time.monotonic() + SETTLE_TIMEOUT
-            while effects.outages and time.monotonic() < deadline:
-                job.report_progress(_("Waiting for an outage to end: {title}").format(title=effects.outages[0].title))
+            first_failures = effects.failures
+            while effects.failures and time.monotonic() < deadline:
+                job.report_progress(_("Waiting for an outage to end: {title}").format(title=effects.failures[0].title))
                 job.sleep(SETTLE_INTERVAL)
                 latest = compare()
                 # A reading that sees less than the one before does not show that the outage is over.
-                if latest.outages or set(latest.not_compared) <= set(effects.not_compared):
+                if latest.failures or set(latest.not_compared) <= set(effects.not_compared):
                     effects = latest
+            if first_failures and not effects.failures:
+                job.add_notice(_("This outage has ended by itself: {title}").format(title=first_failures[0].title))
         except Exception as error:
             return effects.followed_by(_failed_comparison(error))
         return effects

@@ -270,6 +270,8 @@ def _done_cell(job: Job) -> Cell:
     tip = "\n".join(effects.lines())
     if effects.outages:
         return Cell(_("New outage"), CellKind.STATE, state=DisplayState.CRITICAL, tip=tip)
+    if effects.failed_checks:
+        return Cell(_("Check failed"), CellKind.STATE, state=DisplayState.CRITICAL, tip=tip)
     if effects.problems:
         return Cell(_("Done, with new problems"), CellKind.STATE, state=DisplayState.WARNING, tip=tip)
     if effects.not_compared:

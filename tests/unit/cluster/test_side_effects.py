@@ -15,15 +15,16 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.probes import ProbeResult
+from nasclustergui.core.plan import Consequence, Plan, Recipe
+from nasclustergui.core.probes import FailureKind, ProbeResult
 from nasclustergui.core.side_effects import SideEffects
 from nasclustergui.execution.executor import Executor
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.gluster.model import QuotaEnforcement
-from tests.support import cluster_scenes
+from nasclustergui.subsystems.share.model import ShareState
+from tests.support import cluster_scenes, shares
 from tests.support.executor_fakes import PROFILE, FakeAudit, FakeDriver, plan, step
-from tests.support.probe_states import blocked_port, fails, probed_cluster, result, share, smb_probe
+from tests.support.probe_states import blocked_port, directory_probe, fails, probed_cluster, result, share, smb_probe
 
 
 def team(*results: ProbeResult) -> ClusterState:
@@ -67,6 +68,50 @@ def test_deleted_and_created_endpoints_are_no_outages() -> None:
     assert (len(created.outages), len(created.problems)) == (0, 1)
 
 
+NEW_SHARE = changing("share/smb", severity=Severity.WARN)
+DENIED = result(directory_probe(1), fails("node1", FailureKind.PERMISSION))
+
+
+@pytest.mark.parametrize(
+    ("change", "has_failed"),
+    [
+        (NEW_SHARE, True),
+        (changing("share/smb", severity=Severity.CRITICAL), False),
+        (replace(NEW_SHARE, follow_up_recipe=Recipe(changing, (), {}, 0.0)), False),
+        (changing("share/nfs"), False),
+        (CHANGE, False),
+    ],
+)
+def test_new_object_must_pass_its_check(change: Plan, has_failed: bool) -> None:
+    effects = find_side_effects(probed_cluster(), team(DENIED), [change])
+    assert (len(effects.problems), bool(effects.failed_checks)) == (1, has_failed)
+
+
+def test_new_object_is_not_blamed_for_an_older_failure() -> None:
+    after = probed_cluster(*BROKEN.probes.endpoints, share("new", result(smb_probe(1)), blocked_port()))
+    assert not find_side_effects(BROKEN, after, [NEW_SHARE]).failures
+
+
+def with_shares(state: ClusterState, reading: ShareState) -> ClusterState:
+    return replace(state, profile=shares.PROFILE, states_by_subsystem={**state.states_by_subsystem, "share": reading})
+
+
+@pytest.mark.parametrize(
+    ("change", "outcome"),
+    [
+        (changing("share/nfs", severity=Severity.WARN), "new outage"),
+        (changing("share/smb", severity=Severity.WARN), "check failed"),
+        (changing("share/addresses", severity=Severity.WARN), "done"),
+        (changing("gluster/files", severity=Severity.CRITICAL), "done"),
+    ],
+)
+def test_shares_that_no_node_serves(change: Plan, outcome: str) -> None:
+    unmounted = shares.with_nodes(shares.OFFICE, *shares.NODES, mounts=())
+    effects = find_side_effects(with_shares(WORKING, shares.OFFICE), with_shares(team(), unmounted), [change])
+    assert any("No node serves" in line for line in effects.lines())
+    assert effects.outcome == outcome
+
+
 def test_stopped_quota_daemon_of_another_volume_is_an_outage() -> None:
     pool = WORKING.states_by_subsystem["gluster"]
     volume = replace(pool.volumes[0], quota=QuotaEnforcement(nodes_without_daemon=("node1",)))
@@ -106,9 +151,9 @@ class WatchedCluster:
         session = SimpleNamespace(profile=cluster_scenes.PROFILE)
         self.executor.observe_plan = watch.SideEffectWatch(session, polled and (lambda: polled)).observe
 
-    def run_command(self, *, as_json: bool = False) -> int:
+    def run_command(self, *, as_json: bool = False, change: Plan = CHANGE) -> int:
         options = Namespace(ensure=False, script=False, dry_run=False, confirm="", yes=True, wait_lock=0, json=as_json)
-        return run_plan_command(self, CHANGE, options)
+        return run_plan_command(self, change, options)
 
 
 @pytest.mark.parametrize(
@@ -128,6 +173,16 @@ def test_result_is_printed_and_audited(
     assert text in capsys.readouterr().out
     assert text in cluster.audit.entries[-1].output
     assert cluster.audit.entries[-1].outcome == ("new outage" if status else "done")
+
+
+def test_failed_check_is_no_success(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    after = probed_cluster(*WORKING.probes.endpoints, share("new", DENIED))
+    cluster = WatchedCluster(monkeypatch, after, after)
+    assert cluster.run_command(change=NEW_SHARE) == 9
+    output = capsys.readouterr().out
+    assert "Failed check: The directory of team" in output
+    assert "Done." not in output
+    assert cluster.audit.entries[-1].outcome == "check failed"
 
 
 def test_check_that_is_turned_off_says_so(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
