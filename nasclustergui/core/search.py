@@ -43,6 +43,7 @@ class SearchItem(NamedTuple):
         row_key: The row that this action is for; empty to ask the user.
         description: A sentence that is shown below the title, unless there is an `unavailable_reason`.
         field_labels: The untranslated labels of the fields in the form that it opens. They find it too.
+        alias: Another title under which it is ranked, but not shown. Its words must be among the keywords.
     """
 
     title: str
@@ -58,6 +59,7 @@ class SearchItem(NamedTuple):
     row_key: str = ""
     description: str = ""
     field_labels: tuple[str, ...] = ()
+    alias: str = ""
 
     @property
     def key(self) -> str:

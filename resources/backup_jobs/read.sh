@@ -30,6 +30,7 @@ if [ -e "$1" ]; then
   systemctl list-units --plain --no-legend --full --state=active 'nascluster-*@*.timer' | while read -r timer _; do
     [ ! -e "/etc/systemd/system/timers.target.wants/$timer" ] || echo "@timer $timer"
   done
+  for file; do printf '@job %s\n' "$(tr -d '\n' <"$file")"; done
   printf '@status %s\n' "$(timeout --verbose 10 "$runner" status 2>&1 | tail -n 1)"
 fi
 echo @end

@@ -42,6 +42,7 @@ JOB = BackupJob(
     drill=DrillSettings("Sun 05:00 UTC", 216 * HOUR),
     created=NOW - 1000 * HOUR,
 )
+TEAM = BackupSource("data", "shares/team")
 LAST_GOOD = StoredBackup("b2", BACKUP_TIME, "nightly", good=True, files=48_210, bytes=2**37, reasons=("last", "daily"))
 PREVIEW = RetentionPreview(keep=(LAST_GOOD,), remove=(StoredBackup("b1", NOW - 300 * HOUR),))
 PROGRESS = RunProgress("p", RunKind.BACKUP, NOW, "reading", bytes_done=1, bytes_total=4)
@@ -60,9 +61,11 @@ def result(kind: RunKind, started: float, cause: str = "") -> RunResult:
 
 
 def repository(job: BackupJob = JOB, drill_time: float | None = DRILL_TIME) -> RepositorySummary:
-    saved = (
-        SavedSource(each.volume, each.path, backup_time=BACKUP_TIME, drill_time=drill_time) for each in job.sources
-    )
+    drill: dict[str, Any] = {}
+    if drill_time:
+        digests = tuple(folder.digest for folder in (*job.sources, TEAM))
+        drill = {"drill_time": drill_time, "drilled_backup_time": drill_time - 4 * HOUR, "drilled_folders": digests}
+    saved = (SavedSource(each.volume, each.path, backup_time=BACKUP_TIME, **drill) for each in job.sources)
     return RepositorySummary(BACKUP_TIME, good_count=9, last_good=LAST_GOOD, sources=tuple(saved))
 
 

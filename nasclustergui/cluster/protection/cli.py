@@ -7,7 +7,8 @@ from functools import partial
 
 from nasclustergui.cluster.protection.buckets import target_warnings, with_target_warnings
 from nasclustergui.cluster.protection.columns import protection_columns
-from nasclustergui.cluster.protection.report import protection_report, read_snapshots, report_gaps
+from nasclustergui.cluster.protection.read import read_protection_facts
+from nasclustergui.cluster.protection.report import protection_report, report_gaps
 from nasclustergui.cluster.protection.sources import require_share_source, with_snapshot_safety
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
@@ -32,12 +33,10 @@ def show_protection(session: Session, options: Namespace) -> Exit:
     """Exit with UNREACHABLE if the list may be incomplete."""
     refresh_repositories(session)
     state = run_query(session, _("Protection"), session.read_all_with_details)
-    try:
-        snapshots = run_query(session, _("Snapshots"), partial(read_snapshots, session, state))
-    except NasError as error:
-        snapshots = None
-        print_stderr(str(error))
-    items = protection_report(state, snapshots)
+    facts = run_query(session, _("Protection"), partial(read_protection_facts, session, state))
+    if facts.error:
+        print_stderr(facts.error)
+    items = protection_report(state, facts)
     print_result(options, to_json_data(items), build_text_rows(protection_columns(), items), _("No entries."))
     if gaps := report_gaps(state):
         print_stderr(gaps)

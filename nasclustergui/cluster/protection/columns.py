@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from nasclustergui.cluster.protection.model import DataKind, Protection, ProtectionLevel
+from nasclustergui.cluster.protection.model import DataKind, NoBackupReason, Protection, ProtectionLevel
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_duration, short_time
@@ -30,6 +30,13 @@ def protection_columns() -> list[Column[Protection]]:
         ProtectionLevel.UNPROVEN: (DisplayState.INFO, _("Restore not proven")),
         ProtectionLevel.PROVEN: (DisplayState.OK, _("Restore proven")),
     }
+    reasons = {NoBackupReason.NOT_YET: _("Not backed up yet"), NoBackupReason.EXCLUDED: _("Excluded")}
+
+    def badge(item: Protection) -> tuple[DisplayState, str]:
+        if item.reason and item.level is not ProtectionLevel.JOB_PROBLEM:
+            return DisplayState.WARNING, reasons[item.reason]
+        return badges[item.level]
+
     return [
         Column(
             _("Name"),
@@ -38,7 +45,7 @@ def protection_columns() -> list[Column[Protection]]:
             STRETCH,
             icon=lambda item: kinds[item.kind][0],
         ),
-        Column(_("Status"), lambda item: badges[item.level], ColumnKind.STATE, 170, tip=_details_text),
+        Column(_("Status"), badge, ColumnKind.STATE, 170, tip=_details_text),
         Column(_("Redundancy"), lambda item: item.redundancy or None, width=170, hide_below_width=900),
         Column(_("Last snapshot"), _snapshot_text, width=120, sort_by=lambda item: item.last_snapshot),
         Column(_("Last backup"), lambda item: item.last_backup, ColumnKind.TIME, 120),
@@ -74,6 +81,6 @@ def _snapshot_text(item: Protection) -> str | None:
 def _risk_text(item: Protection) -> str:
     if item.seconds_at_risk is not None:
         return format_duration(item.seconds_at_risk)
-    if item.level in (ProtectionLevel.UNKNOWN, ProtectionLevel.JOB_PROBLEM):
+    if not item.reason and item.level in (ProtectionLevel.UNKNOWN, ProtectionLevel.JOB_PROBLEM):
         return _("Unknown")
     return _("All the rest") if item.level is ProtectionLevel.PARTIAL else _("Everything")

@@ -2,104 +2,153 @@
 
 from __future__ import annotations
 
-import glob
-import re
-from collections.abc import Sequence
+from collections.abc import Mapping
 from dataclasses import replace
-from fnmatch import fnmatchcase
-from pathlib import PurePosixPath
 
-from nasclustergui.cluster.protection.model import Protection, ProtectionLevel
+from nasclustergui.cluster.protection.model import FolderFacts, NoBackupReason, Protection, ProtectionLevel
+from nasclustergui.cluster.protection.patterns import excludes_all_files, excludes_folder, job_patterns
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.backup.health import DAMAGE_CAUSES, job_problems
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState, JobStatus, RunKind, SavedSource
 from nasclustergui.subsystems.backup.texts import sources_text
 
 _LOST_CAUSES = (*DAMAGE_CAUSES, "repository-missing", "saved-after-failed-drill")
-_LEVELS = tuple(ProtectionLevel)
+_LEVELS_FROM_WORST = (
+    ProtectionLevel.NONE,
+    ProtectionLevel.SNAPSHOTS_ONLY,
+    ProtectionLevel.UNKNOWN,
+    ProtectionLevel.PARTIAL,
+    ProtectionLevel.JOB_PROBLEM,
+    ProtectionLevel.UNPROVEN,
+    ProtectionLevel.PROVEN,
+)
 
 
-def with_backups(item: Protection, backups: BackupState | None) -> Protection:
-    """Return the item as the job that protects it best leaves it."""
+def with_backups(item: Protection, backups: BackupState | None, folders: Mapping[str, FolderFacts]) -> Protection:
+    """Return the item as the job that protects it best leaves it. `folders` are by location."""
     if item.snapshots:
         item = replace(item, level=ProtectionLevel.SNAPSHOTS_ONLY)
     if item.source is None:
         return replace(item, details=_("Backup jobs cover only GlusterFS volumes and their shares."))
     if backups is None:
         return replace(item, level=ProtectionLevel.UNKNOWN)
-    candidates = (_with_job(item, item.source, backups, status) for status in backups.jobs)
+    candidates = (_with_job(item, item.source, backups, status, folders) for status in backups.jobs)
     return max(candidates, key=_rank, default=item)
 
 
+def saved_patterns(saved: SavedSource, job: BackupJob) -> tuple[str, ...] | None:
+    """Return the exclusions of a source's last backup, or None if the runner is too old and the job was edited."""
+    if saved.excludes is not None:
+        return saved.excludes
+    return None if job.revision else job_patterns(job)
+
+
 def _rank(item: Protection) -> tuple[int, bool, float, bool]:
-    return _LEVELS.index(item.level), item.seconds_at_risk is not None, item.last_backup or 0, bool(item.job)
+    return _LEVELS_FROM_WORST.index(item.level), item.seconds_at_risk is not None, item.last_backup or 0, bool(item.job)
 
 
-def _with_job(item: Protection, source: BackupSource, backups: BackupState, status: JobStatus) -> Protection:
+def _with_job(
+    item: Protection, source: BackupSource, backups: BackupState, status: JobStatus, folders: Mapping[str, FolderFacts]
+) -> Protection:
     job = status.job
-    if not any(candidate.contains(source) for candidate in job.sources):
-        saved_locations = {saved.location for saved in status.repository.sources}
-        if parts := [part for part in job.sources if source.contains(part) and part.location in saved_locations]:
-            details = _("Only these parts are backed up: {sources}").format(sources=sources_text(parts))
-            return replace(item, level=ProtectionLevel.PARTIAL, job=job.name, details=details)
-        return item
-    exclusions = _("Excluded: {patterns}").format(patterns=", ".join(job.excludes)) if job.excludes else ""
-    item = replace(item, job=job.name, details=exclusions)
-    copies = [saved for saved in status.repository.sources if saved.contains(source)]
-    if any(_is_excluded(source, saved, job) for saved in copies):
-        return item
+    parts = [saved for saved in status.repository.sources if job.sources and source.contains(saved)]
+    saved_parts = [part for part in parts if _is_older(folders.get(part.location), status, part.backup_time)]
+    is_in_job = any(candidate.contains(source) for candidate in job.sources)
+    copies = [saved for saved in status.repository.sources if is_in_job and saved.contains(source)]
     if copies:
-        last_backup = max(saved.backup_time for saved in copies)
-        last_drill = max(saved.drill_time or 0 for saved in copies) or None
-        item = replace(
-            item,
-            level=ProtectionLevel.PROVEN if last_drill else ProtectionLevel.UNPROVEN,
-            last_backup=last_backup,
-            last_proven_restore=last_drill,
-            seconds_at_risk=None if _is_lost(status) else max(0.0, backups.read_at - last_backup),
-        )
+        newest = max(copies, key=lambda saved: saved.backup_time)
+        item = _with_copy(replace(item, job=job.name), source, status, newest, folders.get(source.location))
+    elif saved_parts:
+        details = _("Only these parts are backed up: {sources}").format(sources=sources_text(saved_parts))
+        item = replace(item, level=ProtectionLevel.PARTIAL, job=job.name, details=details)
+    elif is_in_job:
+        item = replace(item, job=job.name)
+        if status.repository.time:  # Otherwise no node has said what the repository holds.
+            item = _awaiting_backup(item, source, job)
+    if item.reason:
+        item = replace(item, level=ProtectionLevel.SNAPSHOTS_ONLY if item.snapshots else ProtectionLevel.NONE)
+    if not is_in_job or item.reason is NoBackupReason.EXCLUDED:
+        return item
     if problem := next(job_problems(backups, status), None):
-        return replace(item, level=ProtectionLevel.JOB_PROBLEM, details=join_sentences(problem.title, problem.text))
+        details = join_sentences(problem.title, problem.text, "" if item.last_backup else item.details)
+        return replace(item, level=ProtectionLevel.JOB_PROBLEM, details=details)
     return item
+
+
+def _with_copy(
+    item: Protection, source: BackupSource, status: JobStatus, saved: SavedSource, folder: FolderFacts | None
+) -> Protection:
+    """Judge by the last backup of a source that includes the item's path."""
+    job = status.job
+    patterns = saved_patterns(saved, job)
+    if patterns is None and saved.location != source.location:
+        text = _("The backup runner is too old to say what the last backup left out. Update the cluster.")
+        return replace(item, level=ProtectionLevel.UNKNOWN, details=text)
+    if _leaves_out(patterns or (), source, folder):
+        if patterns is not None and not _leaves_out(job_patterns(job), source, folder):
+            return replace(item, reason=NoBackupReason.NOT_YET, details=_("The last backup excluded it."))
+        return _excluded(item, job)
+    if folder is None:
+        text = _("Its folder has not been read, so it is not known whether the last backup contains it.")
+        return replace(item, level=ProtectionLevel.UNKNOWN, details=text)
+    if folder.since is None:
+        text = _("Its folder is missing, or lies behind a symbolic link, which backups do not follow.")
+        return replace(item, level=ProtectionLevel.UNKNOWN, details=text)
+    if not _is_older(folder, status, saved.backup_time):
+        item = replace(item, details=_("Its folder was created or moved after the last backup."))
+        return _awaiting_backup(item, source, job, folder)
+    is_proven = _is_proven(source, status, saved, folder)
+    notes = (
+        _("The job excludes it from now on.") if _leaves_out(job_patterns(job), source, folder) else "",
+        _("The last drill does not prove a restore of its files.") if saved.drill_time and not is_proven else "",
+        _("The recording does not show how old its folder is.") if folder.is_assumed and source.path else "",
+    )
+    return replace(
+        item,
+        level=ProtectionLevel.PROVEN if is_proven else ProtectionLevel.UNPROVEN,
+        last_backup=saved.backup_time,
+        last_proven_restore=saved.drill_time if is_proven else None,
+        seconds_at_risk=None if _is_lost(status) else max(0.0, status.read_at - saved.backup_time),
+        details=" ".join(filter(None, (*notes, _exclusions_text(job)))),
+    )
+
+
+def _awaiting_backup(
+    item: Protection, source: BackupSource, job: BackupJob, folder: FolderFacts | None = None
+) -> Protection:
+    if _leaves_out(job_patterns(job), source, folder):
+        return _excluded(item, job)
+    return replace(item, reason=NoBackupReason.NOT_YET)
+
+
+def _excluded(item: Protection, job: BackupJob) -> Protection:
+    return replace(item, reason=NoBackupReason.EXCLUDED, details=_exclusions_text(job))
+
+
+def _exclusions_text(job: BackupJob) -> str:
+    return _("Excluded: {patterns}").format(patterns=", ".join(job.excludes)) if job.excludes else ""
+
+
+def _leaves_out(patterns: tuple[str, ...], source: BackupSource, folder: FolderFacts | None) -> bool:
+    files = folder.files if folder else ()
+    return excludes_folder(patterns, source) or excludes_all_files(patterns, source.volume, files)
+
+
+def _is_older(folder: FolderFacts | None, status: JobStatus, backup_time: float) -> bool:
+    """Return whether this very folder had its path when the backup read the volume."""
+    return folder is not None and folder.since is not None and folder.since < status.reading_start(backup_time)
+
+
+def _is_proven(source: BackupSource, status: JobStatus, saved: SavedSource, folder: FolderFacts) -> bool:
+    """Return whether the last drill restored one of the folder's files."""
+    if saved.drilled_backup_time is not None:
+        return source.digest in saved.drilled_folders and _is_older(folder, status, saved.drilled_backup_time)
+    # An earlier runner names neither the folders nor the backup. Only the last backup shows its own drill.
+    last = status.repository.last_good
+    if not last or not saved.drill_time or last.drill_passed != saved.drill_time:
+        return False
+    return any(each.location == source.location for each in last.sources)
 
 
 def _is_lost(status: JobStatus) -> bool:
     return any(failed.cause in _LOST_CAUSES for kind in RunKind if (failed := status.failure(kind)))
-
-
-def _is_excluded(source: BackupSource, saved: SavedSource, job: BackupJob) -> bool:
-    """Return whether the last backup of `saved` has left out the whole source. The job may have been edited since."""
-    if saved.excludes is not None:
-        return _excludes_folder(saved.excludes, PurePosixPath(source.location))
-    folders = [
-        PurePosixPath(source.location).relative_to(root.location) for root in job.sources if root.contains(source)
-    ]
-    patterns = (pattern if pattern.startswith("/") else f"**/{pattern}" for pattern in job.excludes)
-    return any(_matches(pattern, folder) for pattern in patterns for folder in folders)
-
-
-def _excludes_folder(patterns: Sequence[str], folder: PurePosixPath) -> bool:
-    """The last matching pattern decides, but "!" cannot bring back anything below an excluded folder."""
-    levels = [(path, False) for path in (*folder.parents[:-1], folder)]
-    for path, by_content in (*levels, (folder, True)):
-        matching = [pattern for pattern in patterns if _matches(pattern.removeprefix("!"), path, by_content=by_content)]
-        if matching and not matching[-1].startswith("!"):
-            return True
-    return False
-
-
-def _matches(pattern: str, folder: PurePosixPath, *, by_content: bool = True) -> bool:
-    """Return whether restic's pattern matches the folder, one above it, or with `by_content` everything in it."""
-    pattern = re.sub(r"\\(.)|\[\^", lambda found: glob.escape(found[1]) if found[1] else "[!", pattern)  # for fnmatch
-    return _matches_names(PurePosixPath(pattern.lstrip("/")).parts, folder.parts, by_content)
-
-
-def _matches_names(patterns: Sequence[str], names: Sequence[str], by_content: bool) -> bool:
-    if not patterns:
-        return True
-    first, *rest = patterns
-    if first == "**":
-        return any(_matches_names(rest, names[skipped:], by_content) for skipped in range(len(names) + 1))
-    if not names:
-        return by_content and first == "*" and set(rest) <= {"**"}
-    return fnmatchcase(names[0], first) and _matches_names(rest, names[1:], by_content)

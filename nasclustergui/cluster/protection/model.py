@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from enum import StrEnum
 
 from nasclustergui.subsystems.backup.model import BackupSource
+from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 
 
 class DataKind(StrEnum):
@@ -29,6 +31,37 @@ class ProtectionLevel(StrEnum):
     PROVEN = "proven"
 
 
+class NoBackupReason(StrEnum):
+    """Why a job that covers a path has no backup of it."""
+
+    NOT_YET = "not-backed-up-yet"
+    EXCLUDED = "excluded"
+
+
+@dataclass(frozen=True)
+class FolderFacts:
+    """What the bricks show of a folder.
+
+    Attributes:
+        since: When it got its present path. None if it is missing or behind a symbolic link.
+        files: Some of its files, as paths in the volume. They are read only if a job has exclusions.
+        is_assumed: Whether a recording lacks these facts, so that the folder is taken to be old.
+    """
+
+    since: float | None
+    files: tuple[str, ...] = ()
+    is_assumed: bool = False
+
+
+@dataclass(frozen=True)
+class ProtectionFacts:
+    """What the report needs besides the cluster's state. `snapshots` is None if they are not read."""
+
+    snapshots: tuple[Snapshot, ...] | None = None
+    folders: Mapping[str, FolderFacts] = field(default_factory=dict)  # by location
+    error: str = ""
+
+
 @dataclass(frozen=True)
 class Protection:
     """The field names are those of `backup protection --json`.
@@ -36,7 +69,7 @@ class Protection:
     Attributes:
         source: Where it is on a GlusterFS volume. Without one, no job can back it up.
         redundancy: Its layout, as text.
-        snapshots: Their number. `last_snapshot` is None if there is none or its time is unknown.
+        snapshots: The number of those that contain it. `last_snapshot` is None if its time is unknown.
         seconds_at_risk: The age of the last backup, or None if there is no usable one.
         stale: Whether any of this is from an earlier reading.
         last_verified: When its replicas were last compared. `verification` is the result, as text.
@@ -58,6 +91,7 @@ class Protection:
     last_verified: float | None = None
     verification: str = ""
     verification_details: str = ""
+    reason: NoBackupReason | None = None
 
     @property
     def key(self) -> str:

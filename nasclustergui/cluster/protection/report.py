@@ -6,11 +6,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.cluster.protection.coverage import with_backups
-from nasclustergui.cluster.protection.model import DataKind, Protection
+from nasclustergui.cluster.protection.model import DataKind, Protection, ProtectionFacts, ProtectionLevel
 from nasclustergui.cluster.protection.sources import share_sources
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.job import Job
-from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, BackupSource
 from nasclustergui.subsystems.backup.subsystem import BACKUP
@@ -22,7 +20,6 @@ from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.replicas.text import brief_status_text, summary_text
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
-from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.topology import layout_text
 from nasclustergui.subsystems.k3s.subsystem import K3S
@@ -32,20 +29,10 @@ from nasclustergui.subsystems.share.subsystem import SHARE
 _SUBSYSTEMS = (GLUSTER, SHARE, BACKUP, CEPH, DRBD, DOCKER, K3S)
 
 
-def snapshot_count(state: ClusterState) -> int:
-    pool = state.state_of(GLUSTER)
-    return sum(volume.snapshot_count for volume in pool.volumes) if pool else 0
-
-
-def read_snapshots(session: Session, state: ClusterState, job: Job) -> tuple[Snapshot, ...] | None:
-    """Read the volumes' snapshots, unless the state knows of none. Raises NasError."""
-    return read_inventory(session.require_manager(GLUSTER).pool, job).snapshots if snapshot_count(state) else None
-
-
-def protection_report(state: ClusterState, snapshots: Sequence[Snapshot] | None) -> list[Protection]:
-    """Return the volumes, each followed by its shares, and then the rest. `snapshots` is None if they are not read."""
-    items = (*_volumes_and_shares(state, snapshots), *_block_storage(state), *_container_volumes(state))
-    return [with_backups(item, state.state_of(BACKUP)) for item in items]
+def protection_report(state: ClusterState, facts: ProtectionFacts) -> list[Protection]:
+    """Return the volumes, each followed by its shares, and then the rest."""
+    items = (*_volumes_and_shares(state, facts), *_block_storage(state), *_container_volumes(state))
+    return [with_backups(item, state.state_of(BACKUP), facts.folders) for item in items]
 
 
 def report_gaps(state: ClusterState) -> str:
@@ -67,18 +54,18 @@ def lacks_alerts(state: ClusterState) -> bool:
     return is_scheduled and monitoring is not None and not monitoring.has_prometheus
 
 
-def _volumes_and_shares(state: ClusterState, snapshots: Sequence[Snapshot] | None) -> Iterator[Protection]:
+def _volumes_and_shares(state: ClusterState, facts: ProtectionFacts) -> Iterator[Protection]:
     pool = state.state_of(GLUSTER)
     shares = state.state_of(SHARE)
     sources = share_sources(shares) if shares else []
     volumes = {volume.name: volume for volume in pool.volumes} if pool else {}
     stale = any(subsystem.id in state.read_errors for subsystem in (GLUSTER, BACKUP))
     for volume in volumes.values():
-        item = replace(_volume_item(volume, snapshots), stale=stale)
+        item = replace(_volume_item(volume, facts.snapshots), stale=stale)
         yield item
         for source in sources:
             if source.volume == volume.name:
-                yield replace(item, kind=_share_kind(source), name=source.share, source=source)
+                yield _share_item(item, source, facts)
     for source in sources:
         if source.volume not in volumes:
             may_be_in_pool = source.volume and GLUSTER in state.never_read_subsystems
@@ -89,15 +76,31 @@ def _share_kind(source: BackupSource) -> DataKind:
     return DataKind.NFS_EXPORT if source.share.startswith("/") else DataKind.SMB_SHARE
 
 
+def _share_item(volume_item: Protection, source: BackupSource, facts: ProtectionFacts) -> Protection:
+    """Count only the snapshots that are newer than the share's folder."""
+    item = replace(volume_item, kind=_share_kind(source), name=source.share, source=source)
+    if not source.path or not item.snapshots:
+        return item
+    folder = facts.folders.get(source.location)
+    if facts.snapshots is None or folder is None or folder.since is None:
+        return replace(item, level=ProtectionLevel.UNKNOWN, snapshots=0, last_snapshot=None)
+    times = [time for time in _snapshot_times(source.volume, facts.snapshots) if time and time > folder.since]
+    return replace(item, snapshots=len(times), last_snapshot=max(times, default=None))
+
+
+def _snapshot_times(volume: str, snapshots: Sequence[Snapshot]) -> list[float | None]:
+    return [
+        snapshot.created_at
+        for snapshot in snapshots
+        if snapshot.volume == volume and not snapshot.name.startswith(TEMPORARY_SNAPSHOT_PREFIX)
+    ]
+
+
 def _volume_item(volume: Volume, snapshots: Sequence[Snapshot] | None) -> Protection:
     redundancy = layout_text(volume) if volume.set_size > 1 else _("No redundancy")
     if volume.status is VolumeStatus.STARTED and any(brick.online is False for brick in volume.bricks):
         redundancy = _("{layout}, degraded").format(layout=redundancy)
-    times = [
-        snapshot.created_at
-        for snapshot in snapshots or ()
-        if snapshot.volume == volume.name and not snapshot.name.startswith(TEMPORARY_SNAPSHOT_PREFIX)
-    ]
+    times = _snapshot_times(volume.name, snapshots or ())
     return Protection(
         DataKind.VOLUME,
         volume.name,

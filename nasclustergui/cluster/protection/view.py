@@ -7,8 +7,9 @@ from functools import partial
 
 from nasclustergui.cluster.protection.actions import protection_actions
 from nasclustergui.cluster.protection.columns import protection_columns
-from nasclustergui.cluster.protection.model import DataKind, Protection
-from nasclustergui.cluster.protection.report import protection_report, read_snapshots, snapshot_count
+from nasclustergui.cluster.protection.model import DataKind, Protection, ProtectionFacts
+from nasclustergui.cluster.protection.read import read_protection_facts, volume_queries
+from nasclustergui.cluster.protection.report import protection_report
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.objects import (
     nfs_export_path,
@@ -31,7 +32,8 @@ from nasclustergui.ui.tables.action_table import ActionTable
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.parts import Button, Row
 
-_SNAPSHOT_INTERVAL_MS = 60_000
+_FACTS_INTERVAL_MS = 60_000
+_FACTS_TIMEOUT_MS = 60_000
 _PATH_FUNCTIONS: dict[DataKind, Callable[[str], str]] = {
     DataKind.VOLUME: volume_path,
     DataKind.SMB_SHARE: smb_share_path,
@@ -43,7 +45,7 @@ _PATH_FUNCTIONS: dict[DataKind, Callable[[str], str]] = {
 
 
 class ProtectionTable(ActionTable):
-    """Lists `items`, which follow from the cluster's state and the snapshots."""
+    """Lists `items`, which follow from the cluster's state, the snapshots and the folders on the bricks."""
 
     filter_placeholder = N_("Filter volumes and shares")
 
@@ -59,10 +61,11 @@ class ProtectionTable(ActionTable):
         )
         self.items: list[Protection] = []
         self._cluster_state = ClusterState(profile)
-        self._snapshots = self.add_polled_query(
-            lambda session, job: read_snapshots(session, self._cluster_state, job),
+        self._facts = self.add_polled_query(
+            lambda session, job: read_protection_facts(session, self._cluster_state, job),
             self._show_items,
-            interval_ms=_SNAPSHOT_INTERVAL_MS,
+            interval_ms=_FACTS_INTERVAL_MS,
+            timeout_ms=_FACTS_TIMEOUT_MS,
         )
         self.action_set.handlers = {
             "restore": self._restore,
@@ -70,10 +73,10 @@ class ProtectionTable(ActionTable):
         }
 
     def show_cluster(self, state: ClusterState) -> None:
-        has_other_snapshots = snapshot_count(state) != snapshot_count(self._cluster_state)
+        has_other_queries = volume_queries(state) != volume_queries(self._cluster_state)
         self._cluster_state = state
-        if has_other_snapshots:
-            self._snapshots.refresh()
+        if has_other_queries:
+            self._facts.refresh()
         self._show_items()
 
     def describe_row(self, row: Row) -> RowDescription:
@@ -87,7 +90,8 @@ class ProtectionTable(ActionTable):
 
     def _show_items(self) -> None:
         state = self._cluster_state
-        self.items = protection_report(state, None if self._snapshots.error else self._snapshots.value)
+        facts = None if self._facts.error else self._facts.value
+        self.items = protection_report(state, facts or ProtectionFacts())
         if self.items or all(subsystem.id in state.read_errors for subsystem in state.never_read_subsystems):
             self.show_state(self.items)
 

@@ -93,6 +93,12 @@ class Query:
 
     def rank(self, item: SearchItem, text: str) -> Rank | None:
         """Return the item's sort key, or None if it does not match. `text` is its `searchable_text`."""
+        rank = self._rank_text(item, text)
+        if rank and item.alias:
+            return min(rank, self._rank_text(item, searchable_text(item._replace(title=item.alias))) or rank)
+        return rank
+
+    def _rank_text(self, item: SearchItem, text: str) -> Rank | None:
         names, keywords, fields = text.rsplit("|", 2)
         score = 0
         for term in self.terms:

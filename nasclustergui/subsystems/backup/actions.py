@@ -9,7 +9,9 @@ from nasclustergui.core.events import Action
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.backup.commands import RUNNER
+from nasclustergui.subsystems.backup.model import JobStatus
 from nasclustergui.subsystems.backup.plans import jobs, runs
+from nasclustergui.subsystems.backup.validation import no_good_backup_text
 
 SHEET_ACTION = "backup.sheet"
 RECOVERY_ACTION = "restore.all"
@@ -25,7 +27,13 @@ def job_actions() -> list[RowAction]:
         RowAction("edit", _("Edit…"), "pencil", has_button=True),
         RowAction("cancel", _("Cancel run…"), "circle-stop", runs.plan_cancel_run),
         on_repository("sheet", _("Save recovery sheet…"), "file-text", keywords="password"),
-        on_repository("recover", _("Restore everything…"), "life-buoy", keywords="disaster recovery new cluster"),
+        on_repository(
+            "recover",
+            _("Restore everything…"),
+            "life-buoy",
+            keywords="disaster recovery new cluster",
+            unavailable_reason=lambda _state, status: nothing_to_restore_text(status),
+        ),
         on_repository("preview", _("Preview retention"), "history", keywords="backups snapshots"),
         on_repository("resume", _("Resume retention…"), "play", runs.plan_resume_retention),
         on_repository("unlock", _("Remove stale locks…"), "lock-open", runs.plan_unlock, extra_args=(False,)),
@@ -34,6 +42,11 @@ def job_actions() -> list[RowAction]:
         on_table("attach", _("Attach repository…"), "link", _dialog("job:AttachRepositoryDialog"), keywords="restic"),
         RowAction("remove", _("Delete…"), "trash-2", jobs.plan_delete_job, button_kind="danger-quiet"),
     ]
+
+
+def nothing_to_restore_text(status: JobStatus) -> str:
+    """A backup that is not confirmed as complete can still be restored."""
+    return "" if status.repository.volumes else no_good_backup_text(status)
 
 
 def next_action(plan: Plan) -> tuple[str, Action] | None:

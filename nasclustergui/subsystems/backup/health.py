@@ -82,6 +82,8 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         yield _("Backup missing"), problem("missing", title, join_sentences(text, last_backup), advice)
     if not status.ready_nodes:
         advice = _("Bring one of them back, or edit the job.")
+        if status.broken_nodes:
+            advice = _("Use “Update cluster…”, or “nasclustergui backup install”.")
         yield _("Cannot run"), problem("nodes", _("Backup job {name} cannot run"), no_ready_node_text(status), advice)
         return
     if not failed and status.is_overdue(RunKind.BACKUP):
@@ -91,7 +93,7 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         text = _("Retention is paused, so that the earlier backups are kept.")
         advice = _("Check the files for ransomware or accidental deletion. Then restore them, or resume retention.")
         yield _("Retention paused"), problem("unusual", title, text, advice)
-    if not fault and status.is_overdue(RunKind.DRILL):
+    if not fault and not status.repository.lacks_good_backup and status.is_overdue(RunKind.DRILL):
         title = _("The restore drill of {name} is overdue")
         text = _("It is not known whether the recent backups can be restored.")
         yield _("Drill overdue"), problem("drill-overdue", title, text, _("Run a drill."))

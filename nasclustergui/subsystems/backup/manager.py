@@ -81,7 +81,7 @@ class BackupManager(Manager[BackupState]):
             is_connected = name in self.nodes.online_names()
             reason = _("It did not respond in time.") if is_connected else str(Unreachable(name))
             return replace(last, error=reason, has_runner_failed=False)
-        return replace(node, reports=last.reports) if node.error else node
+        return _with_earlier_runs(node, last) if node.error else node
 
     def refresh_repositories(self, job: Job, name: str = "") -> str:
         """Have the nodes list all repositories, or that of one job, because others may have changed them.
@@ -136,6 +136,12 @@ class BackupManager(Manager[BackupState]):
 
     def _read_sample(self, old: ExclusionSample, replanner: Replanner) -> ExclusionSample:
         return old if old.is_read else read_exclusion_sample(self.nodes, old.job, replanner.job)
+
+
+def _with_earlier_runs(node: BackupNode, last: BackupNode) -> BackupNode:
+    """Without its runner, a node tells only the settings of its jobs."""
+    reports = tuple(replace(last.report(report.name) or report, job=report.job) for report in node.reports)
+    return replace(node, reports=reports or last.reports)
 
 
 def _settings(node: BackupNode) -> tuple[object, ...]:

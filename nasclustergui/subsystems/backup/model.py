@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import astuple, dataclass, replace
 from enum import StrEnum
 from functools import cached_property
+from hashlib import sha256
 from pathlib import PurePosixPath
 
 from nasclustergui.core.errors import NotFound
@@ -13,6 +14,7 @@ from nasclustergui.core.i18n import _
 FORMAT_VERSION = 1
 TEMPORARY_SNAPSHOT_PREFIX = "nascluster-backup_"  # Of the GlusterFS snapshots from which a backup reads
 _CLOCK_TOLERANCE = 900
+_PREPARATION_SECONDS = 900  # Allowed between the temporary snapshot and the start of restic
 
 
 def is_future(moment: float, now: float) -> bool:
@@ -78,6 +80,11 @@ class BackupSource:
     @property
     def location(self) -> str:
         return f"{self.volume}/{self.path}".rstrip("/")
+
+    @property
+    def digest(self) -> str:
+        """Its name in the record of a drill, as the runner computes it."""
+        return sha256(self.location.encode("utf-8", "replace")).hexdigest()[:12]
 
     def contains(self, other: BackupSource) -> bool:
         return PurePosixPath(other.location).is_relative_to(self.location)
@@ -259,11 +266,15 @@ class SavedSource(BackupSource):
 
     Attributes:
         excludes: restic's patterns in that backup, starting with the volume. None if the runner is too old to say.
+        drilled_backup_time: The time of the backup on which that drill ran. None if the runner is too old to say.
+        drilled_folders: The `digest` of each folder from which the drill is known to have restored a file.
     """
 
     backup_time: float = 0
     drill_time: float | None = None
     excludes: tuple[str, ...] | None = None
+    drilled_backup_time: float | None = None
+    drilled_folders: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -276,6 +287,11 @@ class RepositorySummary:
     last_good: StoredBackup | None = None
     sources: tuple[SavedSource, ...] = ()
     volumes: tuple[str, ...] = ()
+
+    @property
+    def lacks_good_backup(self) -> bool:
+        """False also if no node has listed the repository yet."""
+        return bool(self.time) and self.last_good is None
 
 
 @dataclass(frozen=True)
@@ -303,7 +319,8 @@ class BackupNode:
     """A node's jobs, and what is needed to give it one.
 
     Attributes:
-        error: Why the node could not be read. The other fields are then from an earlier reading, if any.
+        error: Why the node could not be read. The runs are then from an earlier reading, if any, and so is the rest
+            unless the runner has failed.
         has_runner_failed: Whether that is the fault of the runner, not of the connection.
         uuid: Its UUID in the GlusterFS pool, or "".
         is_runner_current: Whether the runner is installed and not outdated. It may be from a later release.
@@ -327,6 +344,11 @@ class BackupNode:
     has_newer_runner: bool = False
     lacks_refresh_timer: bool = False
 
+    @property
+    def needs_runner_update(self) -> bool:
+        """Whether the runner fails, and has missing or outdated files that explain it."""
+        return self.has_runner_failed and not self.is_runner_current
+
     def report(self, name: str) -> JobReport | None:
         return next((report for report in self.reports if report.name == name), None)
 
@@ -349,6 +371,7 @@ class JobStatus:
         ready_nodes: Those of its nodes that respond and have its newest settings, in the job's order.
         results: Oldest first.
         nodes_ahead: The nodes with records that are dated in the future. Of those records, only failures count.
+        broken_nodes: Those of its nodes that respond, but whose runner fails.
     """
 
     job: BackupJob
@@ -358,6 +381,7 @@ class JobStatus:
     repository: RepositorySummary
     read_at: float
     nodes_ahead: tuple[str, ...] = ()
+    broken_nodes: tuple[str, ...] = ()
 
     @property
     def name(self) -> str:
@@ -368,9 +392,17 @@ class JobStatus:
 
     def failure(self, kind: RunKind) -> RunResult | None:
         """Return the last failed run, unless some node has succeeded since it started."""
-        failed = self.last_result(kind, RunOutcome.FAILED)
+        failures = (run for run in reversed(self.results) if run.kind is kind and run.outcome is RunOutcome.FAILED)
+        # A drill that had nothing to test says nothing about the backups that were saved since.
+        failed = next((run for run in failures if run.cause != "no-good-backup" or not self.repository.last_good), None)
         succeeded = self.last_result(kind, RunOutcome.SUCCEEDED)
         return None if failed and succeeded and succeeded.finished > failed.started else failed
+
+    def reading_start(self, backup_time: float) -> float:
+        """Return the earliest moment that a backup may show. It reads a snapshot, which is older than restic's time."""
+        runs = (run for run in self.results if run.kind is RunKind.BACKUP and run.outcome is not RunOutcome.CANCELLED)
+        starts = (run.started for run in runs if run.started <= backup_time <= run.finished)
+        return min(starts, default=backup_time - _PREPARATION_SECONDS)
 
     @property
     def drill_fault(self) -> RunFault | None:
@@ -450,4 +482,7 @@ class BackupState:
             repository=max(repositories, key=lambda summary: summary.time, default=RepositorySummary()),
             read_at=self.read_at,
             nodes_ahead=tuple(name for name in reports if credible[name] != reports[name]),
+            broken_nodes=tuple(
+                node.name for node in self.nodes if node.has_runner_failed and node.name in job.node_names
+            ),
         )

@@ -84,7 +84,7 @@ def parse_node(name: str, result: Result) -> BackupNode:
         has_newer_runner=runner_status is ProgramStatus.NEWER,
         lacks_refresh_timer="no_refresh_timer" in tags,
         active_timers=tuple(tags.get("timer", ())),
-        noted_jobs=tuple(_parse_notes(tags.get("note", []))),
+        noted_jobs=tuple(_parse_jobs(tags.get("note", []))),
         brick_file_systems=file_systems_on_brick_disks(tags.get("brick", []), tags.get("device", [])),
     )
     if "status" not in first:
@@ -97,10 +97,11 @@ def parse_node(name: str, result: Result) -> BackupNode:
         error = _("A newer release of the application has set up these jobs.")
     except _PARSE_ERRORS:
         error = f"nascluster-backup: {printable(first['status'][:300])}"
-    return replace(node, error=error, has_runner_failed=True)
+    reports = tuple(JobReport(job.name, job) for job in _parse_jobs(tags.get("job", [])))
+    return replace(node, error=error, has_runner_failed=True, reports=reports)
 
 
-def _parse_notes(texts: list[str]) -> Iterator[BackupJob]:
+def _parse_jobs(texts: list[str]) -> Iterator[BackupJob]:
     for text in texts:
         with suppress(*_PARSE_ERRORS):
             if job := _parse_job(json.loads(text)):

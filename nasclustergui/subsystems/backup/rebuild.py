@@ -32,8 +32,12 @@ def read_rebuild_steps(cluster: Cluster, target: RebuildTarget, job: Job) -> Reb
 
 
 def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
-    """Yield the rebuild's steps for each node that lacks one of its jobs, or a part such as its timer."""
-    for node in state.readable_nodes:
+    """Yield the rebuild's steps for each node that lacks one of its jobs, or a part such as its timer.
+
+    A runner that fails for lack of its files is no obstacle, because the update of the programs repairs it.
+    """
+    repairable = [node for node in state.nodes if node.needs_runner_update]
+    for node in (*state.readable_nodes, *repairable):
         if node.reports and node.lacks_refresh_timer:
             activation = tuple(steps.activation_steps(node.name))
             yield NodeNeed(f"backup/runner/{node.name}", _("Backup runner"), node.name, NeedCause.NEW_NODE, activation)
@@ -51,7 +55,8 @@ def read_node_needs(state: BackupState, _manager: object, cluster: Cluster, job:
             cause=NeedCause.NEW_NODE,
             steps=(*installation, *missing.steps),
         )
-    if errors := [f"{node.name}: {node.error}" for node in state.nodes if node.has_runner_failed]:
+    broken = (node for node in state.nodes if node.has_runner_failed and node not in repairable)
+    if errors := [f"{node.name}: {node.error}" for node in broken]:
         raise NasError(join_sentences(*errors))
 
 

@@ -73,8 +73,17 @@ def require_ready_node(status: JobStatus) -> str:
 
 
 def no_ready_node_text(status: JobStatus) -> str:
+    if status.broken_nodes:
+        return _("The backup runner does not work on {nodes}.").format(nodes=", ".join(status.broken_nodes))
     text = _("None of its nodes responds and has the job's settings: {nodes}.")
     return text.format(nodes=", ".join(status.job.node_names))
+
+
+def no_good_backup_text(status: JobStatus) -> str:
+    """Return why nothing can be tested yet, or ""."""
+    if not status.repository.lacks_good_backup:
+        return ""
+    return _("Backup job {name} has no good backup yet.").format(name=status.name)
 
 
 def brick_disk_warnings(state: BackupState, job: BackupJob) -> Iterator[Consequence]:

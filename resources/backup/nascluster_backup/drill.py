@@ -6,10 +6,10 @@ import math
 import random
 import shutil
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 from nascluster_node.files import write_json
 from nascluster_node.restic_syntax import escape_pattern
@@ -19,18 +19,14 @@ from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
 from nascluster_backup.restic import Restic
-from nascluster_backup.snapshots import DRILL_FAILED, DRILL_PASSED, Snapshot
+from nascluster_backup.sampling import FolderSample, SampleFile, read_served_paths
+from nascluster_backup.snapshots import DRILL_FAILED, DRILL_FOLDERS, DRILL_PASSED, Snapshot, folder_digest
 
 _SCHEDULED_READ_SECONDS = 6 * 3600  # Backups wait meanwhile, so no further part is begun after this time.
 _PART_BYTES = 64 << 30
 _MAX_PARTS = 256  # restic's limit
 _SCRATCH_BYTES = 1 << 30
 _FILES_PER_RESTORE = 200  # keeps the command line short
-
-
-class SampleFile(NamedTuple):
-    size: int
-    path: str
 
 
 class Reservoir:
@@ -56,7 +52,7 @@ def run_drill(repository: Repository, report: Report, *, is_scheduled: bool = Fa
         _check_repository(repository, report, is_scheduled=is_scheduled)  # first: a damaged snapshot is not listed
         if snapshot is None:
             raise BackupError(Cause.NO_GOOD_BACKUP)
-        _restore_sample(repository, report, snapshot)
+        folders = _restore_sample(repository, report, snapshot)
     except BackupError as error:
         if error.cause in (Cause.REPOSITORY_DAMAGED, Cause.RESTORE_MISMATCH):
             with suppress(OSError):
@@ -65,12 +61,19 @@ def run_drill(repository: Repository, report: Report, *, is_scheduled: bool = Fa
                 with suppress(BackupError):
                     report.result.snapshot = _tag_verdict(repository, snapshot, DRILL_FAILED)
         raise
-    report.result.snapshot = _tag_verdict(repository, snapshot, DRILL_PASSED)
+    report.result.snapshot = _tag_verdict(repository, snapshot, DRILL_PASSED, folders)
 
 
-def _tag_verdict(repository: Repository, snapshot: Snapshot, verdict: str) -> Snapshot:
-    earlier = (f"{DRILL_PASSED}={snapshot.drill_passed}", f"{DRILL_FAILED}={snapshot.drill_failed}")
-    return repository.tag(snapshot, add=[f"{verdict}={int(time.time())}"], remove=earlier)
+def _tag_verdict(repository: Repository, snapshot: Snapshot, verdict: str, folders: Iterable[str] = ()) -> Snapshot:
+    earlier = (
+        f"{DRILL_PASSED}={snapshot.drill_passed}",
+        f"{DRILL_FAILED}={snapshot.drill_failed}",
+        f"{DRILL_FOLDERS}={snapshot.drill_folders}",
+    )
+    tags = [f"{verdict}={int(time.time())}"]
+    if digests := ".".join(sorted(map(folder_digest, folders))):
+        tags.append(f"{DRILL_FOLDERS}={digests}")
+    return repository.tag(snapshot, add=tags, remove=earlier)
 
 
 def _check_repository(repository: Repository, report: Report, *, is_scheduled: bool) -> None:
@@ -113,8 +116,8 @@ def _check_next_parts(repository: Repository, percent: int, parts: int, deadline
     return 100 * done // parts
 
 
-def _choose_samples(repository: Repository, snapshot: Snapshot) -> list[list[SampleFile]]:
-    """Return some files of each source."""
+def _choose_samples(repository: Repository, snapshot: Snapshot, folders: FolderSample) -> list[list[SampleFile]]:
+    """Return some files of each source, and offer all files to `folders`."""
     sources = {*snapshot.sources, *filter(snapshot.covers, repository.job.sources)}
     capacity = max(1, math.ceil(repository.job.drill_files / len(sources)))
     reservoirs = {source: Reservoir(capacity) for source in sources}
@@ -122,9 +125,12 @@ def _choose_samples(repository: Repository, snapshot: Snapshot) -> list[list[Sam
     def offer(node: dict[str, Any]) -> None:
         # The listing does not give the bytes of a name that is not UTF-8.
         if node.get("type") == "file" and "\N{REPLACEMENT CHARACTER}" not in node["path"]:
+            file = SampleFile(node.get("size", 0), node["path"])
+            if file.path.startswith("/volumes/"):
+                folders.offer(file)
             for source, reservoir in reservoirs.items():
-                if source.contains(node["path"]):
-                    reservoir.offer(SampleFile(node.get("size", 0), node["path"]))
+                if source.contains(file.path):
+                    reservoir.offer(file)
 
     repository.restic.follow("ls", snapshot.id, on_message=offer)
     for source in snapshot.sources:
@@ -133,20 +139,34 @@ def _choose_samples(repository: Repository, snapshot: Snapshot) -> list[list[Sam
     return [reservoir.files for reservoir in reservoirs.values() if reservoir.files]
 
 
-def _restore_sample(repository: Repository, report: Report, snapshot: Snapshot) -> None:
+def _restore_sample(repository: Repository, report: Report, snapshot: Snapshot) -> list[str]:
+    """Return those of the folders that may be shares from which a file was restored."""
     report.progress("restoring")
     restic = repository.restic
     scratch = restic.cache / "drill"
     shutil.rmtree(scratch, ignore_errors=True)
-    samples = _choose_samples(repository, snapshot)
-    room = min(_SCRATCH_BYTES, shutil.disk_usage(restic.cache).free // 4) // len(samples)
+    folders = FolderSample([*read_served_paths(), *(source.path for source in repository.job.sources)])
+    samples = _choose_samples(repository, snapshot, folders)
+    room = min(_SCRATCH_BYTES, shutil.disk_usage(restic.cache).free // 4)
     written: set[SampleFile] = set()
     streamed: set[SampleFile] = set()
     for sample in samples:
-        fitting = files_that_fit(sample, room)
+        fitting = files_that_fit(sample, room // len(samples))
         written.update(fitting)
         if too_large := set(sample) - set(fitting):
             streamed.add(min(too_large))
+    room -= sum(file.size for file in written)
+    proven = []
+    for folder, file in folders.files_by_folder().items():
+        if not any(chosen.path.startswith(f"{folder}/") for chosen in written | streamed):
+            if file.size <= room:
+                written.add(file)
+                room -= file.size
+            elif folders.is_served(folder):
+                streamed.add(file)
+            else:
+                continue
+        proven.append(folder)
     ordered = sorted(written)
     for start in range(0, len(ordered), _FILES_PER_RESTORE):
         _restore_files(restic, snapshot, ordered[start : start + _FILES_PER_RESTORE], scratch)
@@ -154,6 +174,7 @@ def _restore_sample(repository: Repository, report: Report, snapshot: Snapshot) 
         _stream_file(restic, snapshot, file)
     report.result.files = len(written | streamed)
     report.result.bytes = sum(file.size for file in written | streamed)
+    return proven
 
 
 def files_that_fit(sample: Sequence[SampleFile], room: int) -> list[SampleFile]:

@@ -8,7 +8,7 @@ from typing import Any
 
 from nascluster_node.metrics import format_sample, metrics_file, write_metrics
 
-from nascluster_backup.errors import BackupError
+from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Job, job_names, load_job
 from nascluster_backup.records import KINDS, Records
 
@@ -32,7 +32,9 @@ def result_samples(status: dict[str, Any]) -> Iterator[str]:
     name = status["name"]
     for kind in KINDS:
         yield _sample("success", _success_time(status, kind), backup=name, kind=kind)
-        if failure := status[f"{kind}_failure"]:
+        failure = status[f"{kind}_failure"]
+        # A drill without a backup is left to the backup's own alerts, which end when any node has saved one.
+        if failure and failure["cause"] != Cause.NO_GOOD_BACKUP.value:
             yield _sample("failure", failure["started"], backup=name, kind=kind, cause=failure["cause"])
     if success := status["backup_success"]:
         yield _sample("success_start", success["started"], backup=name)

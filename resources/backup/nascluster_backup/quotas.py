@@ -6,10 +6,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from nascluster_node import glusterd
+from nascluster_node.quota_limits import read_brick_limits
 
 from nascluster_backup.errors import BackupError
 from nascluster_backup.gluster import gluster
-from nascluster_backup.job import Job
+from nascluster_backup.job import Job, Source
 from nascluster_backup.sources import is_saved
 
 _LISTINGS = {"list": "features.quota", "list-objects": "features.inode-quota"}
@@ -21,9 +22,21 @@ def read_quotas(job: Job) -> Iterator[dict[str, Any]]:
             settings = glusterd.read_volume_settings(volume)
         except FileNotFoundError:  # The run reports the missing volume.
             continue
-        for listing, option in _LISTINGS.items():
-            if settings.get(option) == "on":
-                yield from _read_limits(job, volume, listing)
+        listings = [listing for listing, option in _LISTINGS.items() if settings.get(option) == "on"]
+        try:
+            limits = [limit for listing in listings for limit in _read_limits(job, volume, listing)]
+        except BackupError:  # One folder that is not counted yet, or whose name is not UTF-8, spoils the listing.
+            stored = read_brick_limits(volume, glusterd.volume_directory(volume))
+            if stored is None:
+                raise
+            limits = [limit for limit in stored if _is_restorable(job, volume, limit["path"])]
+        yield from limits
+
+
+def _is_restorable(job: Job, volume: str, path: str) -> bool:
+    """Return whether a restore can create the folder, which includes those above a source."""
+    folder = Source(volume, path.strip("/"))
+    return is_saved(job, folder.tree_path) or any(folder.contains(source.tree_path) for source in job.sources)
 
 
 def _read_limits(job: Job, volume: str, listing: str) -> Iterator[dict[str, Any]]:
@@ -36,7 +49,7 @@ def _read_limits(job: Job, volume: str, listing: str) -> Iterator[dict[str, Any]
     for limit in reply.iter("limit"):
         path = limit.findtext("path", "")
         hard = limit.findtext("hard_limit", "")
-        if hard.isdecimal() and is_saved(job, f"/volumes/{volume}{path}"):
+        if hard.isdecimal() and _is_restorable(job, volume, path):
             yield {
                 "volume": volume,
                 "path": path,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
@@ -19,6 +20,7 @@ UNUSUAL = "unusual"
 SUSPECT = "suspect"
 DRILL_PASSED = "drill-passed"
 DRILL_FAILED = "drill-failed"
+DRILL_FOLDERS = "drill-folders"
 
 
 @dataclass(frozen=True)
@@ -39,6 +41,7 @@ class Snapshot:
     deleted: int = 0
     drill_passed: int = 0
     drill_failed: int = 0
+    drill_folders: str = ""  # The digests of the folders from which a drill has restored a file, joined by dots
 
     @property
     def drilled(self) -> int:
@@ -50,6 +53,11 @@ class Snapshot:
 
     def covers(self, source: Source) -> bool:
         return any(own.contains(source.tree_path) for own in self.sources)
+
+
+def folder_digest(tree_path: str) -> str:
+    """Name a folder in a tag. The application computes the same from VOLUME/PATH."""
+    return hashlib.sha256(tree_path.removeprefix("/volumes/").encode("utf-8", "replace")).hexdigest()[:12]
 
 
 def parse_snapshot(data: dict[str, Any]) -> Snapshot:
@@ -75,6 +83,7 @@ def parse_snapshot(data: dict[str, Any]) -> Snapshot:
         deleted=numbers.get("deleted", 0),
         drill_passed=numbers.get(DRILL_PASSED, 0),
         drill_failed=numbers.get(DRILL_FAILED, 0),
+        drill_folders=values.get(DRILL_FOLDERS, ""),
     )
 
 
@@ -109,19 +118,14 @@ def unusual_snapshots(job: Job, snapshots: Sequence[Snapshot]) -> list[Snapshot]
 
 def summarize(job: Job, snapshots: Sequence[Snapshot], now: int) -> dict[str, Any]:
     good = good_snapshots(job, snapshots, now)
+    last_saved = good[-1].sources if good else ()
+    # After a job has been widened, its last backup has only a part of the new source.
+    parts = (part for part in last_saved if any(source.contains(part.tree_path) for source in job.sources))
     sources = []
-    for source in job.sources or (good[-1].sources if good else ()):
+    for source in dict.fromkeys((*job.sources, *parts)) or last_saved:
         if covering := [snapshot for snapshot in good if snapshot.covers(source)]:
-            drills = (snapshot.drill_passed for snapshot in covering)
-            drill_time = max((moment for moment in drills if not is_future(moment, now)), default=0)
-            sources.append(
-                {
-                    **asdict(source),
-                    "backup_time": covering[-1].time,
-                    "drill_time": drill_time or None,
-                    "excludes": covering[-1].excludes,
-                }
-            )
+            saved = {**asdict(source), "backup_time": covering[-1].time, "excludes": covering[-1].excludes}
+            sources.append(saved | _describe_last_drill(covering, now))
     return {
         "time": now,
         "good_count": len(good),
@@ -129,4 +133,17 @@ def summarize(job: Job, snapshots: Sequence[Snapshot], now: int) -> dict[str, An
         "last_good": asdict(good[-1]) if good else None,
         "sources": sources,
         "volumes": sorted({source.volume for snapshot in snapshots for source in snapshot.sources}),
+    }
+
+
+def _describe_last_drill(snapshots: Sequence[Snapshot], now: int) -> dict[str, Any]:
+    passed = [snapshot for snapshot in snapshots if snapshot.drill_passed and not is_future(snapshot.drill_passed, now)]
+    if not passed:
+        return {"drill_time": None}
+    drilled = max(passed, key=lambda snapshot: snapshot.drill_passed)
+    sources = (folder_digest(source.tree_path) for source in drilled.sources)  # Every drill has sampled these.
+    return {
+        "drill_time": drilled.drill_passed,
+        "drilled_backup_time": drilled.time,
+        "drilled_folders": sorted({*sources, *filter(None, drilled.drill_folders.split("."))}),
     }

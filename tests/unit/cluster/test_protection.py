@@ -7,14 +7,40 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.cluster.protection.coverage import with_backups
-from nasclustergui.cluster.protection.model import DataKind, Protection
+from nasclustergui.cluster.protection.folders import combined_age
+from nasclustergui.cluster.protection.model import DataKind, FolderFacts, Protection, ProtectionFacts
 from nasclustergui.cluster.protection.report import protection_report
 from nasclustergui.subsystems.backup.model import BackupSource, RunKind
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from tests.support import cluster_scenes
-from tests.support.backup_jobs import HOUR, JOB, NO_JOBS, failed, repository, state
+from tests.support.backup_jobs import (
+    BACKUP_TIME,
+    DRILL_TIME,
+    HOUR,
+    JOB,
+    LAST_GOOD,
+    NO_JOBS,
+    TEAM,
+    failed,
+    repository,
+    result,
+    state,
+)
+from tests.support.shares import OFFICE, share
 
-SHARE = Protection(DataKind.SMB_SHARE, "team", source=BackupSource("data", "shares/team"))
+SHARE = Protection(DataKind.SMB_SHARE, "team", source=TEAM)
+VOLUME = Protection(DataKind.VOLUME, "data", source=BackupSource("data"))
+OLD = FolderFacts(since=0.0)
+
+
+def judge(backups, folder=OLD, item=SHARE):
+    folders = {"data": OLD, "data/shares/team/a": OLD} | ({TEAM.location: folder} if folder else {})
+    return with_backups(item, backups, folders)
+
+
+def with_saved(job=JOB, last_good=LAST_GOOD, **fields):
+    saved = replace(repository().sources[0], **fields)
+    return state(job, repository=replace(repository(), sources=(saved,), last_good=last_good))
 
 
 @pytest.mark.parametrize(
@@ -32,17 +58,17 @@ SHARE = Protection(DataKind.SMB_SHARE, "team", source=BackupSource("data", "shar
     ],
 )
 def test_only_good_backups_protect(backups, level, at_risk):
-    item = with_backups(SHARE, backups)
+    item = judge(backups)
     assert (item.level, item.seconds_at_risk) == (level, at_risk)
 
 
 @pytest.mark.parametrize("pattern", ["/shares", "team", "/shares/team/*", "te*", "**/team", "/shares/**/team"])
 def test_an_excluded_share_has_no_backup(pattern):
-    assert with_backups(SHARE, state(replace(JOB, excludes=(pattern,)))).level == "none"
+    assert judge(state(replace(JOB, excludes=(pattern,)))).level == "none"
 
 
 def test_other_exclusions_are_named():
-    item = with_backups(SHARE, state(replace(JOB, excludes=("*.tmp", "/team"))))
+    item = judge(state(replace(JOB, excludes=("*.tmp", "/team"))))
     assert (item.level, item.details) == ("proven", "Excluded: *.tmp, /team")
 
 
@@ -51,13 +77,14 @@ def test_the_snapshot_of_a_running_backup_does_not_count():
         Snapshot("hourly", "1", "archive", active=True, created_at=10),
         Snapshot("nascluster-backup_nightly_archive", "2", "archive", active=True, created_at=20),
     ]
-    item = next(item for item in protection_report(cluster_scenes.healthy(), snapshots) if item.name == "archive")
+    items = protection_report(cluster_scenes.healthy(), ProtectionFacts(tuple(snapshots)))
+    item = next(item for item in items if item.name == "archive")
     assert (item.level, item.last_snapshot) == ("snapshots-only", 10)
 
 
 @pytest.mark.parametrize("pattern", ["data", "shares", "team"])
 def test_exclusions_apply_only_below_the_source(pattern):
-    assert with_backups(SHARE, state(replace(JOB, sources=(SHARE.source,), excludes=(pattern,)))).level == "proven"
+    assert judge(state(replace(JOB, sources=(SHARE.source,), excludes=(pattern,)))).level == "proven"
 
 
 @pytest.mark.parametrize(
@@ -76,4 +103,87 @@ def test_exclusions_apply_only_below_the_source(pattern):
 )
 def test_exclusions_of_the_backup_count_and_not_those_of_the_job(stored, level):
     saved = replace(repository().sources[0], excludes=tuple(stored.split()))
-    assert with_backups(SHARE, state(repository=replace(repository(), sources=(saved,)))).level == level
+    assert judge(state(repository=replace(repository(), sources=(saved,)))).level == level
+
+
+@pytest.mark.parametrize(
+    ("folder", "level", "reason"),
+    [
+        (FolderFacts(since=BACKUP_TIME + 1), "none", "not-backed-up-yet"),
+        (FolderFacts(since=None), "unknown", None),
+        (None, "unknown", None),
+    ],
+)
+def test_nothing_is_claimed_for_a_folder_that_the_backup_may_lack(folder, level, reason):
+    item = judge(state(), folder)
+    assert (item.level, item.reason) == (level, reason)
+    assert item.last_backup is item.last_proven_restore is item.seconds_at_risk is None
+
+
+def test_a_folder_made_while_the_run_prepared_is_not_in_its_snapshot():
+    run = replace(result(RunKind.BACKUP, BACKUP_TIME - 20), finished=BACKUP_TIME + 60)
+    assert judge(state(results=(run,)), FolderFacts(since=BACKUP_TIME - 10)).last_backup is None
+    assert judge(state(results=(run,)), FolderFacts(since=BACKUP_TIME - 30)).last_backup == BACKUP_TIME
+    assert judge(state(results=()), FolderFacts(since=BACKUP_TIME - 30)).last_backup is None
+
+
+def test_a_drill_proves_only_the_folders_that_it_restored_from():
+    made_anew = judge(state(), FolderFacts(since=DRILL_TIME - HOUR))
+    not_sampled = judge(with_saved(drilled_folders=(VOLUME.source.digest,)))
+    for item in (made_anew, not_sampled):
+        assert (item.level, item.last_backup, item.last_proven_restore) == ("unproven", BACKUP_TIME, None)
+
+
+def test_a_drill_of_an_earlier_runner_proves_only_the_sources_of_the_last_backup():
+    drilled = replace(LAST_GOOD, drill_passed=DRILL_TIME, sources=JOB.sources)
+    backups = with_saved(last_good=drilled, drilled_backup_time=None, drilled_folders=())
+    assert (judge(backups, item=VOLUME).level, judge(backups).level) == ("proven", "unproven")
+    assert judge(with_saved(drilled_backup_time=None, drilled_folders=()), item=VOLUME).level == "unproven"
+
+
+def test_an_edited_job_does_not_stand_in_for_unknown_exclusions():
+    assert judge(state(replace(JOB, revision=1))).level == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"), [(("a.iso", "old/b.iso"), "excluded"), (("a.iso", "b.txt"), None), ((), None)]
+)
+def test_a_share_whose_files_are_all_excluded_has_no_backup(files, reason):
+    folder = FolderFacts(since=0.0, files=tuple(f"{TEAM.path}/{file}" for file in files))
+    item = judge(state(replace(JOB, excludes=("*.iso",))), folder)
+    assert (item.reason, item.last_backup is None) == (reason, bool(reason))
+
+
+def test_changed_exclusions_count_from_the_next_backup():
+    assert judge(with_saved(excludes=("data/shares",))).reason == "not-backed-up-yet"
+    item = judge(with_saved(replace(JOB, excludes=("team",)), excludes=()))
+    assert (item.last_backup, "from now on" in item.details) == (BACKUP_TIME, True)
+
+
+def test_a_widened_job_protects_only_what_it_has_saved():
+    backups = with_saved(path=TEAM.path)
+    assert (judge(backups).level, judge(backups, item=VOLUME).level) == ("proven", "partial")
+    other = replace(SHARE, source=BackupSource("data", "other"))
+    assert judge(backups, item=other).reason == "not-backed-up-yet"
+
+
+def test_a_share_has_only_the_snapshots_that_are_newer_than_its_folder():
+    healthy = cluster_scenes.healthy()
+    shares = replace(OFFICE, shares=(replace(share("team"), volume="archive", directory="team"),))
+    cluster = replace(healthy, states_by_subsystem={**healthy.states_by_subsystem, "share": shares, "backup": NO_JOBS})
+    snapshots = tuple(Snapshot(f"s{time}", str(time), "archive", active=False, created_at=time) for time in (10, 20))
+
+    def found(**folders):
+        facts = ProtectionFacts(snapshots, {f"archive/{name}": FolderFacts(since) for name, since in folders.items()})
+        item = next(item for item in protection_report(cluster, facts) if item.name == "team")
+        return item.level, item.snapshots, item.last_snapshot
+
+    assert found(team=15) == ("snapshots-only", 1, 20)
+    assert found(team=25) == ("none", 0, None)
+    assert found() == ("unknown", 0, None)
+
+
+def test_neither_a_new_brick_nor_a_stale_one_decides_the_age_of_a_folder():
+    assert combined_age([("a", 5), ("a", 90), None]) == 5
+    assert combined_age([("former", 5), ("a", 70), ("a", 71)]) == 70
+    assert combined_age([None]) is None

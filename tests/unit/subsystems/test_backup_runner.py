@@ -13,6 +13,7 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.core.resources import bundled_path
+from nasclustergui.subsystems.backup.model import BackupSource
 
 pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
@@ -29,7 +30,8 @@ with pytest.MonkeyPatch.context() as patch:
     from nascluster_backup.records import Records
     from nascluster_backup.repository import Lock, Repository
     from nascluster_backup.retention import reasons_to_keep
-    from nascluster_backup.snapshots import Snapshot, summarize
+    from nascluster_backup.sampling import FolderSample, SampleFile
+    from nascluster_backup.snapshots import Snapshot, folder_digest, summarize
     from nascluster_backup.sources import exclude_options, has_files, is_saved
     from nascluster_backup.takeover import explain_lock
     from nascluster_backup.target import Target
@@ -285,6 +287,29 @@ def test_of_records_from_the_future_only_a_failure_stays(tmp_path: Path, monkeyp
 def test_drill_from_the_future_does_not_count() -> None:
     snapshots = [snapshot(2, drill_passed=NOW - DAY), snapshot(1, drill_passed=NOW + DAY)]
     assert summarize(JOB, snapshots, NOW)["sources"][0]["drill_time"] == NOW - DAY
+
+
+def test_summary_says_which_backup_and_which_folders_a_drill_proved() -> None:
+    team = BackupSource("data", "tëam")
+    drilled = snapshot(2, drill_passed=NOW, drill_folders=folder_digest("/volumes/data/tëam"))
+    (source,) = summarize(JOB, [drilled, snapshot(1)], NOW)["sources"]
+    assert source["drilled_backup_time"] == drilled.time
+    assert set(source["drilled_folders"]) == {team.digest, BackupSource("data").digest}
+
+
+def test_summary_of_a_widened_job_has_the_part_that_was_saved() -> None:
+    (source,) = summarize(JOB, [snapshot(1, sources=(Source("data", "team"),))], NOW)["sources"]
+    assert source["path"] == "team"
+
+
+def test_drill_samples_served_folders_at_any_depth() -> None:
+    sample = FolderSample(["/srv/gluster/data/a/b/c/d/%U"])
+    for number in range(200):
+        sample.offer(SampleFile(1, f"/volumes/data/top{number}/file"))
+    for size, name in ((0, "empty"), (1 << 30, "large"), (9, "small")):
+        sample.offer(SampleFile(size, f"/volumes/data/a/b/c/d/anna/{name}"))
+    files = sample.files_by_folder()
+    assert (len(files), files["/volumes/data/a/b/c/d"].size) == (101, 9)
 
 
 def test_broken_folder_on_the_target_is_named_once() -> None:

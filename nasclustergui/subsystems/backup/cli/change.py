@@ -7,7 +7,7 @@ from argparse import Namespace
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.backup.cli.common import read_state, read_stored_credentials
+from nasclustergui.subsystems.backup.cli.common import read_state, read_stored_credentials, refresh_repositories
 from nasclustergui.subsystems.backup.plans import jobs, runs
 
 _PLANS = {
@@ -20,7 +20,11 @@ _PLANS = {
 
 
 def change_job(session: Session, options: Namespace) -> Exit:
-    plan = _PLANS[options.kind](read_state(session), options.job, session.profile.name)
+    state = read_state(session)
+    if options.kind == "drill" and state.require_job(options.job).repository.lacks_good_backup:
+        refresh_repositories(session, options.job)  # Another cluster may have saved one since the last listing.
+        state = read_state(session)
+    plan = _PLANS[options.kind](state, options.job, session.profile.name)
     return run_plan_command(session, plan, options)
 
 

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.backup.model import BackupState, JobStatus, RunKin
 from nasclustergui.subsystems.backup.plans.consequences import drill_cost_consequences
 from nasclustergui.subsystems.backup.steps import DRIVER
 from nasclustergui.subsystems.backup.texts import drill_scope_text, retention_text, sources_text
-from nasclustergui.subsystems.backup.validation import require_idle, require_ready_node
+from nasclustergui.subsystems.backup.validation import no_good_backup_text, require_idle, require_ready_node
 
 
 @rebuildable_from_fresh_state
@@ -40,6 +40,8 @@ def plan_run_backup(state: BackupState, name: str, cluster: str) -> Plan:
 @rebuildable_from_fresh_state
 def plan_run_drill(state: BackupState, name: str, cluster: str) -> Plan:
     status = state.require_job(name)
+    if reason := no_good_backup_text(status):
+        raise InvalidInput(reason, hint=_("Back up first."))
     consequence = Consequence(Severity.INFO, _("The volumes are not changed"), drill_scope_text(status.job.drill))
     title = _("Run a restore drill for {name}").format(name=name)
     step = _run_step(state, status, RunKind.DRILL, title, result=_("The restored files match their checksums"))

@@ -8,14 +8,19 @@ from unittest.mock import MagicMock, Mock
 
 import pytest
 
+from nasclustergui.cluster.search.index import SearchIndex
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import Cancelled, ServiceDown, Unreachable
+from nasclustergui.core.errors import Cancelled, InvalidInput, NasError, ServiceDown, Unreachable
 from nasclustergui.core.job import Job
+from nasclustergui.core.pacing import Pacer
 from nasclustergui.subsystems.backup.health import problems
 from nasclustergui.subsystems.backup.manager import BackupManager
-from nasclustergui.subsystems.backup.model import BackupState, JobReport, RunKind, RunOutcome
+from nasclustergui.subsystems.backup.model import BackupState, JobReport, RepositorySummary, RunKind, RunOutcome
+from nasclustergui.subsystems.backup.plans.runs import plan_run_drill
 from nasclustergui.subsystems.backup.read import parse_node, parse_target_disks
+from nasclustergui.subsystems.backup.rebuild import read_node_needs
+from nasclustergui.subsystems.backup.search import search_items
 from nasclustergui.subsystems.backup.targets import parse_target
 from tests.support.backup_jobs import (
     HOUR,
@@ -71,6 +76,35 @@ def test_a_job_stays_known_while_its_node_is_down():
     manager = BackupManager(Mock(nodes={"node1": node}))
     assert manager.read_once(Job("read")).jobs[0].ready_nodes == ("node1",)
     assert "nodes" in keys(manager.read_once(Job("read")))
+
+
+def test_a_broken_runner_is_named_and_is_no_obstacle_to_its_repair():
+    output = f"@job {json.dumps(to_json_data(JOB))}\n@status ModuleNotFoundError\n@end\n"
+    node = replace(parse_node("node1", Result(0, output)), uuid="uuid1", active_timers=state().nodes[0].active_timers)
+    backups = BackupState((node,))
+    assert next(iter(problems(backups, ()))).text == "The backup runner does not work on node1."
+    assert list(read_node_needs(backups, None, Mock(), Job("read"))) == []
+    with pytest.raises(NasError, match="ModuleNotFoundError"):
+        list(read_node_needs(with_node(backups, "node1", is_runner_current=True), None, Mock(), Job("read")))
+
+
+def test_a_drill_needs_a_backup_and_its_warning_ends_with_one():
+    too_early = (result(RunKind.DRILL, NOW - 9 * HOUR, "no-good-backup"),)
+    empty = state(results=too_early, repository=RepositorySummary(NOW))
+    assert "drill" in keys(empty)
+    with pytest.raises(InvalidInput, match="no good backup"):
+        plan_run_drill(empty, JOB.name, "lab")
+    assert keys(state(results=too_early)) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "action"), [("run nightly", "run"), ("run drill", "drill"), ("drill nightly", "drill")]
+)
+def test_running_a_job_means_backing_up(text, action):
+    index = SearchIndex()
+    pacer = Pacer(Job("search"))
+    index.add(search_items(state()), pacer)
+    assert index.search(text, pacer, ()).items[0].row_action_id == action
 
 
 def test_no_partition_of_the_system_disk_is_offered():

@@ -1,0 +1,105 @@
+"""Read from the bricks whether a folder can be in a backup or snapshot: its age, and some of its files."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Sequence
+from functools import partial
+from typing import Any
+
+from nasclustergui.cluster.protection.model import FolderFacts
+from nasclustergui.cluster.protection.patterns import excludes_all_files, excludes_folder
+from nasclustergui.core.clock import is_playback
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import NasError, NotRecorded
+from nasclustergui.core.job import Job
+from nasclustergui.core.node_library import bundled_script
+from nasclustergui.core.parallel import gather_outcomes
+from nasclustergui.machines.scripts import unexpected_output_error
+from nasclustergui.remote.node import Node, Nodes, run_checked
+from nasclustergui.subsystems.backup.model import BackupSource
+from nasclustergui.subsystems.gluster.model import Brick, Volume
+
+_ASKED_BRICKS = 6  # Every brick has every folder.
+_FIRST_NAMES = 20
+_MAX_NAMES = 6000
+_TIMEOUT = 10.0
+
+
+def read_folders(
+    nodes: Nodes, volume: Volume, paths: Sequence[str], exclusions: Sequence[Sequence[str]], job: Job
+) -> dict[str, FolderFacts]:
+    """Return the facts by location, or none if no brick responds. `exclusions` has the patterns of each backup."""
+    bricks = [brick for brick in volume.bricks if brick.node in set(nodes) and not (brick.disk_fault or brick.hung)]
+    online = nodes.online_names()
+    bricks.sort(key=lambda brick: (brick.node not in online, brick.online is False))
+    outcomes = _ask_bricks(nodes, bricks[:_ASKED_BRICKS], "ages", sorted({"", *paths}), job)
+    if outcomes and all(isinstance(outcome, NotRecorded) for outcome in outcomes):
+        return {BackupSource(volume.name, path).location: FolderFacts(since=0.0, is_assumed=True) for path in paths}
+    ages = [outcome for outcome in outcomes if isinstance(outcome, dict) and outcome.get("")]
+    if not ages:
+        return {}
+    responding = [brick for brick in bricks if brick.node in online]
+    files = {} if is_playback() else _read_files(nodes, volume.name, responding, paths, exclusions, job)
+    return {
+        BackupSource(volume.name, path).location: FolderFacts(
+            since=combined_age(answer.get(path) for answer in ages), files=files.get(path, ())
+        )
+        for path in paths
+    }
+
+
+def combined_age(answers: Iterable[Sequence[Any] | None]) -> float | None:
+    """Return since when a folder has had its path, from each brick's GFID and time.
+
+    A new brick got its copy later than the others, and one that was away may still have a former folder of that name.
+    """
+    times_by_gfid: dict[str, list[float]] = {}
+    for gfid, since in filter(None, answers):
+        times_by_gfid.setdefault(gfid, []).append(since)
+    return max(map(min, times_by_gfid.values()), default=None)
+
+
+def _read_files(
+    nodes: Nodes,
+    volume: str,
+    bricks: Sequence[Brick],
+    paths: Sequence[str],
+    exclusions: Sequence[Sequence[str]],
+    job: Job,
+) -> dict[str, tuple[str, ...]]:
+    """List a few files of each folder, and many of those in which all of these are excluded."""
+
+    def is_in_doubt(path: str) -> bool:
+        applicable = (patterns for patterns in exclusions if not excludes_folder(patterns, BackupSource(volume, path)))
+        return any(not files.get(path) or excludes_all_files(patterns, volume, files[path]) for patterns in applicable)
+
+    files: dict[str, tuple[str, ...]] = {}
+    for asked, limit in ((bricks[:1], _FIRST_NAMES), (bricks, _MAX_NAMES // max(1, len(bricks)))):
+        if pending := [path for path in paths if path and is_in_doubt(path)]:
+            outcomes = _ask_bricks(nodes, asked, "files", pending, job, str(max(limit, _FIRST_NAMES)))
+            answers = [outcome for outcome in outcomes if isinstance(outcome, dict)]
+            for path in pending:
+                found = (file for answer in answers for file in answer.get(path, ()))
+                files[path] = tuple(dict.fromkeys((*files.get(path, ()), *found)))
+    return files
+
+
+def _ask_bricks(
+    nodes: Nodes, bricks: Sequence[Brick], verb: str, paths: Sequence[str], job: Job, *arguments: str
+) -> list[dict[str, Any] | NasError]:
+    program = ("python3", "-I", "-X", "utf8", "-c", bundled_script("backup_jobs", "read_folders.py"))
+    tasks = {}
+    for brick in bricks:
+        argv = (*program, verb, brick.path, json.dumps(paths), *arguments)
+        command = Command(argv, timeout=_TIMEOUT, read_only=True, include_in_recording=verb == "ages")
+        tasks[f"{brick.node}:{brick.path}"] = partial(_ask_brick, nodes[brick.node], command)
+    return list(gather_outcomes(tasks, job).values()) if tasks else []
+
+
+def _ask_brick(node: Node, command: Command, job: Job) -> dict[str, Any]:
+    result = run_checked(node, command, job)
+    try:
+        return dict(json.loads(result.stdout))
+    except (ValueError, TypeError):
+        raise unexpected_output_error(node.name, result) from None
