@@ -19,7 +19,7 @@ from typing import Any
 
 from nascluster_node.commands import SEARCH_PATH
 from restore_access import changed_folders, restrict_copies
-from restore_files import Entry, Failure, descriptor_path, find_entry, open_directory, read_directory
+from restore_files import Entry, Failure, components, descriptor_path, find_entry, open_directory, read_directory
 from restore_mounts import RUN_DIRECTORY, mounted
 from restore_placing import Manifest, Placer, require_folders_above, require_room, staging_area
 from restore_restic import REPLACEMENT_CHARACTER, BackupSource, damage_failure
@@ -129,6 +129,7 @@ def preview(request: Json) -> Json:
             "replaced": len(replaced),
             "replaced_newer": sum(found.modified > wanted.modified for wanted, found in replaced),
             "replaced_examples": [found.path for _wanted, found in replaced[:MAX_EXAMPLES]],
+            "created_parents": missing_parents(volume.top, destinations),
             "merged_folders": len(collisions) - len(replaced),
             "changed_folders": changed_folders(collisions, saved_top, volume.top),
             "free": space.f_bavail * space.f_frsize,
@@ -136,6 +137,11 @@ def preview(request: Json) -> Json:
             "gids": sorted({entry.gid for entry in manifest.by_path.values()}),
             "limitations": source.limitations(),
         }
+
+
+def missing_parents(top: int, destinations: list[str]) -> list[str]:
+    parents = {"/".join(names[:depth]) for names in map(components, destinations) for depth in range(1, len(names))}
+    return sorted(parent for parent in parents if find_entry(top, parent) is None)
 
 
 def free_path(top: int, entry: Entry, request: Json) -> str:

@@ -54,6 +54,27 @@ def create_folders(lab: Lab, share: str) -> None:
         over_smb(lab, share, f"mkdir {folder}; put {__file__} {folder}/report.txt")
 
 
+def limit_folders(lab: Lab, volume: str, mount_point: str, folder: str) -> None:
+    """Create a folder with a size limit, and within it `old` with limits of both types."""
+    script = f"""mkdir -p {mount_point}/{folder}/old; echo text > {mount_point}/{folder}/old/file
+        quota() {{ gluster --mode=script volume quota {volume} "$@"; }}
+        quota enable
+        quota limit-usage /{folder} 20MB 70%
+        quota limit-usage /{folder}/old 5MB
+        quota limit-objects /{folder}/old 50"""
+    lab.exec(1, "sh", "-ec", script, timeout=WAIT_SECONDS)
+
+
+def read_limits(lab: Lab, volume: str) -> list[str]:
+    """Return the folders of node1's brick with their limits, as the brick stores them."""
+    script = f"cd /bricks/*/{volume} && getfattr -R -d -e hex -m 'quota.limit-.*[0-9]$' *"
+    blocks = lab.sh(1, script, check=False).stdout.strip().split("\n\n")
+    # The default soft limit comes back as its percentage.
+    limits = sorted(block.replace("ffffffffffffffff", "0000000000000050") for block in blocks)
+    assert len(limits) >= 2
+    return limits
+
+
 def damage_and_restore(app: App, lab: Lab, share: str, volume: str, *, job: str = "") -> None:
     """Delete one folder and overwrite the other. Restore both from the job's backup, or else from a snapshot."""
     before = [describe_in_volume(lab, volume, f"{share}/{folder}") for folder in FOLDERS]

@@ -12,7 +12,14 @@ import pytest
 from nasclustergui.remote.ssh.script_loader import MAX_LOGGED_ARGUMENT
 from tests.lab.app import App
 from tests.lab.cluster import Lab
-from tests.lab.file_restore import WAIT_SECONDS, create_awkward_files, describe_in_volume, loaded_browser
+from tests.lab.file_restore import (
+    WAIT_SECONDS,
+    create_awkward_files,
+    describe_in_volume,
+    limit_folders,
+    loaded_browser,
+    read_limits,
+)
 from tests.lab.logins import cli, command_line
 from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
@@ -132,3 +139,16 @@ def test_restore_outlives_the_connection_and_logs_its_result(cluster: Lab) -> No
     output_of_nodes(cluster, "sh", "-c", KILL_SNAPSHOT_BRICK)
     journal = ("journalctl", "-t", "nascluster-restore")
     assert wait_until(lambda: "file-error" in output_of_nodes(cluster, *journal), 120, pause=1)
+
+
+def test_restored_folders_get_their_limits_back(cluster: Lab) -> None:
+    limit_folders(cluster, "data", "/mnt/data", "scans")
+    before = read_limits(cluster, "data")
+    script = f"{GLUSTER} snapshot create limited data no-timestamp && {GLUSTER} snapshot activate limited"
+    cluster.sh(1, script, timeout=WAIT_SECONDS)
+    cluster.sh(1, "rm -r /mnt/data/scans")
+    restore(cluster, "files", "scans", "--from=limited", "--yes")
+    assert read_limits(cluster, "data") == before
+    cluster.sh(1, f"rm -r /mnt/data/scans && {GLUSTER} volume quota data disable", timeout=WAIT_SECONDS)
+    output = restore(cluster, "files", "scans", "--from=limited", "--yes")
+    assert "did not get their quota limits back: /scans, /scans/old" in output

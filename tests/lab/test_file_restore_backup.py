@@ -16,7 +16,9 @@ from tests.lab.file_restore import (
     create_folders,
     damage_and_restore,
     describe_in_volume,
+    limit_folders,
     over_smb,
+    read_limits,
 )
 from tests.lab.restic import copy_program, debian13_program
 from tests.lab.roots import NodeOS
@@ -96,6 +98,59 @@ def test_smb_passwords_come_back_as_the_manual_says(cluster: Lab, disk: dict) ->
         pdbedit --import smbpasswd:/root/restored/configuration/smbpasswd"""
     cluster.exec(1, "sh", "-ec", script, timeout=WAIT_SECONDS)
     assert "report.txt" in over_smb(cluster, SHARE, "ls overwritten/*")
+
+
+def protection(lab: Lab) -> dict[str, tuple[str, str | None, bool]]:
+    items = json.loads(run_app(lab, "backup", "protection", "--json"))
+    return {item["name"]: (item["level"], item["reason"], bool(item["last_backup"])) for item in items}
+
+
+def test_only_shares_in_the_backup_are_protected(cluster: Lab, disk: dict, app: App) -> None:
+    def create_share(name: str, directory: str, file: str = "a.txt") -> None:
+        cluster.sh(1, f"mkdir -p {MOUNT_POINT}/{directory} && echo text > {MOUNT_POINT}/{directory}/{file}")
+        cluster.exec(1, "net", "conf", "addshare", name, f"{MOUNT_POINT}/{directory}")
+
+    for name, directory in {"deep": "a/b/c/d/e", "again": "again", "moved": "up/moved", "tmp": "tmp"}.items():
+        create_share(name, directory)
+    create_share("images", "images", file="a.iso")
+    run_app(cluster, "backup", "edit", "usb", "--exclude=/tmp", "--exclude=*.iso", "--drill-files=1", "--yes")
+    run_app(cluster, "backup", "run", "usb", "--yes")
+    create_share("later", "later")
+    create_share("inner", "a/b")
+    script = "rm -r again; mkdir again; mv up down; mkdir up; mv down/moved up; touch a a/b; chmod 775 a/b; touch ."
+    cluster.exec(1, "sh", "-ec", f"cd {MOUNT_POINT}; {script}")
+    run_app(cluster, "backup", "drill", "usb", "--yes")
+    found = protection(cluster)
+    assert [found[name] for name in (VOLUME, SHARE, "deep", "inner")] == [("proven", None, True)] * 4
+    assert [found[name] for name in ("later", "again", "moved")] == [("none", "not-backed-up-yet", False)] * 3
+    assert [found[name] for name in ("tmp", "images")] == [("none", "excluded", False)] * 2
+    run_app(cluster, "backup", "run", "usb", "--yes")
+    assert protection(cluster)["later"] == ("unproven", None, True)
+    app.workspace.run_action("protection.data")
+    create_share("latest", "latest")
+    table = app.workspace.services["protection"].data
+    expected = {("deep", "proven", None), ("latest", "none", "not-backed-up-yet")}
+    app.wait(lambda: expected <= {(item.name, item.level, item.reason) for item in table.items}, "the shares", 120)
+
+
+def test_restored_folders_get_their_limits_back(cluster: Lab, disk: dict) -> None:
+    limit_folders(cluster, VOLUME, MOUNT_POINT, f"{SHARE}/scans")
+    before = read_limits(cluster, VOLUME)
+    run_app(cluster, "backup", "run", "usb", "--yes")
+    for path in ("scans", "scans/old/file"):
+        cluster.sh(1, f"rm -r {MOUNT_POINT}/{SHARE}/scans")
+        assert "not get" not in run_app(cluster, "restore", "files", path, "--share", SHARE, "--from=usb", "--yes")
+        assert read_limits(cluster, VOLUME) == before
+    cluster.sh(1, f"rm -r {MOUNT_POINT}/{SHARE}/scans")  # `quota list` fails from now on.
+    assert json.loads(run_app(cluster, "backup", "run", "usb", "--yes", "--json"))["result"]["warnings"] == []
+
+
+def test_update_repairs_a_runner_that_lacks_a_file(cluster: Lab, disk: dict) -> None:
+    cluster.sh(1, "rm /usr/local/lib/nascluster-backup/nascluster_node/files.py")
+    problems = json.loads(run_app(cluster, "status", "--json"))["problems"]
+    assert "does not work on node1" in next(each["text"] for each in problems if each["key"] == "backup/usb/nodes")
+    assert "Not updated" not in run_app(cluster, "cluster", "upgrade", "--yes")
+    cluster.exec(1, "nascluster-backup", "status")
 
 
 def test_everything_comes_back_on_a_new_cluster(cluster: Lab, disk: dict, password_file: Path) -> None:

@@ -21,6 +21,8 @@ from nasclustergui.subsystems.share.recovery.saved import SavedFile, SavedServer
 from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts
 from nasclustergui.subsystems.share.users.model import account_nodes
 
+ACCOUNT_FILES = (SavedFile.USERS, SavedFile.GROUPS, SavedFile.PASSWORDS, SavedFile.REGISTRY, SavedFile.SMB_CONF)
+
 
 def read_saved_files(nodes: Nodes, point: RestorePoint, names: Iterable[str], job: Job) -> dict[str, str]:
     """Return those of the files in /configuration that the backup has. They may contain password hashes."""
@@ -44,11 +46,9 @@ def read_saved_server(samba_node: Node, files: Mapping[str, str], job: Job) -> S
 
 
 def read_owner_steps(
-    nodes: Nodes, state: ShareState, point: RestorePoint, preview: RestorePreview, job: Job
+    nodes: Nodes, state: ShareState, point: RestorePoint, files: Mapping[str, str], preview: RestorePreview, job: Job
 ) -> LifecycleSteps:
     """Compare the backup's accounts with those of the SMB nodes or, without any, of the node that restores."""
-    names = (SavedFile.USERS, SavedFile.GROUPS, SavedFile.PASSWORDS, SavedFile.REGISTRY, SavedFile.SMB_CONF)
-    files = read_saved_files(nodes, point, names, job)
     if present := account_nodes(state):
         saved = read_saved_server(nodes[present[0].name], files, job)
     else:

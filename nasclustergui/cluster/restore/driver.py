@@ -46,7 +46,7 @@ class FileRestoreDriver(BaseDriver):
         finally:
             polling.cancel()
             poller.join()
-        parse_answer(node, result, partial(_summarize, job, request["destinations"]))
+        parse_answer(node, result, partial(_summarize, job, request))
         return result
 
     def describe_result(self, command: Command, result: Result) -> tuple[str, ...]:
@@ -74,7 +74,7 @@ class FileRestoreDriver(BaseDriver):
                     job.report_progress(activities[phase], int(percent) / 100 if percent.isdecimal() else None)
 
 
-def _summarize(job: Job, destinations: list[str], answer: Any) -> None:
+def _summarize(job: Job, request: dict[str, Any], answer: Any) -> None:
     text = _("Restored {amount}.").format(amount=amount_text(answer["files"], answer["size"]))
     if links := answer["altered_links"]:
         altered = _("restic has altered the targets of these links: {names}.")
@@ -82,4 +82,10 @@ def _summarize(job: Job, destinations: list[str], answer: Any) -> None:
     if closed := answer.get("closed"):
         note = _("Only root can open these copies, because the originals have other owners now: {names}.")
         text = join_sentences(text, note.format(names=summarize_names(printable(f"/{path}") for path in closed)))
-    job.set_result_summary(text, {**answer, "destinations": destinations})
+    lost_limits = request.get("lost_limits", [])
+    if lost_limits is None:
+        text = join_sentences(text, _("Any quota limits of the folders are not restored"))
+    elif lost_limits:
+        note = _("These folders did not get their quota limits back: {names}.")
+        text = join_sentences(text, note.format(names=summarize_names(map(printable, lost_limits))))
+    job.set_result_summary(text, {**answer, "destinations": request["destinations"], "lost_limits": lost_limits})

@@ -187,6 +187,7 @@ class RestorePreview:
         changed_folders: The path, present and earlier permissions of those of the uppermost ones that differ.
         limitations: The codes of what the node's restic cannot restore.
         uids: Those of the files' owners, like `gids` for their groups.
+        created_parents: The missing folders above the destinations.
     """
 
     files: int
@@ -202,6 +203,18 @@ class RestorePreview:
     limitations: tuple[str, ...] = ()
     uids: tuple[int, ...] = ()
     gids: tuple[int, ...] = ()
+    created_parents: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class SavedLimit:
+    """A quota of a directory. The field names are those of a backup's quotas.json."""
+
+    volume: str
+    path: str
+    hard: int
+    soft_percent: str = ""
+    is_object_limit: bool = False
 
 
 class BrowserPosition(NamedTuple):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.cluster.restore.checks import FilesVerified
+from nasclustergui.cluster.restore.limits import LimitRestoration
 from nasclustergui.cluster.restore.model import FileRestoreSpec, RestorePreview
 from nasclustergui.cluster.restore.program import program_command
 from nasclustergui.cluster.restore.texts import amount_text, point_source
@@ -16,13 +17,19 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.plans.steps import volume_resources
 
 DRIVER = "file-restore"
+_MAX_NAMED_LIMITS = 100  # The request carries them for the result, and its size is limited.
 
 
 def plan_restore_files(
-    spec: FileRestoreSpec, preview: RestorePreview, cluster: str, owners: LifecycleSteps | None = None
+    spec: FileRestoreSpec,
+    preview: RestorePreview,
+    cluster: str,
+    owners: LifecycleSteps | None = None,
+    limits: LimitRestoration | None = None,
 ) -> Plan:
     """Plan a restore. It has no recipe: the node compares again after copying, which can take hours."""
     name = spec.other_volume or spec.location.name
+    limits = limits or LimitRestoration()
     command = program_command(
         "restore",
         spec.point,
@@ -31,6 +38,7 @@ def plan_restore_files(
         destinations=preview.destinations,
         overwrite=spec.overwrite,
         max_replaced=preview.replaced,
+        lost_limits=limits.lost_paths if limits.lost_paths is None else limits.lost_paths[:_MAX_NAMED_LIMITS],
     )
     owners = owners or LifecycleSteps()
     has_other_owners = any(consequence.severity is Severity.CRITICAL for consequence in owners.consequences)
@@ -50,11 +58,11 @@ def plan_restore_files(
     return Plan(
         title=_("Restore files in {name}").format(name=name),
         cluster=cluster,
-        steps=(*owners.steps, step.with_postconditions(verified)),
-        consequences=(*owners.consequences, *_warnings(spec, preview), *_effects(spec, preview)),
+        steps=(*owners.steps, step.with_postconditions(verified), *limits.steps),
+        consequences=(*owners.consequences, *_warnings(spec, preview), *limits.consequences, *_effects(spec, preview)),
         undo_text=irreversible if preview.replaced else _("Delete the restored files."),
         confirmation_name=name,
-        locked_resources=volume_resources(spec.target_volume, "files"),
+        locked_resources=(*volume_resources(spec.target_volume, "files"), *limits.locked_resources),
         cancel_effect_text=_("Files that are already in place stay there. The other copies are removed."),
         icon="history",
     )

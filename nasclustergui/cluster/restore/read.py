@@ -5,10 +5,18 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import cache, partial
 from typing import Any, TypeVar
 
 from nasclustergui.cluster.protection.sources import fixed_directory
-from nasclustergui.cluster.restore.configuration import read_owner_steps
+from nasclustergui.cluster.restore.configuration import ACCOUNT_FILES, read_owner_steps, read_saved_files
+from nasclustergui.cluster.restore.limits import (
+    LimitRestoration,
+    lost_limits,
+    plan_limits,
+    restored_limits,
+    unknown_limits,
+)
 from nasclustergui.cluster.restore.model import (
     CurrentState,
     EntryKind,
@@ -25,6 +33,12 @@ from nasclustergui.cluster.restore.model import (
 )
 from nasclustergui.cluster.restore.plans import plan_restore_files
 from nasclustergui.cluster.restore.program import parse_answer, playback_command, program_command
+from nasclustergui.cluster.restore.saved_limits import (
+    QUOTAS_FILE,
+    read_brick_limits,
+    read_quota_target,
+    require_backup_limits,
+)
 from nasclustergui.core.access.changes import gain_consequences
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, NasError
@@ -38,6 +52,7 @@ from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, JobStatus, StoredBackup, is_future
 from nasclustergui.subsystems.backup.read import read_backups
 from nasclustergui.subsystems.backup.subsystem import BACKUP
+from nasclustergui.subsystems.backup.validation import no_ready_node_text
 from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
 from nasclustergui.subsystems.gluster.plans.steps import pick_command_node
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
@@ -50,6 +65,7 @@ from nasclustergui.subsystems.share.permissions.gains import directory_gains
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 T = TypeVar("T")
+ConfigurationReader = Callable[[], dict[str, str]]
 
 
 def share_locations(state: ShareState) -> list[RestoreLocation]:
@@ -123,7 +139,7 @@ class RestoreReader:
                 for backup in reversed(backups)
                 for volume in sorted({source.volume for source in backup.sources})
             ]
-        raise errors[0] if errors else NasError(_("None of the job's nodes responds."))
+        raise errors[0] if errors else NasError(no_ready_node_text(status))
 
     def listing(self, point: RestorePoint, path: str, job: Job, *, search: str = "", limit: int = 0) -> FileListing:
         """List a folder, or search below it for names that contain or match `search`."""
@@ -152,7 +168,12 @@ class RestoreReader:
     def plan(self, spec: FileRestoreSpec, job: Job) -> Plan:
         """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
         preview = self.preview(spec, job)
-        plan = plan_restore_files(spec, preview, self._session.profile.name, self._owner_steps(spec, preview, job))
+        read_files = cache(
+            partial(read_saved_files, self._session.nodes, spec.point, (*ACCOUNT_FILES, QUOTAS_FILE), job)
+        )
+        owners = self._owner_steps(spec, preview, read_files, job)
+        limits = self._limits(spec, preview, read_files, job)
+        plan = plan_restore_files(spec, preview, self._session.profile.name, owners, limits)
         return replace(plan, consequences=(*self._gain_consequences(spec, preview, job), *plan.consequences))
 
     def _gain_consequences(self, spec: FileRestoreSpec, preview: RestorePreview, job: Job) -> list[Consequence]:
@@ -168,15 +189,38 @@ class RestoreReader:
             gains += directory_gains(state, spec.target_volume, path, before=before, after=after)
         return list(gain_consequences(gains))
 
-    def _owner_steps(self, spec: FileRestoreSpec, preview: RestorePreview, job: Job) -> LifecycleSteps:
+    def _owner_steps(
+        self, spec: FileRestoreSpec, preview: RestorePreview, read_files: ConfigurationReader, job: Job
+    ) -> LifecycleSteps:
         """A failure must not keep anyone from their files."""
         if not spec.point.job or self._session.playback:
             return LifecycleSteps()
         try:
-            return read_owner_steps(self._session.nodes, self.share_state(job), spec.point, preview, job)
+            return read_owner_steps(self._session.nodes, self.share_state(job), spec.point, read_files(), preview, job)
         except NasError as error:
             warning = Consequence(Severity.WARN, _("The files' owners could not be checked"), str(error))
             return LifecycleSteps(consequences=(warning,))
+
+    def _limits(
+        self, spec: FileRestoreSpec, preview: RestorePreview, read_files: ConfigurationReader, job: Job
+    ) -> LimitRestoration:
+        """A failure is only a warning here too."""
+        if self._session.playback or not (preview.folders or preview.created_parents):
+            return LimitRestoration()
+        try:
+            if spec.point.job:
+                saved = require_backup_limits(read_files())
+            else:
+                saved = read_brick_limits(self._session.nodes, spec.point.volume, job, snapshot=spec.point.id)
+        except NasError as error:
+            return unknown_limits(error)
+        limits = restored_limits(saved, spec, preview)
+        if not limits:
+            return LimitRestoration()
+        try:
+            return plan_limits(limits, read_quota_target(self._session, spec.target_volume, job))
+        except NasError as error:
+            return lost_limits(limits, str(error))
 
     def share_state(self, job: Job) -> ShareState:
         """Return an empty state if the cluster has no shares yet."""

@@ -4,26 +4,19 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from nasclustergui.cluster.restore.model import FileRestoreSpec, RestoreLocation, RestorePoint, RestorePreview
+from nasclustergui.cluster.restore.model import (
+    FileRestoreSpec,
+    RestoreLocation,
+    RestorePoint,
+    RestorePreview,
+    SavedLimit,
+)
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.domain.model import DomainFacts
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
-
-QUOTAS_FILE = "quotas.json"
-
-
-@dataclass(frozen=True)
-class SavedLimit:
-    """A quota of a directory. The field names are those of `QUOTAS_FILE`."""
-
-    volume: str
-    path: str
-    hard: int
-    soft_percent: str = ""
-    is_object_limit: bool = False
 
 
 @dataclass(frozen=True)

@@ -6,13 +6,15 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.cluster.protection.sources import fixed_directory, share_sources
+from nasclustergui.cluster.restore.limits import plan_saved_limit
+from nasclustergui.cluster.restore.model import SavedLimit
 from nasclustergui.cluster.restore.plans import plan_restore_files
-from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, SavedLimit, VolumeRecovery, whole_volume_spec
+from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.subsystems.gluster.model import is_quota_enabled
-from nasclustergui.subsystems.gluster.quota.plans import plan_enable, plan_limit
+from nasclustergui.subsystems.gluster.quota.plans import plan_enable
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
 from nasclustergui.subsystems.share.recovery import accounts, shares
 from nasclustergui.subsystems.share.recovery.domain import domain_steps
@@ -92,7 +94,12 @@ def _with_restored_shares_only(facts: RecoveryFacts) -> SavedServer:
 def _limits(facts: RecoveryFacts, saved: SavedServer) -> list[SavedLimit]:
     limited = filter(size_limit, saved.shares)
     of_shares = (SavedLimit(share.volume, f"/{share.directory}", size_limit(share)) for share in limited)
-    of_volumes = (limit for limit in facts.limits or () if facts.covers(limit.volume, limit.path.strip("/")))
+    of_volumes = (
+        limit
+        for limit in facts.limits or ()
+        for part in facts.volumes
+        if part.point.volume == limit.volume and part.point.parts_of(limit.path.strip("/"))
+    )
     unique = {(limit.volume, limit.path, limit.is_object_limit): limit for limit in (*of_shares, *of_volumes)}
     return list(unique.values())
 
@@ -104,7 +111,7 @@ def _limit_plans(part: VolumeRecovery, limits: list[SavedLimit]) -> Iterator[Pla
             yield plan_enable(target)
             options = {**target.volume.options, "features.quota": "on"}
             target = replace(target, volume=replace(target.volume, options=options))
-        yield plan_limit(target, limit.path, str(limit.hard), limit.soft_percent, is_object_limit=limit.is_object_limit)
+        yield plan_saved_limit(target, limit)
 
 
 def _file_consequences(plans: list[Plan]) -> Iterator[Consequence]:
@@ -131,6 +138,6 @@ def _remaining_work(facts: RecoveryFacts, restored: SavedServer) -> Iterator[Con
         title = _("Other shares and exports may give access to restored files: {names}")
         yield Consequence(Severity.WARN, title.format(names=", ".join(exposing)))
     if facts.limits is None:
-        yield Consequence(Severity.INFO, _("This backup has the size limits of the shares, but no other quotas"))
+        yield Consequence(Severity.WARN, _("This backup has the size limits of the shares, but no other quotas"))
     title = _("Volume options, snapshot schedules and backup jobs are not restored")
     yield Consequence(Severity.INFO, title, _("To continue the backups, edit the job afterwards."))

@@ -2,21 +2,14 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from nasclustergui.cluster.restore.configuration import read_saved_files, read_saved_server
 from nasclustergui.cluster.restore.model import RestorePoint, newest_first
 from nasclustergui.cluster.restore.read import RestoreReader
-from nasclustergui.cluster.restore.recovery.model import (
-    QUOTAS_FILE,
-    RecoveryFacts,
-    SavedLimit,
-    VolumeRecovery,
-    whole_volume_spec,
-)
-from nasclustergui.core.codec import from_json_data
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
+from nasclustergui.cluster.restore.saved_limits import QUOTAS_FILE, parse_limits, read_quota_target
+from nasclustergui.core.errors import CommandFailed, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
@@ -62,7 +55,7 @@ class RecoveryReader:
         return RecoveryFacts(
             state=state,
             saved=saved,
-            limits=parse_limits(files),
+            limits=parse_limits(files.get(QUOTAS_FILE, "")),
             nfs=read_setup_facts(session, state, job) if saved.exports else NfsSetupFacts(nodes=()),
             announcer=read_announcer_facts(session, job),
             domain=read_domain_facts(session.nodes, state, realm, job) if realm else None,
@@ -70,7 +63,10 @@ class RecoveryReader:
         )
 
     def _read_volume(self, point: RestorePoint, job: Job, *, with_files: bool) -> VolumeRecovery:
-        quotas = self._session.read_volume_quotas(point.volume, job)
+        try:
+            quotas = self._session.read_volume_quotas(point.volume, job)
+        except CommandFailed:
+            quotas = read_quota_target(self._session, point.volume, job)
         assert isinstance(quotas, QuotaTarget)
         preview = self._files.preview(whole_volume_spec(point), job) if with_files else None
         return VolumeRecovery(point, quotas, preview)
@@ -83,10 +79,3 @@ def _require_volumes(state: ShareState, points: Sequence[RestorePoint]) -> None:
             text = _("There is no started volume named “{volume}”.").format(volume=point.volume)
             hint = _("Create the backup's volumes with their former names: {names}.")
             raise InvalidInput(text, hint=hint.format(names=", ".join(other.volume for other in points)))
-
-
-def parse_limits(files: Mapping[str, str]) -> tuple[SavedLimit, ...] | None:
-    try:
-        return tuple(from_json_data(SavedLimit, entry) for entry in json.loads(files[QUOTAS_FILE]))
-    except (ValueError, TypeError, LookupError, AttributeError):
-        return None

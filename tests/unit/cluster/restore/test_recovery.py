@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.restore.recovery.model import SavedLimit
+from nasclustergui.cluster.restore.model import SavedLimit
 from nasclustergui.cluster.restore.recovery.plans import plan_recovery
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
