@@ -298,6 +298,7 @@ nav:
           - design/brick-guard.md
           - design/gluster.md
           - design/gluster-facts.md
+          - design/gluster-options.md
           - design/gluster-tls.md
           - design/ceph.md
           - design/cephfs.md

@@ -13,6 +13,7 @@ from tests.lab.services.k3s import KUBERNETES
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 SUBPARTS = (  # the benchmarks that are slow to start
     "gluster_tls",
+    "after_heal",
     "backup",
     "ceph",
     "drbd",

@@ -14,11 +14,11 @@ from nasclustergui.subsystems.gluster.model import (
     ScrubFindings,
     StoppedSchedule,
 )
-from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
+from nasclustergui.subsystems.gluster.replicas.model import HealWatch, ReplacedSummary, ReplicaVerification
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolMode, ThinStorage
 from nasclustergui.subsystems.gluster.tls.model import NodeTls
 from tests.recorded.pools import peer, state, volume, with_bricks
-from tests.support.replica_states import verified
+from tests.support.replica_states import healed, verified
 from tests.support.thin_pools import DISTRIBUTED, suspect_volume, thin_volume
 
 DATA = volume()
@@ -49,7 +49,13 @@ TROUBLES = {
     ),
     "directory attributes differ": state(replace(DATA, replica=1, differing_directories=("/team",))),
     "a file is corrupted": state(replace(DATA, scrub=ScrubFindings(1, 0, (DATA.bricks[0].name,)))),
+    "the copies are being compared": state(healed()),
+    "the copies are not compared": state(healed(HealWatch.STOPPED)),
     "replicas differ": state(verified(difference_count=2)),
+    "internal attributes differ": state(verified(minor_count=1)),
+    "a repair removed a file": state(
+        replace(DATA, verification=ReplicaVerification(replaced=(ReplacedSummary("node1:/b", 1, 1, 1, ("/a",)),)))
+    ),
     "a verification is interrupted": state(verified(error="Connection refused")),
     "a verification is overdue": state(replace(DATA, verification=ReplicaVerification(is_overdue=True))),
     "a verification cannot be read": state(replace(DATA, verification=ReplicaVerification(read_error="Timed out."))),
@@ -65,6 +71,7 @@ TROUBLES = {
     "a brick is suspect": state(suspect_volume(0)),
     "the only copy is suspect": state(suspect_volume(0, of=DISTRIBUTED, reason=SuspicionReason.WRITE_ERROR)),
     "a brick guard is missing": state(thin_volume(), guards={"node1": NodeGuard()}),
+    "a brick guard is outdated": state(thin_volume(), guards={"node1": NodeGuard(GUARD_VERSION - 1, True)}),
     "a brick guard cannot be read": state(thin_volume(), guards={"node1": NodeGuard(read_error="Timed out.")}),
     "TLS is incomplete": state(
         DATA,

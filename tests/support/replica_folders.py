@@ -24,15 +24,18 @@ with (
 ):
     from nascluster_node.glusterd import StoredBrick
     from nascluster_verify import (
+        after_heal,
         agent,
         channel,
         directories,
         heal,
+        heal_index,
         main,
         model,
         read_ahead,
         recheck,
         records,
+        refill,
         repair,
         replaced,
         replicas,
@@ -42,17 +45,21 @@ with (
         throttle,
         verdict,
         volumes,
+        watch,
     )
 
 __all__ = [
+    "after_heal",
     "channel",
     "directories",
     "heal",
+    "heal_index",
     "main",
     "model",
     "read_ahead",
     "recheck",
     "records",
+    "refill",
     "repair",
     "replaced",
     "restore",
@@ -60,6 +67,7 @@ __all__ = [
     "schedule",
     "throttle",
     "verdict",
+    "watch",
 ]
 VOLUME_ID = "ab" * 16
 

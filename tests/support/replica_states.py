@@ -6,6 +6,8 @@ from typing import Any
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.replicas.model import (
     EntryCopy,
+    HealIndex,
+    HealWatch,
     ReplicaDifference,
     ReplicaScan,
     ReplicaVerification,
@@ -23,6 +25,15 @@ _ZEROS = replace(_GOOD, checksum="0b2e77d1", is_blank=True)
 
 def verified(**report: Any) -> Volume:
     return replace(volume(), verification=ReplicaVerification((replace(SetReport(last_scan=SCAN), **report),)))
+
+
+def healed(watch: HealWatch = HealWatch.RUNNING, *, is_covered: bool = False, **report: Any) -> Volume:
+    """Return a volume whose first brick has recorded a heal."""
+    base = verified(**report)
+    base = replace(base, bricks=tuple(replace(brick, heal_pending=0) for brick in base.bricks))
+    indexes = [HealIndex(brick.name, watch=watch) for brick in base.bricks]
+    indexes[0] = replace(indexes[0], stamp="1798000000.5", is_covered=is_covered)
+    return replace(base, verification=replace(base.verification, heal_indexes=tuple(indexes)))
 
 
 def _difference(path: str, *copies: EntryCopy, **verdict: tuple[int, ...]) -> ReplicaDifference:

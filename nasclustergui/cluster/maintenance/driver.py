@@ -32,6 +32,7 @@ from nasclustergui.subsystems.docker.health import is_reachable
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.replicas.after_heal import comparison_effect
 from nasclustergui.subsystems.gluster.safety import up_to_date_bricks
 from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice, is_heal_daemon_disabled
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -339,6 +340,10 @@ def _gluster_lag(state: ClusterState, node: str) -> Obstacle | None:
         )
         if not all(is_clean for brick, is_clean in clean if (brick.node or brick.host) == node):
             return _pending_heal(volume, [brick for brick_set in own_sets for brick in brick_set])
+        comparison = comparison_effect(volume, [brick for brick_set in own_sets for brick in brick_set])
+        if comparison and comparison.temporary:  # Otherwise, the next node's reboot check names the reason.
+            resolution = Resolution.UNCERTAIN if volume.verification.error else Resolution.AUTOMATIC
+            return Obstacle(comparison.title, resolution)
     return None
 
 

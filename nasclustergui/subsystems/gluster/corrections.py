@@ -15,6 +15,7 @@ from nasclustergui.subsystems.gluster.guard.plans import plan_install_guard
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus
 from nasclustergui.subsystems.gluster.quota.safeguards import plan_unblock_heals
+from nasclustergui.subsystems.gluster.replicas.plans import plan_start_comparisons
 
 
 def read_corrections(
@@ -24,6 +25,7 @@ def read_corrections(
         return
     yield partial(plan_install_guard, state)
     yield from (partial(plan_unblock_heals, volume, state) for volume in state.volumes)
+    yield from (partial(plan_start_comparisons, volume, state) for volume in state.volumes)
     stores = read_stores_of_peers(manager.pool, job)
     # The status compares only a sample of the directories. The boot guard comes last, so it marks a finished update.
     is_first_update = not all(store.has_guard or store.has_outdated_guard for store in stores)

@@ -16,6 +16,7 @@ from nasclustergui.subsystems.gluster.model import Brick, GlusterState, TaskStat
 from nasclustergui.subsystems.gluster.options.health import is_read_only
 from nasclustergui.subsystems.gluster.quorum_rules import Access, has_server_quorum_enabled, peers_needed_for_quorum
 from nasclustergui.subsystems.gluster.rebalance.meter import create_rebalance_meter
+from nasclustergui.subsystems.gluster.replicas.after_heal import comparison_effect
 from nasclustergui.subsystems.gluster.replicas.good_copies import last_good_holders
 from nasclustergui.subsystems.gluster.safety import (
     Availability,
@@ -56,6 +57,8 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
         effects += full_brick_effects(volume, scenario)
         effects += _corruption_effects(volume, scenario)
         effects += _difference_effects(volume, scenario)
+        leaving = [brick for brick in volume.bricks if _goes_offline(brick, scenario)]
+        effects += filter(None, [comparison_effect(volume, leaving)])
         yield from effects
         if not any(effect.harm >= Harm.UNKNOWN for effect in effects):
             available.append(volume.name)

@@ -141,11 +141,13 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         from nasclustergui.subsystems.gluster.boot.reboot import check_mounts
         from nasclustergui.subsystems.gluster.boot_guard.reboot import check_snapshots
         from nasclustergui.subsystems.gluster.liveness.reboot import probe_liveness_effects
+        from nasclustergui.subsystems.gluster.replicas.comparison_wait import check_comparisons
 
         mounts = check_mounts(manager.pool, state, nodes, manager.cluster_name, job=job)
         glusterd = check_glusterd(manager.pool, state, nodes, job)
         snapshots = check_snapshots(manager.pool, state, nodes, manager.cluster_name, job)
-        return [*mounts, *glusterd, *snapshots, *probe_liveness_effects(manager.pool, state, nodes, job)]
+        liveness = probe_liveness_effects(manager.pool, state, nodes, job)
+        return [*mounts, *glusterd, *snapshots, *liveness, *check_comparisons(manager.pool, state, nodes, job)]
 
     def check_daemon_stop(
         self, manager: GlusterManager, cluster: Cluster, node: str, stop: DaemonStop, job: Job

@@ -7,10 +7,12 @@ import time
 from collections.abc import Callable, Generator
 from contextlib import ExitStack, closing
 
+from nascluster_verify.changes import ChangeReader
 from nascluster_verify.channel import Channel
 from nascluster_verify.editor import BrickEditor
+from nascluster_verify.heal_index import HealIndex
 from nascluster_verify.model import VerifyError
-from nascluster_verify.reader import BrickReader, ManifestRow
+from nascluster_verify.reader import BrickReader
 from nascluster_verify.records import BrickRecords
 from nascluster_verify.throttle import HEARTBEAT_SECONDS, Throttle
 from nascluster_verify.volumes import BrickSet
@@ -27,6 +29,8 @@ def serve(channel: Channel, brick_set: BrickSet, position: int) -> None:
         root = os.open(brick.path, os.O_RDONLY | os.O_DIRECTORY)
         resources.callback(os.close, root)
         reader = BrickReader(brick_set, brick, root, throttle)
+        changes = ChangeReader(brick_set, root, reader, throttle)
+        heal_index = HealIndex(brick)
         editor = BrickEditor(brick_set, brick, root, reader, channel.send_heartbeat)
 
         def acquire_lock() -> None:
@@ -47,6 +51,12 @@ def serve(channel: Channel, brick_set: BrickSet, position: int) -> None:
             "describe": reader.describe,
             "read_move_time": reader.read_move_time,
             "read_ranges": reader.read_ranges,
+            "read_heal_index": heal_index.read,
+            "cover_heal_index": heal_index.cover,
+            "changed_paths": lambda *arguments: _send_rows(channel, changes.changed_paths(*arguments)),
+            "describe_changes": changes.describe,
+            "list_entries": changes.list_entries,
+            "request_recount": changes.request_recount,
             "keep": editor.keep,
             "list_kept": editor.list_kept,
             "remove": editor.remove,
@@ -65,7 +75,7 @@ def serve(channel: Channel, brick_set: BrickSet, position: int) -> None:
                 channel.send_error(error)
 
 
-def _send_rows(channel: Channel, rows: Generator[ManifestRow, None, None]) -> None:
+def _send_rows(channel: Channel, rows: Generator[object, None, None]) -> None:
     batch = []
     sent_at = time.monotonic()
     with closing(rows):

@@ -15,7 +15,7 @@ from nascluster_node.glusterd import StoredBrick
 from nascluster_node.names import BRICK_METADATA
 
 from nascluster_verify.directories import entry_path, format_gfid, handle_path, open_entry, open_parents
-from nascluster_verify.model import CONTENT, DIRECTORY, FILE, METADATA, MISSING, Copy, VerifyError
+from nascluster_verify.model import CONTENT, DIRECTORY, ENTRIES, FILE, METADATA, MISSING, Copy, VerifyError
 from nascluster_verify.reader import BrickReader, read_attribute
 from nascluster_verify.replaced import BATCH_TIME_FORMAT, REPLACED, ReplacedCopy, ReplacedList
 from nascluster_verify.throttle import HEARTBEAT_SECONDS
@@ -82,7 +82,13 @@ class BrickEditor:
             data, metadata, entries = _PENDING_COUNTERS.unpack(
                 read_attribute(location, attribute) or bytes(_PENDING_COUNTERS.size)
             )
-            counters = _PENDING_COUNTERS.pack(data + (aspect == CONTENT), metadata + (aspect == METADATA), entries)
+            # On a directory, the data counter makes a granular heal look at all entries.
+            is_granular = aspect == ENTRIES and self._set.is_enabled("cluster.granular-entry-heal")
+            counters = _PENDING_COUNTERS.pack(
+                data + (aspect == CONTENT or is_granular),
+                metadata + (aspect == METADATA),
+                entries + (aspect == ENTRIES),
+            )
             os.setxattr(location, attribute, counters, follow_symlinks=False)
         index = Path(entry_path(self._root, f"{BRICK_METADATA}/indices/xattrop"))
         with suppress(FileExistsError):

@@ -15,14 +15,16 @@ from nascluster_node.commands import run_command
 from nascluster_node.glusterd import read_volume_names
 
 from nascluster_verify import agent, scan
+from nascluster_verify.after_heal import compare_if_due
 from nascluster_verify.channel import Channel, accept
-from nascluster_verify.model import NAME, SetBusy, VerifyError
+from nascluster_verify.model import MAX_FINDINGS, NAME, SetBusy, VerifyError
 from nascluster_verify.records import BrickRecords
 from nascluster_verify.repair import Repair
 from nascluster_verify.replaced import ReplacedList
 from nascluster_verify.replicas import Replicas, lock_replicas
 from nascluster_verify.restore import Restore, mount_for_restore
 from nascluster_verify.volumes import BrickSet, find_set, is_local, read_sets
+from nascluster_verify.watch import HealWatch
 
 _LOCK_SECONDS = 30
 _HOLD_SECONDS = 120
@@ -42,8 +44,9 @@ def main() -> int:
 def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="nascluster-verify", description=__doc__)
     subparsers = parser.add_subparsers(dest="command", required=True)
-    for_node = {"serve": _serve, "start-due": _start_due}
+    for_node = {"serve": _serve, "start-due": _start_due, "watch": _watch}
     for_set = {"run": _run, "start": _start, "stop": _stop, "pause": _pause, "resume": _resume, "repair": _repair}
+    for_set["compare"] = _compare
     for_brick = {"restore": _restore, "acknowledge": _acknowledge}
     for name, handler in {**for_node, **for_set, **for_brick}.items():
         command = subparsers.add_parser(name, help=handler.__doc__)
@@ -53,6 +56,7 @@ def _build_parser() -> argparse.ArgumentParser:
         if name in for_brick:
             command.add_argument("--brick", required=True, help="the path of a brick on this node")
             command.add_argument("--ids", required=True, help="those of replaced copies, separated by commas")
+    subparsers.choices["compare"].add_argument("--record-error", action="store_true", help="for the status")
     start = subparsers.choices["start"]
     start.add_argument("--content", choices=["all", "recent", "none"], required=True)
     start.add_argument("--rate", type=int, required=True, help="MiB/s for each brick, or 0")
@@ -77,15 +81,19 @@ def _start_due(_options: argparse.Namespace) -> None:
     """Start the unit of each set that is suspect, scheduled or unfinished, or whose last run failed."""
     brick_sets = [brick_set for volume in read_volume_names() for brick_set in read_sets(volume)]
     for brick_set in brick_sets:
-        if not brick_set.is_started or _is_held(brick_set.name):
-            continue
-        for position, records in _local_records(brick_set).items():
-            if records.has_error() or scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
-                _start_unit(brick_set)
+        _start_if_due(brick_set)
     for brick_set in brick_sets:
         for brick in filter(is_local, brick_set.bricks):
             with suppress(OSError):  # Its disk has failed, and the list stays as it is.
                 ReplacedList(brick_set, brick).refresh()
+
+
+def _start_if_due(brick_set: BrickSet) -> None:
+    if not brick_set.is_started or _is_held(brick_set.name):
+        return
+    for position, records in _local_records(brick_set).items():
+        if records.has_error() or scan.is_due(brick_set, records.read_report(), position, records.read_mark()):
+            _start_unit(brick_set)
 
 
 def _run(options: argparse.Namespace) -> None:
@@ -99,9 +107,36 @@ def _run(options: argparse.Namespace) -> None:
     except SetBusy:
         return
     except Exception as error:
-        for records in _local_records(brick_set).values():
-            records.write_error(str(error) or repr(error))
+        _record_error(brick_set, error)
         raise
+
+
+def _watch(_options: argparse.Namespace) -> None:
+    """Start a comparison whenever a heal has ended."""
+    HealWatch().run()
+
+
+def _compare(options: argparse.Namespace) -> None:
+    """Compare what has changed since a brick began to miss changes, unless another node is doing it."""
+    brick_set = find_set(options.set)
+    if brick_set is None or not brick_set.is_started:
+        return
+    try:
+        with lock_replicas(brick_set) as replicas:
+            compare_if_due(replicas)
+            scan.clear_proven_marks(replicas)
+    except SetBusy:
+        return
+    except Exception as error:
+        if options.record_error:
+            _record_error(brick_set, error)
+        raise
+    _start_if_due(brick_set)  # Its unit may have found the lock taken.
+
+
+def _record_error(brick_set: BrickSet, error: Exception) -> None:
+    for records in _local_records(brick_set).values():
+        records.write_error(str(error) or repr(error))
 
 
 def _start(options: argparse.Namespace) -> None:
@@ -156,7 +191,7 @@ def _repair(options: argparse.Namespace) -> None:
         paths = paths or {path for path, item in report.differences.items() if item.is_decided == (source is None)}
         failures = Repair(replicas, list(paths), source).run()
         scan.clear_proven_marks(replicas)
-        if report.paused == "limit" and len(report.differences) < scan.MAX_FINDINGS:
+        if report.paused == "limit" and len(report.differences) < MAX_FINDINGS:
             report.paused = ""
     _require_no_failures(failures, f"{len(failures)} of {len(paths)} entries still differ.")
 

@@ -20,6 +20,7 @@ Verdict = dict[str, list[int]]  # The positions of the bricks that are right, fo
 NAME = "name"
 METADATA = "metadata"
 CONTENT = "content"
+ENTRIES = "entries"  # Those of a directory. No verdict has this aspect, but a heal can.
 
 # Kinds of entries
 MISSING = "missing"
@@ -30,6 +31,7 @@ SPECIAL = "special"
 LINK_FILE = "link-file"  # Points to another set. GlusterFS creates and deletes these as needed.
 
 UNREADABLE = "unreadable"  # In place of a checksum, and also of the kind if the entry itself cannot be read
+MAX_FINDINGS = 2000
 _KINDS = {stat.S_IFREG: FILE, stat.S_IFDIR: DIRECTORY, stat.S_IFLNK: SYMLINK}
 
 
@@ -174,6 +176,9 @@ class Report:
         covered_marks: The marks for which one has finished.
         skipped: Paths that were changing or pending heal at every attempt.
         rules: Identifies the rules by which the differences were found. Those of other rules are compared again.
+        compared_stamps: Those of the bricks' heal indexes at the last comparison after a heal.
+        comparing: The path that such a comparison has reached, if it has run for a while.
+        refill_rounds: How many such comparisons in a row have had to refill directories.
     """
 
     volume_id: str
@@ -192,6 +197,9 @@ class Report:
     differences: dict[str, Difference] = field(default_factory=dict)
     skipped: set[str] = field(default_factory=set)
     rules: str = ""
+    compared_stamps: list[str] = field(default_factory=list)
+    comparing: str = ""
+    refill_rounds: int = 0
 
     @property
     def major_differences(self) -> list[Difference]:

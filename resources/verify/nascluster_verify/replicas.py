@@ -8,6 +8,7 @@ from contextlib import ExitStack, closing, contextmanager
 from itertools import chain
 from typing import Any
 
+from nascluster_verify.changes import ChangedEntry
 from nascluster_verify.channel import Channel, connect
 from nascluster_verify.model import FILE, Copy, Report, VerifyError
 from nascluster_verify.volumes import BrickSet
@@ -52,6 +53,13 @@ class Replicas:
                     (moved,) = self.call("read_move_time", *gfids, on=[position])
                     copies[position] = copy._replace(moved=moved)
         return copies
+
+    def describe_changes(self, paths: list[str], age: float | None) -> dict[str, list[ChangedEntry]]:
+        """Return what each brick has, by path."""
+        answers = self.call("describe_changes", paths, age)
+        return {
+            path: [ChangedEntry(Copy(*copy), *fields) for copy, *fields in rows] for path, *rows in zip(paths, *answers)
+        }
 
     def save_report(self) -> None:
         self.report.sequence += 1

@@ -6,9 +6,11 @@ import sys
 import time
 from collections.abc import Iterator
 
+from nascluster_verify.after_heal import compare_if_due
 from nascluster_verify.attributes import active_quota_limits
 from nascluster_verify.clock import CLOCK_MARGIN_SECONDS, earliest_possible, is_in_future
 from nascluster_verify.model import (
+    MAX_FINDINGS,
     UNREADABLE,
     Mark,
     Report,
@@ -25,7 +27,6 @@ from nascluster_verify.schedule import due_schedule
 from nascluster_verify.verdict import is_repaired_automatically
 from nascluster_verify.volumes import BrickSet
 
-MAX_FINDINGS = 2000
 MAX_CANDIDATES = 500
 _CHECKPOINT_SECONDS = 10
 _RECENT_SECONDS = 7 * 86_400
@@ -58,6 +59,7 @@ def is_due(brick_set: BrickSet, report: Report, position: int, mark: Mark) -> bo
 def run_due_scans(replicas: Replicas) -> None:
     report = replicas.report
     _apply_current_rules(replicas)
+    compare_if_due(replicas)
     if schedule := due_schedule(replicas.brick_set, report.requested):
         if all(scan.repairs_suspects for scan in report.scans):
             request_scan(replicas, schedule.content, schedule.mebibytes_per_second)
@@ -187,6 +189,8 @@ def _are_equal(rows: dict[int, ManifestRow], data_positions: list[int]) -> bool:
 def _checkpoint(replicas: Replicas, scan: Scan) -> bool:
     """Store the progress, and return whether the scan goes on."""
     report = replicas.report
+    compare_if_due(replicas)  # It cannot get the lock while this scan runs.
+    replicas.call("set_rate", scan.rate)
     if len(report.differences) >= MAX_FINDINGS and scan.repairs_suspects:
         _repair_suspects(replicas)
     if len(report.differences) >= MAX_FINDINGS:

@@ -40,6 +40,7 @@ from nasclustergui.subsystems.gluster.quota.safeguards import (
     repair_quota_daemon_steps,
     unblock_heals_steps,
 )
+from nasclustergui.subsystems.gluster.replicas.checks import CopiesCompared
 
 
 @rebuildable_from_fresh_state
@@ -155,6 +156,7 @@ def plan_increase_replicas(
                 same_bricks(volume),
                 NoTaskRunning(name),
                 NoUncommittedRemoval(name),
+                CopiesCompared(name),
                 BricksUnused(tuple(brick.name for brick in bricks)),
                 DirectoriesEmpty(tuple(f"{brick.node_or_host}:{brick.path}" for brick in bricks)),
             ],

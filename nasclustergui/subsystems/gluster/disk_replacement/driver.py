@@ -34,6 +34,7 @@ from nasclustergui.subsystems.gluster.follow import (
 from nasclustergui.subsystems.gluster.heal.stall import find_stall_cause
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.pool import Pool, TaskWaiter, query_in_parallel
+from nasclustergui.subsystems.gluster.replicas.comparison_wait import wait_after_heal
 
 START_POLL_INTERVAL = 1.0  # seconds between polls while waiting for the brick to start
 VERIFY_INTERVAL = 3.0  # seconds between two file counts
@@ -250,6 +251,7 @@ def follow_disk_verify(pool: Pool, step: Step, job: Job) -> None:
         VERIFY_INTERVAL,
         lambda _count: _incomplete_error(name, counts, unhealed),
     )
+    wait_after_heal(pool, volume, job)
 
 
 def _unhealed_reason(pool: Pool, volume: str, brick_set: tuple[Brick, ...], job: Job) -> str:

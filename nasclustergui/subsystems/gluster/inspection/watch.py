@@ -36,6 +36,7 @@ from nasclustergui.subsystems.gluster.model import (
     is_quota_enabled,
 )
 from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.replicas.after_heal import uncompared_sets
 from nasclustergui.subsystems.gluster.replicas.model import ReplicaVerification
 from nasclustergui.subsystems.gluster.replicas.read import read_verifications
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinStorage
@@ -162,6 +163,17 @@ class BrickInspectionWatch:
             self._guards.wait(time.monotonic() + NEW_BRICK_TIMEOUT, job)
         return {node: guard for node, guard in self._guards.result.items() if node in nodes}
 
+    def poll_verifications(self, volumes: Sequence[Volume], job: Job) -> None:
+        """A brick that has returned or healed must not appear compared for one poll."""
+        redundant = [volume for volume in volumes if volume.status is VolumeStatus.STARTED and volume.set_size > 1]
+        bricks = (brick for volume in redundant for brick in volume.bricks if brick.online)
+        situation = frozenset((brick.name, brick.pid, bool(brick.heal_pending)) for brick in bricks)
+        subjects = {situation} if situation else set()
+        has_changed = not self._verifications.covers(subjects)
+        self._verifications.start_if_due(subjects, partial(self._read_verifications, redundant))
+        if has_changed:
+            self._verifications.wait(time.monotonic() + NEW_BRICK_TIMEOUT, job)
+
     def mark_guards_due(self) -> None:
         self._guards.mark_due()
 
@@ -180,8 +192,6 @@ class BrickInspectionWatch:
         )
         scrubbed = [volume for volume in started if is_bitrot_enabled(volume)]
         self._scrubs.start_if_due(_online_bricks(scrubbed), partial(read_scrub_findings, self._pool, scrubbed))
-        redundant = [volume for volume in started if volume.set_size > 1]
-        self._verifications.start_if_due(_online_bricks(redundant), partial(self._read_verifications, redundant))
         self._thin_pools.start_if_due(
             {(brick.name, brick.device) for brick in possibly_thin_bricks(started)},
             partial(read_thin_storage, self._pool, started),
@@ -263,6 +273,7 @@ class BrickInspectionWatch:
     def _read_verifications(self, volumes: Sequence[Volume], job: Job) -> dict[str, ReplicaVerification]:
         results = read_verifications(self._pool, volumes, job)
         is_active = any(result.is_running or result.error or result.read_error for result in results.values())
+        is_active |= any(uncompared_sets(replace(volume, verification=results[volume.uuid])) for volume in volumes)
         self._verifications.interval = RUNNING_VERIFICATION_INTERVAL if is_active else VERIFICATION_INTERVAL
         return results
 

@@ -43,6 +43,7 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
 )
 from nasclustergui.subsystems.gluster.rebalance.checks import NoOrphanedRebalance
+from nasclustergui.subsystems.gluster.replicas.checks import CopiesCompared
 from nasclustergui.subsystems.gluster.safety import minimal_outage_node_sets
 
 DRIVER = "gluster"
@@ -201,11 +202,12 @@ def rebalance_step(volume: str, node: str, fix_layout: bool) -> Step:
     undo = commands.volume_rebalance(volume, "stop")
     # The undo only stops the rebalance, so it is not offered once that has finished.
     args = {"undo": UNDO_ONLY_WHILE_RUNNING}
+    compared = [] if fix_layout else [CopiesCompared(volume)]
     return gluster_step(
         title,
         node,
         command,
-        preconditions=[VolumeStarted(volume), NoTaskRunning(volume), NoOrphanedRebalance(volume)],
+        preconditions=[VolumeStarted(volume), NoTaskRunning(volume), NoOrphanedRebalance(volume), *compared],
         driver_args=args,
         undo_text=_("Can be stopped at any time"),
         undo=undo,

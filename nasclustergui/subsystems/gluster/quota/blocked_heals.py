@@ -1,6 +1,8 @@
 """When quotas can block a heal.
 
-Since GlusterFS 9, self-heal moves an outdated directory into a hidden one. The quota translator refuses that rename.
+Since GlusterFS 9, self-heal moves an outdated directory into a hidden one. If the directory was deleted, the quota
+translator never answers that rename, and the daemon hangs. Without the hidden directory, a directory that was moved
+comes back empty. The nodes' comparison after each heal mends that, while nothing can mend the hang.
 """
 
 from __future__ import annotations
@@ -23,6 +25,10 @@ def can_quota_block_heals(volume: Volume, state: GlusterState) -> bool:
     )
 
 
+def heals_can_leave_empty_directories(volume: Volume) -> bool:
+    return volume.replica > 1 and not is_on(volume.options.get(ANONYMOUS_INODE, "yes"))
+
+
 def blocked_heals_text() -> str:
     text = _(
         "With quotas and {option}, directories that were deleted or replaced while a brick was offline may never heal."
@@ -31,5 +37,5 @@ def blocked_heals_text() -> str:
 
 
 def blocked_heals_advice(volume: Volume) -> str:
-    text = _("Turn the option off: nasclustergui gluster volume set {volume} {option} no")
-    return text.format(volume=volume.name, option=ANONYMOUS_INODE)
+    text = _("Turn the option off, and have the copies compared: nasclustergui gluster volume heal {volume}")
+    return text.format(volume=volume.name)

@@ -22,6 +22,8 @@ from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDaemonsRun
 from nasclustergui.subsystems.gluster.quota.read import COUNT_LISTENING_SOCKETS, LISTENING_SOCKET_PATTERN
+from nasclustergui.subsystems.gluster.replicas.after_heal import nodes_without_watch
+from nasclustergui.subsystems.gluster.replicas.program import install_steps as install_verification_steps
 
 _DAEMON_START_TIMEOUT = 45.0  # seconds
 _DAEMON_REPAIR_TIMEOUT = 300.0
@@ -32,9 +34,12 @@ def plan_unblock_heals(volume: Volume, state: GlusterState, cluster: str) -> Pla
     steps = tuple(unblock_heals_steps(volume, state))
     if not steps:
         raise AlreadyInEffect(_("Quotas do not block the heals of this volume."))
-    text = _("A directory that was renamed while a brick was offline is then copied to it again, which takes longer.")
+    text = _(
+        "A directory that was moved while a brick was offline then arrives there empty. "
+        "The nodes notice that when the heal ends, and fill it."
+    )
     return Plan(
-        title=steps[0].title,
+        title=steps[-1].title,
         cluster=cluster,
         steps=steps,
         consequences=(Consequence(Severity.OK, _("Deleted and replaced directories can be healed"), text),),
@@ -48,7 +53,10 @@ def plan_unblock_heals(volume: Volume, state: GlusterState, cluster: str) -> Pla
 
 
 def unblock_heals_steps(volume: Volume, state: GlusterState, node: str = "") -> Iterator[Step]:
+    """Yield the steps that turn anonymous inodes off, and install the comparison that makes this safe."""
     if can_quota_block_heals(volume, state):
+        for idle_node in nodes_without_watch(volume, volume.bricks):
+            yield from install_verification_steps(idle_node)
         step = gluster_step(
             _("Keep quotas from blocking the heals of {volume}").format(volume=volume.name),
             node or pick_command_node(state),

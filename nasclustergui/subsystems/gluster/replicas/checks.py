@@ -1,4 +1,4 @@
-"""The postconditions of the steps that control a verification."""
+"""The checks about a verification, and about the comparison after a heal."""
 
 from __future__ import annotations
 
@@ -9,7 +9,22 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.replicas.comparison_wait import uncompared_reason, wait_for_comparison
 from nasclustergui.subsystems.gluster.replicas.read import read_verification
+
+
+class CopiesCompared(VolumeCheck, precondition="copies_compared"):
+    """GlusterFS may take each file from any brick of its set. The check waits for a comparison that is due."""
+
+    def find_difference(self, pool: Pool, step: Step, job: Job) -> str:
+        volume = pool.read_full_state(job).volume(self.volume)
+        if volume is None:
+            return ""
+        volume = wait_for_comparison(pool, volume, job)
+        if volume.verification.difference_count:
+            text = _("Damaged files could replace good ones, because the bricks of {volume} differ.")
+            return text.format(volume=volume.name)
+        return uncompared_reason(volume, volume.bricks)
 
 
 @dataclass(frozen=True)

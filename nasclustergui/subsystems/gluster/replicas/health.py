@@ -10,6 +10,7 @@ from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.replicas.after_heal import comparison_problems
 
 
 def verification_problems(volume: Volume) -> Iterator[Problem]:
@@ -17,6 +18,7 @@ def verification_problems(volume: Volume) -> Iterator[Problem]:
     action = Action("gluster.verify", volume.name, _("Show verification"))
     yield from _difference_problems(volume, action)
     yield from _removal_problems(volume)
+    yield from comparison_problems(volume)
     if verification.read_error:
         title = _("Volume {volume}: the result of the verification is unknown")
         yield volume_problem(

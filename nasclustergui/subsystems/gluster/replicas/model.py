@@ -89,6 +89,7 @@ class SetReport:
         skipped_count: Entries that were changing or pending heal at every attempt.
         good_copy_holders: Groups of brick positions. Each has a copy that the others lack, and that may be right.
         revision: Identifies the differences.
+        comparing: The path that the comparison after a heal has reached, if it has run for a while.
         error: Why the last attempt failed. The nodes try again by themselves.
     """
 
@@ -108,6 +109,7 @@ class SetReport:
     minor_count: int = 0
     unreadable_count: int = 0
     rules: str = ""
+    comparing: str = ""
 
     @property
     def is_running(self) -> bool:
@@ -136,6 +138,30 @@ class ReplacedSummary:
     revision: str = ""
 
 
+class HealWatch(StrEnum):
+    """The state of a node's service that compares the copies after each heal."""
+
+    RUNNING = "running"
+    STOPPED = "stopped"
+    MISSING = "missing"
+
+
+@dataclass(frozen=True)
+class HealIndex:
+    """What an online brick has recorded about the changes that other bricks missed.
+
+    Attributes:
+        stamp: Changes whenever a heal becomes pending or ends. It is "" if that has never happened.
+        is_covered: The copies were compared since then.
+    """
+
+    brick: str = ""
+    stamp: str = ""
+    is_covered: bool = True
+    has_pending_heals: bool = False
+    watch: HealWatch = HealWatch.MISSING
+
+
 @dataclass(frozen=True)
 class ReplicaVerification:
     """The reports of a volume in the order of its sets. There are none until they have been read."""
@@ -144,6 +170,7 @@ class ReplicaVerification:
     is_overdue: bool = False
     read_error: str = ""
     replaced: tuple[ReplacedSummary, ...] = ()
+    heal_indexes: tuple[HealIndex, ...] = ()
 
     @property
     def difference_count(self) -> int:

@@ -27,6 +27,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.replicas import program, text
+from nasclustergui.subsystems.gluster.replicas.after_heal import nodes_without_watch
 from nasclustergui.subsystems.gluster.replicas.checks import SetIsVerifying
 from nasclustergui.subsystems.gluster.replicas.model import (
     MAX_RATE,
@@ -254,6 +255,21 @@ def _require_bricks(volume: Volume) -> None:
 def _require_valid_rate(rate: int) -> None:
     if not 0 <= rate <= MAX_RATE:
         raise InvalidInput(_("The speed limit must be between 0 and {high} MiB/s.").format(high=MAX_RATE), field="rate")
+
+
+@rebuildable_from_fresh_state
+def plan_start_comparisons(volume: Volume, state: GlusterState, cluster: str) -> Plan:
+    """Plan to start the comparison after each heal where only that is missing. Raises AlreadyInEffect.
+
+    The brick guard's plan installs it together with the guard.
+    """
+    guarded = {node for node, guard in state.guards.items() if guard.is_current}
+    nodes = [node for node in nodes_without_watch(volume, volume.bricks) if node in guarded]
+    if not nodes:
+        raise AlreadyInEffect(_("The nodes compare the copies after each heal."))
+    steps = [step for node in nodes for step in program.install_steps(node)]
+    title = _("Compare the copies of {volume} after each heal")
+    return _plan(title, volume, cluster, steps, (), undo_text=_("Nothing to undo"))
 
 
 def _install_steps(volume: Volume) -> list[Step]:

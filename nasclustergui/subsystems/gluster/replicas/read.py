@@ -17,9 +17,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
-from nasclustergui.subsystems.gluster.model import Brick, Volume
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.replicas.model import (
+    HealIndex,
     ReplacedSummary,
     ReplicaFindings,
     ReplicaVerification,
@@ -30,15 +31,24 @@ from nasclustergui.subsystems.gluster.replicas.model import (
 _REPORT_DIRECTORY = "/var/lib/nascluster/verify"
 _DAY_SECONDS = 86_400
 
-SetKey = tuple[str, ...]  # The volume's UUID, and each brick as PEER-UUID:PATH
-NodeReports = Sequence[tuple[SetKey, SetReport | ReplacedSummary]]
+# The volume's UUID and each brick as PEER-UUID:PATH or, for a heal index, the name of its brick's records
+SetKey = tuple[str, ...]
+NodeRecord = SetReport | ReplacedSummary | HealIndex
+NodeReports = Sequence[tuple[SetKey, NodeRecord]]
 
 
 def read_verifications(pool: Pool, volumes: Sequence[Volume], job: Job) -> dict[str, ReplicaVerification]:
     """Return the summaries by volume UUID. Raises Cancelled."""
     nodes = {brick.node for volume in volumes for brick in volume.bricks}.intersection(pool.nodes.online_names())
-    command = replace(shell(load_compact_script("verify", "read_reports.sh")), include_in_recording=False)
-    reports, errors = query_in_parallel(sorted(nodes), lambda node: pool.query_node(node, command, parse_reports, job))
+    replicas = [brick for volume in volumes if volume.type in REPLICATED_TYPES for brick in volume.bricks]
+
+    def read_node(node: str) -> NodeReports:
+        bricks = (brick for brick in replicas if brick.node == node and brick.online is not False)
+        arguments = (word for brick in bricks for word in (brick.path, _record_name(brick)))
+        command = shell(load_compact_script("verify", "read_reports.sh"), *arguments)
+        return pool.query_node(node, replace(command, include_in_recording=False), parse_reports, job)
+
+    reports, errors = query_in_parallel(sorted(nodes), read_node)
     return {volume.uuid: combine_reports(volume, reports, errors, now=wall_time()) for volume in volumes}
 
 
@@ -66,27 +76,34 @@ def combine_reports(
         for summary in _records_about(volume, [brick], reports)
         if isinstance(summary, ReplacedSummary)
     )
+    heal_indexes = tuple(
+        replace(record, brick=brick.name)
+        for brick in volume.bricks
+        for key, record in reports.get(brick.node, ())
+        if isinstance(record, HealIndex) and key == (_record_name(brick),)
+    )
     if not is_complete and not any(report.difference_count for report in sets):
-        return ReplicaVerification(read_error=read_error, replaced=replaced)
+        return ReplicaVerification(read_error=read_error, replaced=replaced, heal_indexes=heal_indexes)
     schedule = VerifySchedule.from_options(volume.options)
     expected_after = now - (schedule.period.days + 1) * _DAY_SECONDS if schedule else 0
     is_overdue = any(0 < report.requested < expected_after for report in sets)
     if schedule and any(report.requested > now + _DAY_SECONDS for report in sets):
         is_overdue = True  # A clock was ahead, and an earlier version of the program waits for that time.
-    return ReplicaVerification(tuple(sets), is_overdue, read_error, replaced)
+    return ReplicaVerification(tuple(sets), is_overdue, read_error, replaced, heal_indexes)
 
 
-def _records_about(
-    volume: Volume, bricks: Sequence[Brick], reports: Mapping[str, NodeReports]
-) -> list[SetReport | ReplacedSummary]:
+def _records_about(volume: Volume, bricks: Sequence[Brick], reports: Mapping[str, NodeReports]) -> list[NodeRecord]:
     key = (volume.uuid, *(f"{brick.host_uuid}:{brick.path}" for brick in bricks))
     return [record for brick in bricks for other, record in reports.get(brick.node, ()) if other == key]
 
 
 def read_record_command(brick: Brick, extension: str) -> Command:
     """Return the command that prints one of the files that a node keeps about a brick."""
-    name = quote(brick.path, safe="", errors="surrogateescape")
-    return Command(("cat", f"{_REPORT_DIRECTORY}/{name}.{extension}"), include_in_recording=False)
+    return Command(("cat", f"{_REPORT_DIRECTORY}/{_record_name(brick)}.{extension}"), include_in_recording=False)
+
+
+def _record_name(brick: Brick) -> str:
+    return quote(brick.path, safe="", errors="surrogateescape")
 
 
 def read_findings(pool: Pool, volume: Volume, job: Job) -> ReplicaFindings:
@@ -110,7 +127,9 @@ def parse_reports(response: GlusterResponse) -> NodeReports:
         return [_parse_summary(json.loads(line), response.node) for line in lines]
 
 
-def _parse_summary(record: Mapping[str, Any], node: str) -> tuple[SetKey, SetReport | ReplacedSummary]:
+def _parse_summary(record: Mapping[str, Any], node: str) -> tuple[SetKey, NodeRecord]:
+    if "heal_index" in record:
+        return (record["heal_index"],), from_json_data(HealIndex, record)
     if "brick" in record:
         return (record["volume_id"], record["brick"]), from_json_data(ReplacedSummary, record)
     return (record["volume_id"], *record["bricks"]), replace(from_json_data(SetReport, record), node=node)

@@ -6,6 +6,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_size, short_time
 from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.replicas.after_heal import uncompared_sets, uncompared_title, why_no_comparison
 from nasclustergui.subsystems.gluster.replicas.attribute_values import attribute_value_text
 from nasclustergui.subsystems.gluster.replicas.model import (
     ContentScope,
@@ -102,6 +103,8 @@ def summary_text(volume: Volume) -> str:
     if verification.status is VerifyStatus.UNKNOWN:
         return verification.read_error or _("The reports of the verification have not been read.")
     sentences = [printable(verification.error), progress_text(verification)]
+    if uncompared_sets(volume):
+        sentences.insert(0, join_sentences(uncompared_title(volume), why_no_comparison(volume, volume.bricks)))
     if any(report.paused == "limit" for report in verification.sets):
         sentences.append(_("The list is full. The verification continues after a repair."))
     if verification.skipped_count:

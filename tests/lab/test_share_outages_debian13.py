@@ -1,0 +1,11 @@
+"""The outages of a share with every option on, with GlusterFS 11.1."""
+
+import pytest
+
+from tests.lab import test_share_outages
+from tests.lab.roots import NodeOS
+from tests.lab.test_share_outages import office, test_healthy_and_go_mean_equal_copies  # noqa: F401
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {**test_share_outages.LAB, "os": NodeOS.DEBIAN13}
+SUBPARTS = ("seeds_1_to_3", "seeds_4_to_6", "seeds_7_to_10")
