@@ -1,4 +1,4 @@
-# nascluster-recycle 2
+# nascluster-recycle 3
 """Delete old files from the recycle bins of the SMB shares that set an age. Written by NAS Cluster GUI.
 
 nascluster-recycle.timer starts this on every CTDB node, and only the leader does the work.
@@ -24,6 +24,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 from nascluster_node.commands import CommandError, run_command
 
 BIN_PREFIX = ".recycle-"
+ANCHOR = ".nascluster-keep"  # See prepare_bin.py
 FIRST_SEEN = "trusted.nascluster.recycled"
 DAY_SECONDS = 86400
 MAX_DEPTH = 200
@@ -78,7 +79,7 @@ class Cleaner:
             status = os.fstat(directory)
             # Samba creates a bin's directories as its user, who may not be allowed to empty somebody else's.
             is_foreign = depth > 0 and status.st_uid != os.fstat(parent).st_uid
-            if is_foreign or status.st_dev != os.fstat(parent).st_dev or depth > MAX_DEPTH:
+            if is_foreign or name == ANCHOR or status.st_dev != os.fstat(parent).st_dev or depth > MAX_DEPTH:
                 return
             is_old = self._first_seen(directory) < self._cutoff and parent_is_old
             for entry in os.listdir(directory):

@@ -1,6 +1,7 @@
-"""Recycle bins are emptied by the time of the deletion, with real Samba on GlusterFS."""
+"""Recycle bins are complete on a full share and emptied by the time of the deletion, with real Samba on GlusterFS."""
 
 import json
+import shlex
 
 import pytest
 
@@ -9,7 +10,8 @@ from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
 from tests.lab.services.shares import MOUNT_POINT
 from tests.lab.smb_cluster import leader, run_app
-from tests.lab.test_shares import PUT, smb, works
+from tests.lab.smbtorture import run_test
+from tests.lab.test_shares import ALICE, PUT, SMB_CONF, smb, works
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "etcd": False, "shares": True}
@@ -52,6 +54,112 @@ def test_only_files_that_were_deleted_long_ago_go(cluster: Lab) -> None:
         "kept/d/late",
         "kept/d/live",
     ]
+
+
+def wait_until_full(lab: Lab, folder: str) -> None:
+    lab.sh(1, f"while mkdir {folder}/d; do rmdir {folder}/d; sleep 1; done", timeout=120)
+
+
+def fill(lab: Lab, folder: str, megabytes: int) -> None:
+    lab.sh(1, f"umask 002; dd if=/dev/zero of={folder}/filler bs=1M count={megabytes} conv=fsync", check=False)
+    wait_until_full(lab, folder)
+
+
+def files_in(lab: Lab, folder: str) -> list[str]:
+    return sorted(lab.sh(1, f"cd {shlex.quote(folder)} && find . -type f -printf '%P\\n'").stdout.splitlines())
+
+
+def test_deletions_on_a_full_share_reach_the_bin(cluster: Lab) -> None:
+    run = CommandLine(cluster)
+    folder = f"{MOUNT_POINT}/sales"
+    long_name = "n" * 250
+    deep = "/".join(["d" * 200] * 4)
+    run("share create sales files --recycle-bin --size-limit 20MB --yes")
+    paths = ["Contracts/lease.pdf", "nested/plan.txt", f"{deep}/plan.txt", long_name, f"nested/{long_name}", "last"]
+    writes = "; ".join(f"echo {index} > {path}" for index, path in enumerate(paths))
+    cluster.sh(1, f"cd {folder}; umask 002; mkdir -p Contracts nested {deep}; {writes}")
+    cluster.sh(1, "gluster volume quota files limit-usage /sales/nested 1MB")
+    cluster.sh(1, "gluster volume quota files soft-timeout 0 && gluster volume quota files hard-timeout 0")
+    fill(cluster, f"{folder}/nested", 2)
+    fill(cluster, folder, 22)
+
+    assert "NT_STATUS_DISK_FULL" in smb(cluster, "sales", "mkdir new")  # This is the user's first connection.
+    assert works(smb(cluster, "sales", "".join(f"del {path}; " for path in paths[:-1]) + "del filler; ls"))
+    in_bin = ["Copy #1 of plan.txt", "filler", "lease.pdf", long_name, "plan.txt"]
+    assert files_in(cluster, f"{folder}/.recycle-alice") == in_bin
+    assert cluster.sh(1, f"cat {folder}/.recycle-alice/{long_name}").stdout == "4\n"
+
+    problems = {problem["key"]: problem for problem in json.loads(run_app(cluster, "status", "--json"))["problems"]}
+    assert "Its recycle bins hold" in problems["share/smb/sales/size/full"]["text"]
+    assert "bypass" not in problems["share/smb/sales/size/full"]["text"]
+
+    smb(cluster, "sales", "del .recycle-alice/lease.pdf; deltree .recycle-alice/.nascluster-keep; del last")
+    assert files_in(cluster, f"{folder}/.recycle-alice") == sorted({*in_bin, "last"} - {"lease.pdf"})
+    run("share empty-recycle-bins sales --confirm sales --yes")
+    assert files_in(cluster, folder) == ["nested/filler"]
+    cluster.sh(1, f"test -d {folder}/.recycle-alice/.nascluster-keep/.nascluster-keep")
+
+
+def test_private_directories_get_their_bin(cluster: Lab) -> None:
+    CommandLine(cluster)("share create own files --purpose homes --recycle-bin --flat-recycle-bin --yes")
+    assert works(smb(cluster, "own", f"mkdir d; {PUT} d/letter; del d/letter"))
+    assert files_in(cluster, f"{MOUNT_POINT}/own") == ["alice/.recycle-alice/letter"]
+    cluster.sh(1, f"test -d {MOUNT_POINT}/own/alice/.recycle-alice/.nascluster-keep")
+
+
+def test_only_temporary_files_stay_out(cluster: Lab) -> None:
+    temporary = ["~$Offer.docx", "~WRL0001.tmp", "A1B2C3D4.TMP", ".~lock.a.odt#", ".DS_Store", "Thumbs.db", ".a.swp"]
+    temporary += ["a.txt~", "#a#", "a.zip.crdownload", "a.docx.sb-1a2b3c4d-AbCdEf", "a.py___jb_old___", "~WRL0002"]
+    documents = ["Offer.docx", "~Offer.docx", "a.tmp.docx", "a.tmpl", "tmp", "#1 offer.pdf", "a.bak", "a~b.txt"]
+    documents += ["Cargo.lock", "a.part1.rar", ".smbdeleteAAA1", "a.db", "$a.xlsx"]
+    CommandLine(cluster)("share create office files --recycle-bin --yes")
+    commands = "".join(f'{PUT} "{name}"; del "{name}"; ' for name in (*temporary, *documents))
+    assert works(smb(cluster, "office", commands))
+    assert files_in(cluster, f"{MOUNT_POINT}/office") == sorted(f".recycle-alice/{name}" for name in documents)
+
+
+def test_locked_file_survives_a_reconnection(cluster: Lab) -> None:
+    CommandLine(cluster)("share create locks files --yes")
+    for name in ("durable-open.lock-lease", "durable-open.lock-oplock"):
+        assert run_test(cluster, name, "locks") == ""
+
+
+def test_upgrade_corrects_an_earlier_share_and_smb_conf(cluster: Lab) -> None:
+    run = CommandLine(cluster)
+    run("share create earlier files --recycle-bin --size-limit 20MB --yes")
+    current = sorted(cluster.sh(1, "net conf showshare earlier").stdout.splitlines())
+    for name in ("root preexec", "posix locking", "recycle:exclude", "recycle:exclude_dir", "recycle:noversions"):
+        cluster.exec(1, "net", "conf", "delparm", "earlier", name)
+    cluster.sh(1, "net conf setparm earlier recycle:keeptree yes")
+    for node in (1, 2, 3):
+        cluster.sh(node, f"sed -n '/^.homes.$/,$p' /usr/share/samba/smb.conf >> {SMB_CONF}")
+        cluster.sh(node, "smbcontrol smbd reload-config")
+    listing = ("smbclient", "-s", "/dev/null", "-gL", cluster.address(2), "-U", ALICE)
+    assert "Disk|alice|" in cluster.hub(*listing).stdout
+    status = run("status")
+    assert "The settings of share earlier need an update" in status
+    assert "sees a share of their own name" in status
+
+    run("cluster upgrade --yes")
+    assert sorted(cluster.sh(1, "net conf showshare earlier").stdout.splitlines()) == current
+    assert "Disk|alice|" not in cluster.hub(*listing).stdout
+    status = run("status")
+    assert "need an update" not in status
+    assert "their own name" not in status
+
+
+def test_bin_without_folders_works_on_a_full_volume(cluster: Lab) -> None:
+    CommandLine(cluster)("share create flat files --recycle-bin --flat-recycle-bin --yes")
+    folder = f"{MOUNT_POINT}/flat"
+    cluster.sh(1, f"cd {folder}; umask 002; mkdir Contracts; echo text > Contracts/lease.pdf")
+    cluster.sh(1, "gluster volume set files storage.reserve 95")
+    try:
+        wait_until_full(cluster, folder)
+        assert works(smb(cluster, "flat", "del Contracts/lease.pdf; ls"))
+        assert files_in(cluster, f"{folder}/.recycle-alice") == ["lease.pdf"]
+    finally:
+        cluster.sh(1, "gluster volume reset files storage.reserve")
+        cluster.sh(1, f"until mkdir {folder}/again; do sleep 1; done", timeout=60)
 
 
 def recycle_problems(lab: Lab) -> dict[str, str]:

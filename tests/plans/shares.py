@@ -15,9 +15,11 @@ from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.round_trips import disable_steps, enable_steps
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
+from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
+from nasclustergui.subsystems.share.smb.updates import plan_remove_stock_homes, plan_update_share
 from nasclustergui.subsystems.share.users import plans as users
 from nasclustergui.subsystems.share.users.import_plans import plan_import_users
 from nasclustergui.subsystems.share.users.model import AccountState
@@ -26,6 +28,7 @@ from tests.support.shares import (
     MOUNT,
     OFFICE,
     PROFILE,
+    STOCK_HOMES,
     USER_MISSING,
     WITH_ROUND_TRIPS,
     WITHOUT_PROGRAMS,
@@ -43,6 +46,9 @@ def examples() -> Iterator[Plan]:
     yield plan_change_smb_server(OFFICE, AnnouncerFacts(), "lab", require_signing=True, announce=True)
     yield plan_change_smb_server(OFFICE, AnnouncerFacts(working_nodes=("node1",)), "lab", announce=False)
     yield plan_delete_share(OFFICE, "sales", "lab")
+    yield plan_empty_recycle_bins(OFFICE, "sales", "lab")
+    yield plan_update_share(OFFICE, "sales", "lab")
+    yield plan_remove_stock_homes(replace(OFFICE, shares=(STOCK_HOMES,)), "lab")
     yield plan_allow_programs(WITHOUT_PROGRAMS, "team", "lab")
     yield plan_remount_volumes(with_caching_mounts(), "lab")
     yield plan_remount_volumes(with_caching_mounts(MountOrigin.FSTAB), "lab")

@@ -35,6 +35,7 @@ from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import ALLOW_EXECUTE, new_parameters
 from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
+from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
 from tests.support import cluster_scenes
 
 NODES = ("node1", "node2", "node3")
@@ -89,6 +90,12 @@ def share(name: str, **settings: Any) -> SmbShare:
     return SmbShare(name, parameters, NODES, volume="files", directory=name, share_acl=DEFAULT_SHARE_ACL)
 
 
+def with_bins(*, used: int, size_limit: int = 0) -> ShareState:
+    """Return a share of 1 GiB whose recycle bins hold 300 MiB."""
+    usage = ShareUsage("team", used=used, total=2**30, recycled=300 * 2**20)
+    return replace(OFFICE, shares=(share("team", recycle_bin=True, size_limit=size_limit),), usage=(usage,))
+
+
 def with_mode(current: SmbShare, mode: int) -> SmbShare:
     return replace(current, folder_acl=parse_folder_acl({"uid": 0, "gid": 100, "mode": mode, "acl": ()}))
 
@@ -136,6 +143,19 @@ FAILED_CHECK = FailedCheck("50.samba", "samba not listening on TCP port 445")
 UNHEALTHY = with_nodes(with_flag(CtdbFlag.UNHEALTHY, "node3"), "node3", failed_checks=(FAILED_CHECK,))
 NODE_DOWN = with_nodes(with_flag(CtdbFlag.DISCONNECTED, "node3"), "node3", error="No route.", ctdb_leader="")
 STANDALONE = with_nodes(replace(OFFICE, ctdb=None), *NODES, is_clustered=False, ctdb_running=False, ctdb_leader="")
+OFFICE_BEFORE_UPDATE = replace(OFFICE, shares=(share("sales", recycle_bin=True),))
+STOCK_HOMES = SmbShare(
+    "homes",
+    {
+        "browseable": "No",
+        "comment": "Home Directories",
+        "create mask": "0700",
+        "directory mask": "0700",
+        "valid users": "%S",
+    },
+    NODES,
+    in_registry=False,
+)
 WITHOUT_PROGRAMS = replace(OFFICE, shares=(with_former_file_modes(share("team")),))
 USER_MISSING = with_nodes(OFFICE, "node3", users=(ALICE,))
 TYPING_ERROR = with_nodes(
@@ -216,6 +236,10 @@ TROUBLES = {
     "Share team has used 85 % or more of its size limit": replace(
         SIZE_LIMITED, usage=(ShareUsage("team", used=900 * 2**20, total=2**30),)
     ),
+    "Share team is full": with_bins(size_limit=2**30, used=2**30),
+    "Share team has used 85 % or more of its space": with_bins(used=900 * 2**20),
+    "The settings of share sales need an update": with_outdated_settings(OFFICE_BEFORE_UPDATE),
+    "Every SMB user sees a share of their own name": with_outdated_settings(replace(OFFICE, shares=(STOCK_HOMES,))),
     "The settings of share team can corrupt files": replace(
         OFFICE, shares=(replace(share("team"), inherited_parameters={"strict sync": "No"}),)
     ),

@@ -16,9 +16,12 @@ from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
+from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
+from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
+from nasclustergui.subsystems.share.smb.updates import plan_update_share
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
 
@@ -105,6 +108,24 @@ def _share_actions() -> list[RowAction]:
             applies_to=lambda share: share.refuses_programs,
             has_button=False,
             keywords="execute exe create mask",
+        ),
+        RowAction(
+            "empty-recycle-bins",
+            _("Empty recycle bins…"),
+            "trash-2",
+            plan_empty_recycle_bins,
+            applies_to=has_own_bins,
+            has_button=False,
+            keywords="purge trash free space",
+        ),
+        RowAction(
+            "update",
+            _("Update settings…"),
+            "pencil",
+            plan_update_share,
+            applies_to=lambda share: share.in_registry,
+            has_button=False,
+            keywords="posix locking durable recycle exclude",
         ),
         RowAction(
             "close-to-others",

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.nfs.endpoints import ordinary_user_probes
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.smb.updates import plan_remove_stock_homes, plan_update_share
 from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
 from nasclustergui.subsystems.share.volume_options import cache_corrections, cache_corrections_step
 
@@ -36,10 +37,14 @@ def read_corrections(
             yield partial(_plan_strict_rename, state, share)
         if share.refuses_programs:
             yield partial(plan_allow_programs, state, share.name)
+        if share.name in state.outdated_shares:
+            yield partial(plan_update_share, state, share.name)
         if is_open_to_others(state, share):  # Closing it rewrites all permissions for good, so it needs a decision.
             title = _("The file modes of share {name} let everyone read").format(name=share.name)
             advice = _("Close it to others on the Shares page, or with “share close-to-others”.")
             yield Consequence(Severity.WARN, title, advice)
+    if state.stock_homes_nodes:
+        yield partial(plan_remove_stock_homes, state)
     yield from _read_export_corrections(state, cluster, job)
     remounted = {mount.volume for node in state.clustered_nodes for mount in caching_mounts(state, node)}
     for volume in volume_repair_actions(state):

@@ -14,11 +14,12 @@ from nasclustergui.subsystems.share.domain.health import membership_problems, na
 from nasclustergui.subsystems.share.file_import.health import import_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
-from nasclustergui.subsystems.share.size_limits.health import size_limit_problems
+from nasclustergui.subsystems.share.size_limits.health import full_bin_problems, size_limit_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
 from nasclustergui.subsystems.share.smb.prerequisites import prerequisite_problems
 from nasclustergui.subsystems.share.smb.program_health import program_problems
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
+from nasclustergui.subsystems.share.smb.updates import update_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
 
@@ -32,8 +33,10 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *cache_problems(state),
         *unsafe_parameter_problems(state),
         *program_problems(state),
+        *update_problems(state),
         *prerequisite_problems(state, state.shares),
         *size_limit_problems(state),
+        *full_bin_problems(state),
         *announcement_problems(state),
         *import_problems(state),
         *nfs_problems(state),

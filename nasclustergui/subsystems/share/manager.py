@@ -28,6 +28,7 @@ from nasclustergui.subsystems.share.permissions.driver import run_propagation
 from nasclustergui.subsystems.share.read import POLL_TIMEOUT, READ_TIMEOUT, SambaReader
 from nasclustergui.subsystems.share.size_limits.read import read_usage
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
+from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
 
 
 class ShareManager(Manager[ShareState]):
@@ -70,7 +71,7 @@ class ShareManager(Manager[ShareState]):
             new_restrictions=self._new_restrictions(samba),
         )
         self._nfs = state.nfs
-        return state
+        return with_outdated_settings(state)
 
     def _new_restrictions(self, state: ShareState) -> tuple[NewRestriction, ...]:
         if not any(node.global_parameters for node in state.nodes):  # The shares are unknown, not deleted.

@@ -18,6 +18,7 @@ DRIVER = "share"
 STALE_SIZE_MODULE = "io_uring"  # With this VFS module, FUSE trusts the file size that its node last saw.
 PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
 USER_DIRECTORY = "/%u"
+BIN_PREPARER = "/usr/local/lib/nascluster-recycle/prepare_bin.py"
 
 
 def parse_smb_bool(value: str) -> bool:
@@ -471,7 +472,7 @@ class SmbShare:
 
     @property
     def is_local_homes(self) -> bool:
-        """Whether it is the `[homes]` section of Debian's default configuration, which setups leave in place."""
+        """Whether it is the `[homes]` section with the users' home directories on each node's own disk."""
         return self.name.lower() == "homes" and not self.path and not self.is_cluster_wide
 
     def overlaps(self, directory: str) -> bool:
@@ -504,8 +505,9 @@ class SmbShare:
 
     @property
     def may_create_directory(self) -> bool:
-        """Whether a command runs when a client connects, other than the one for a user's directory."""
-        return not self.has_user_directories and any(map(self.parameter_value, ("root preexec", "preexec")))
+        """Whether a command runs when a client connects, other than that for a user's directory or recycle bin."""
+        commands = map(self.parameter_value, ("root preexec", "preexec"))
+        return not self.has_user_directories and any(command and BIN_PREPARER not in command for command in commands)
 
 
 @stored_as(lock_count="locks")
@@ -557,11 +559,18 @@ class NewRestriction:
 
 @dataclass(frozen=True)
 class ShareUsage:
-    """The space that clients see in a share with a size limit, in bytes."""
+    """The space that clients see in a share with a size limit or recycle bins, in bytes.
+
+    Attributes:
+        recycled: What the recycle bins hold. None unless the share is nearly full and they could be read.
+        is_recycled_partial: Whether there was no time to count all of that.
+    """
 
     share: str
     used: int
     total: int
+    recycled: int | None = None
+    is_recycled_partial: bool = False
 
 
 @dataclass(frozen=True)
@@ -572,6 +581,8 @@ class ShareState:
         ctdb: None if it responds on no node.
         uses_round_trips: The profile's `round_trips`. Plans then also create what round trips need.
         failing_shares: Unused. Stored states of earlier releases have it.
+        outdated_shares: The shares that lack settings which they need today.
+        stock_homes_nodes: The CTDB nodes that have Debian's unchanged `[homes]` section.
     """
 
     nodes: tuple[ShareNode, ...] = ()
@@ -584,6 +595,8 @@ class ShareState:
     new_restrictions: tuple[NewRestriction, ...] = ()
     failing_shares: tuple[str, ...] = ()
     usage: tuple[ShareUsage, ...] = ()
+    outdated_shares: tuple[str, ...] = ()
+    stock_homes_nodes: tuple[str, ...] = ()
 
     @property
     def public_addresses(self) -> tuple[PublicAddress, ...]:

@@ -39,6 +39,10 @@ def _add_share_commands(commands: CommandGroup) -> None:
     commands.add_command("close-to-others", text, "smb.cli:close_to_others", share, runs_plan=True)
     text = _("let clients start programs from an SMB share")
     commands.add_command("allow-programs", text, "smb.cli:allow_programs", share, runs_plan=True)
+    text = _("permanently delete the files in the recycle bins of an SMB share")
+    commands.add_command("empty-recycle-bins", text, "smb.cli:empty_recycle_bins", share, runs_plan=True)
+    text = _("give an SMB share the recycle bin and lock settings that it lacks")
+    commands.add_command("update-settings", text, "smb.cli:update_settings", share, runs_plan=True)
     commands.add_command("delete", _("delete an SMB share and keep its files"), "smb.cli:delete", share, runs_plan=True)
 
 
@@ -81,6 +85,7 @@ def _add_share_settings(parser: ArgumentParser) -> None:
         "--read-only": _("refuse all changes to the files"),
         "--guest": _("allow access without a password"),
         "--recycle-bin": _("keep deleted files in a recycle bin"),
+        "--flat-recycle-bin": _("keep no folders in the recycle bin, so that it works on a full share"),
         "--previous-versions": _("offer scheduled snapshots as previous versions"),
         "--common-group": _("let users change each other's files (default for a new share)"),
         "--macos": _("offer Apple's SMB extensions (default for a new share, unless another one lacks them)"),

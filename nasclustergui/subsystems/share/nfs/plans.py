@@ -29,6 +29,7 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
+from nasclustergui.subsystems.share.smb.posix_locking import posix_locking_consequences, posix_locking_steps
 from nasclustergui.subsystems.share.smb.round_trips import (
     can_prepare,
     probe_account_id,
@@ -52,6 +53,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
     if export.volume not in state.volumes or not state.volumes[export.volume].is_started:
         text = _("There is no started volume named “{volume}”.").format(volume=export.volume)
         raise InvalidInput(text, field="volume")
+    locking_steps = tuple(posix_locking_steps(state, export, (*config.exports, export)))
     plan = _plan_exports(
         state,
         (*config.exports, export),
@@ -60,6 +62,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
         consequences=(
             *export_warnings(state, export),
             *directory_consequences(state, export, owner),
+            *posix_locking_consequences(locking_steps),
             readdir_failure_note(),
             volume_options_consequence(export.volume),
         ),
@@ -70,9 +73,11 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
         *volume_steps(state, export.volume, plan.nodes),
         *directory_steps(state, export, owner),
         *_round_trip_steps(state, export.volume),
+        *locking_steps,
         *plan.steps,
     )
-    return replace(plan, steps=steps, locked_resources=(*LOCKED_RESOURCES, f"gluster/{export.volume}/settings"))
+    locked = (*LOCKED_RESOURCES, f"gluster/{export.volume}/settings", *(["share/smb"] if locking_steps else []))
+    return replace(plan, steps=steps, locked_resources=locked)
 
 
 @rebuildable_from_fresh_state
@@ -111,6 +116,10 @@ def plan_delete_export(state: ShareState, name: str, cluster: str) -> Plan:
         undo=_("Create the export again. Clients must then mount it again."),
         risk=Risk.CAUTION,
     )
+    remaining = (other for other in config.exports if other is not export)
+    if locking_steps := tuple(posix_locking_steps(state, export, remaining)):
+        locked = (*plan.locked_resources, "share/smb")
+        plan = replace(plan, steps=(*plan.steps, *locking_steps), locked_resources=locked)
     return replace(plan, confirmation_name=export.name)
 
 

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.share.recovery.saved import SavedServer
 from nasclustergui.subsystems.share.round_trips import enable_steps
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.smb.recycle_bins import bin_steps_for
 from nasclustergui.subsystems.share.smb.round_trips import can_prepare
 from nasclustergui.subsystems.share.smb.steps import directory_step, disconnect_steps, registry_step
 from nasclustergui.subsystems.share.volume_options import serve_snapshots_step, volume_options_step
@@ -47,8 +47,7 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     for volume in sorted({spec.volume for spec in specs if spec.previous_versions}):
         yield serve_snapshots_step(volume, admin_node)
         yield from mount_steps(snapshot_mount_name(volume), names)
-    if any(spec.recycle_days for spec in specs):
-        yield from cleaner_steps(names)
+    yield from bin_steps_for(saved.shares, names)
 
 
 def missing_directory_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:

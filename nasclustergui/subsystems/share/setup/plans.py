@@ -23,8 +23,7 @@ from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
 from nasclustergui.subsystems.share.setup.domain import DomainSetupSteps, domain_setup_steps
 from nasclustergui.subsystems.share.setup.model import SAMBA_BACKUP_DIR, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
-from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.smb.recycle_bins import bin_steps_for
 from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 
@@ -148,9 +147,9 @@ def member_mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequ
 
 
 def member_cleaner_steps(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
-    """Install the timer for recycle bins if a share needs it, since any member can become the leader that runs it."""
-    if facts.share_state is not None and any(RECYCLE_DAYS in share.parameters for share in facts.share_state.shares):
-        yield from cleaner_steps(node.name for node in joining)
+    """Install what the shares' recycle bins need, since any member can serve them or become the leader."""
+    if facts.share_state is not None:
+        yield from bin_steps_for(facts.share_state.shares, (node.name for node in joining))
 
 
 def _cluster_steps(

@@ -28,6 +28,7 @@ from nasclustergui.subsystems.share.setup.model import (
     SmbClusterSpec,
     SmbNodeFacts,
 )
+from nasclustergui.subsystems.share.smb.stock_homes import stock_homes_step
 
 _TIMEOUT = 180.0
 _IS_HEALTHY = "ctdb runstate running && ctdb nodestatus || { ctdb scriptstatus 2>&1 | grep -v ' OK ' >&2; exit 1; }"
@@ -70,6 +71,8 @@ def convert_to_ctdb_steps(node: SmbNodeFacts, spec: SmbClusterSpec, node_lines: 
     files = config.ctdb_files(spec, node, node_lines)
     for step in (convert, write_files_step(node.name, _("Configure CTDB"), files)):
         yield sharing_earlier_undo(replace(step, driver_args=SHOW_STDIN))
+    if node.samba.is_configured:
+        yield stock_homes_step(node.name)
 
 
 def back_up_step(node: SmbNodeFacts) -> Step:

@@ -1,19 +1,24 @@
-"""The problems of shares with a size limit."""
+"""The problems of shares with a size limit, and of recycle bins on a share that is running out of space."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import format_size
-from nasclustergui.subsystems.share.availability import serving_nodes
+from nasclustergui.subsystems.share.availability import is_share_full, serving_nodes
 from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
-from nasclustergui.subsystems.share.size_limits.usage import has_differing_size, observed_usage
+from nasclustergui.subsystems.share.size_limits.usage import (
+    NEARLY_FULL_PERCENT,
+    has_differing_size,
+    is_nearly_full,
+    observed_usage,
+)
+from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has_own_bins, prepares_bins
 from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
-
-NEARLY_FULL_PERCENT = 85
+from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins
 
 
 def size_limit_problems(state: ShareState) -> Iterator[Problem]:
@@ -45,7 +50,7 @@ def size_limit_problems(state: ShareState) -> Iterator[Problem]:
                 action=action,
                 subject=share.name,
             )
-        elif _is_running_out(share, usage):
+        elif _is_running_out(share, usage) and "recycle" not in share.vfs_modules:
             title = _("Share {name} has used {percent} % or more of its size limit")
             yield Problem(
                 key=f"{key}/used",
@@ -59,8 +64,57 @@ def size_limit_problems(state: ShareState) -> Iterator[Problem]:
             )
 
 
+def full_bin_problems(state: ShareState) -> Iterator[Problem]:
+    """These are not explained by the volume's own problems, whose advice to delete files would not help here."""
+    for share in state.shares:
+        usage = observed_usage(state, share)
+        if "recycle" not in share.vfs_modules or usage is None or not _is_running_out(share, usage):
+            continue
+        is_full = is_share_full(state, share)
+        if is_full:
+            title = _("Share {name} is full")
+        elif size_limit(share):
+            title = _("Share {name} has used {percent} % or more of its size limit")
+        else:
+            title = _("Share {name} has used {percent} % or more of its space")
+        action = Action("share.smb", subject=share.name, label=_("Show share"))
+        if has_own_bins(share) and can_reach_bins(share) and usage.recycled != 0:
+            action = Action("share.smb.empty-recycle-bins", subject=share.name, label=_("Empty recycle bins…"))
+        yield Problem(
+            key=f"share/smb/{share.name}/size/{'full' if is_full else 'used'}",
+            severity=Severity.WARN,
+            title=title.format(name=share.name, percent=NEARLY_FULL_PERCENT),
+            text=_bin_text(share, usage),
+            advice=tuple(_bin_advice(share)),
+            action=action,
+            subject=share.name,
+        )
+
+
+def _bin_text(share: SmbShare, usage: ShareUsage) -> str:
+    sentences = [_("Writes fail at {limit}.").format(limit=format_size(usage.total))]
+    if usage.recycled is None:
+        sentences.append(_("The size of its recycle bins is unknown."))
+    elif usage.is_recycled_partial:
+        sentences.append(_("Its recycle bins hold at least {size}.").format(size=format_size(usage.recycled)))
+    else:
+        sentences.append(_("Its recycle bins hold {size}.").format(size=format_size(usage.recycled)))
+    if not (has_flat_bins(share) and prepares_bins(share)):
+        sentences.append(_("When it is full, deleted files bypass the recycle bin and are lost."))
+    return join_sentences(*sentences)
+
+
+def _bin_advice(share: SmbShare) -> Iterator[str]:
+    if has_own_bins(share) and can_reach_bins(share):
+        yield _("Empty the recycle bins on the Shares page, or with “share empty-recycle-bins”.")
+    yield _("Deleting files frees space only once they have also left the recycle bin.")
+    yield _("Or raise the size limit.") if size_limit(share) else _("Or enlarge the volume, or raise its quota.")
+    if has_own_bins(share) and not has_flat_bins(share) and not size_limit(share):
+        yield _("To keep deleted files safe, edit the share and choose the recycle bin without folders.")
+
+
 def _is_running_out(share: SmbShare, usage: ShareUsage) -> bool:
     """Time Machine fills its space by design, and then deletes its oldest backups."""
     spec = share_spec(share)
     may_be_full = spec.read_only or spec.purpose is SharePurpose.TIME_MACHINE
-    return not may_be_full and 100 * usage.used >= NEARLY_FULL_PERCENT * usage.total
+    return not may_be_full and is_nearly_full(usage)

@@ -12,11 +12,16 @@ from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShar
 from nasclustergui.subsystems.share.smb.parameters import size_limit
 
 USAGE_CHART_ID = "share.used"
+NEARLY_FULL_PERCENT = 85
 _MAX_BLOCK_BYTES = 128 * 1024  # The size is reported in whole blocks.
 
 
 def observed_usage(state: ShareState, share: SmbShare) -> ShareUsage | None:
     return next((usage for usage in state.usage if usage.share == share.name), None)
+
+
+def is_nearly_full(usage: ShareUsage) -> bool:
+    return 100 * usage.used >= NEARLY_FULL_PERCENT * usage.total > 0
 
 
 def has_differing_size(state: ShareState, share: SmbShare) -> bool:

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.access.grants import other_routes
 from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_fresh_state, read_state
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
+from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.columns import share_json, share_table
 from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
@@ -35,6 +36,7 @@ from nasclustergui.subsystems.share.smb.plans import (
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
+from nasclustergui.subsystems.share.smb.updates import plan_update_share
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 
 
@@ -96,6 +98,16 @@ def edit(session: Session, options: Namespace) -> Exit:
 
 def allow_programs(session: Session, options: Namespace) -> Exit:
     plan = plan_allow_programs(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def empty_recycle_bins(session: Session, options: Namespace) -> Exit:
+    plan = plan_empty_recycle_bins(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def update_settings(session: Session, options: Namespace) -> Exit:
+    plan = plan_update_share(read_state(session), options.name, session.profile.name)
     return run_plan_command(session, plan, options)
 
 

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence
-from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has_own_bins, prepares_bins
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 
 
@@ -36,9 +37,7 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         text = _("The recycle bin is the hidden folder .recycle-USER in the share.")
         yield Consequence(Severity.INFO, _("Deleted files use space until their user empties the recycle bin"), text)
     if spec.recycle_bin and not current.recycle_bin:
-        title = _("A recycle bin needs write access to the top folder of the share")
-        text = _("For other users, create .recycle-USER there. Otherwise their files are deleted permanently.")
-        yield Consequence(Severity.INFO, title, text)
+        yield temporary_files_consequence()
     if spec.previous_versions and not current.previous_versions:
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
         text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")
@@ -129,3 +128,34 @@ def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Conse
         text = _("Each user gets a private directory at the first connection, unless one with that name exists.")
     title = _("Existing files keep their permissions, which also apply to SMB users")
     yield Consequence(Severity.INFO, title, text.format(group=COMMON_GROUP))
+
+
+def temporary_files_consequence() -> Consequence:
+    text = _("These include *.tmp, ~$*, *~, *.part and Thumbs.db. “share show” lists all under recycle:exclude.")
+    return Consequence(Severity.INFO, _("Temporary and lock files do not go to the recycle bin"), text)
+
+
+def bin_layout_consequences(before: SmbShare | None, after: SmbShare) -> Iterator[Consequence]:
+    """Say what the recycle bin can and cannot do on a full share, if that is new."""
+
+    def layout(share: SmbShare) -> tuple[bool, bool, bool]:
+        return has_own_bins(share), has_flat_bins(share), prepares_bins(share)
+
+    if not has_own_bins(after) or (before and layout(before) == layout(after)):
+        return
+    if has_flat_bins(after):
+        text = _("Deleted files lie side by side, so that they reach the bin even when the share is full.")
+        if before:
+            text = join_sentences(text, _("Connected clients are protected only after they reconnect."))
+        yield Consequence(Severity.INFO, _("The recycle bin does not keep the folders of deleted files"), text)
+    else:
+        title = _("While the volume or a quota is full, deleted files can bypass the recycle bin")
+        yield Consequence(Severity.INFO, title, _("A recycle bin without folders also works then."))
+    if not prepares_bins(after):
+        title = _("A recycle bin needs write access to the top folder of the share")
+        text = _("For other users, create .recycle-USER there. Otherwise their files are deleted permanently.")
+        yield Consequence(Severity.INFO, title, text)
+        if has_flat_bins(after):
+            title = _("On a full share, a user who has no recycle bin yet deletes files for good")
+            text = _("The bins cannot be created in advance, because the share has its own “root preexec” or no mount.")
+            yield Consequence(Severity.WARN, title, text)

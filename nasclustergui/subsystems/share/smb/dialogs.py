@@ -59,6 +59,7 @@ class _ShareForm(FormDialog):
             "guest": QCheckBox(_("Guest access without a password")),
             "common_group": QCheckBox(_("Users can change each other's files")),
             "recycle_bin": QCheckBox(_("Recycle bin")),
+            "flat_recycle_bin": QCheckBox(_("Recycle bin without folders, which works when full")),
             "previous_versions": QCheckBox(_("Previous versions from snapshots")),
             "macos": QCheckBox(_("macOS support")),
             "require_encryption": QCheckBox(_("Require encryption")),
@@ -73,6 +74,8 @@ class _ShareForm(FormDialog):
         self.recycle_days.setValue(spec.recycle_days)
         self.recycle_days.setEnabled(spec.recycle_bin)
         self.switches["recycle_bin"].toggled.connect(self.recycle_days.setEnabled)
+        self.switches["flat_recycle_bin"].setEnabled(spec.recycle_bin)
+        self.switches["recycle_bin"].toggled.connect(self.switches["flat_recycle_bin"].setEnabled)
 
     def _account_list(self, name: str, title: str, hint: str) -> LinesEdit:
         field = SuggestionsField(title, rows=3, empty_reason=_("No SMB users"), hint=hint)
@@ -131,6 +134,7 @@ class _ShareForm(FormDialog):
             "recycle_days": self.recycle_days.value() if self.switches["recycle_bin"].isChecked() else 0,
             **{name: tuple(editor.lines()) for name, editor in self.lists.items()},
             **{name: switch.isChecked() for name, switch in self.switches.items()},
+            "flat_recycle_bin": all(self.switches[name].isChecked() for name in ("recycle_bin", "flat_recycle_bin")),
         }
 
 

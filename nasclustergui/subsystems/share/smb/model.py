@@ -44,6 +44,7 @@ class ShareSpec:
         macos: Whether Apple's SMB extensions are offered.
         audit: Whether deletions, renames and changes of permissions are logged.
         size_limit: In bytes, or 0 for none.
+        flat_recycle_bin: Whether the bin has no folders, so that it works on a full share. A size limit implies it.
     """
 
     name: str
@@ -65,3 +66,4 @@ class ShareSpec:
     require_encryption: bool = False
     audit: bool = False
     size_limit: int = 0
+    flat_recycle_bin: bool = False

@@ -18,6 +18,17 @@ from nasclustergui.subsystems.share.model import (
     parse_smb_bool,
 )
 from nasclustergui.subsystems.share.mounts import mount_point, snapshot_mount_name
+from nasclustergui.subsystems.share.smb.bin_parameters import (
+    KEEP_TREE,
+    REPOSITORY,
+    ROOT_PREEXEC,
+    STANDARD_REPOSITORY,
+    bin_parameters,
+    connect_command,
+    has_flat_bins,
+    has_own_bins,
+    with_global_command,
+)
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.tuning.profiles import ASK_SHARE_MODE, DEFAULT_SHARE_PARAMETERS
 
@@ -33,7 +44,6 @@ USER_LISTS = ("invalid users", "valid users", "read list", "write list", "admin 
 ENCRYPTION = "server smb encrypt"
 AUDIT_TAG = "smb-audit"
 _LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')
-_RECYCLE_BIN = {"recycle:repository": ".recycle-%U", "recycle:keeptree": "yes", "recycle:versions": "yes"}
 ALLOW_EXECUTE = "acl allow execute always"  # Also for files without an execute bit, such as those from NFS clients
 # Samba grants full access, which many programs ask for, only to those who have all of rwx.
 COMMON_FILE_MODES = {"create mask": "0775", "force create mode": "0770"}
@@ -44,7 +54,6 @@ _COMMON_GROUP = {
     "directory mask": "0775",
     "force directory mode": "0770",
 }
-_CREATE_USER_DIRECTORY = 'cd "$1" && test ! -e "./$2" && install -d -m 700 -o "$2" "./$2"'
 _MACOS = {"fruit:metadata": "stream", "fruit:veto_appledouble": "no"}
 _AUDIT = {
     "full_audit:prefix": f"{AUDIT_TAG}|%S|%u|%I",
@@ -107,6 +116,7 @@ def share_spec(share: SmbShare) -> ShareSpec:
         require_encryption=is_required(share.parameter_value(ENCRYPTION)),
         audit="full_audit" in share.vfs_modules and share.parameter_value("full_audit:prefix").startswith(AUDIT_TAG),
         size_limit=size_limit(share),
+        flat_recycle_bin=has_flat_bins(share),
     )
 
 
@@ -122,7 +132,7 @@ def preset_modules(share: SmbShare) -> set[str]:
 
 def has_standard_recycle_bin(share: SmbShare) -> bool:
     """Return whether the bins are where the timer looks for them."""
-    is_standard = share.parameter_value("recycle:repository") == _RECYCLE_BIN["recycle:repository"]
+    is_standard = share.parameter_value(REPOSITORY) == STANDARD_REPOSITORY
     return is_standard and bool(share.volume) and not share.uses_libgfapi and "%" not in share.parameter_value("path")
 
 
@@ -157,7 +167,8 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
     if not spec.directory:
         # Samba vetoes a name in every folder, so only those are listed that no user would choose.
         parameters["veto files"] = f"{settings.get('veto files', '').rstrip('/')}/{CLUSTER_LOCK}/{PROBES}/"
-    parameters = edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
+    blank = SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory)
+    parameters = edited_parameters(with_global_command(blank, settings), spec)
     if (spec.common_group and spec.users) or spec.purpose.has_user_directories:
         parameters |= closed_masks(SmbShare(spec.name, parameters))
     return parameters
@@ -172,8 +183,7 @@ def _purpose_parameters(purpose: SharePurpose, path: str) -> dict[str, str]:
         parameters |= {"map acl inherit": "yes", "create mask": "0700", "directory mask": "0700"}
     if purpose.has_user_directories:
         parameters["path"] = path + USER_DIRECTORY
-        # Samba escapes shell operators outside quotes, and removes quotes from the names that it substitutes.
-        parameters["root preexec"] = f"/bin/sh -c '{_CREATE_USER_DIRECTORY}' sh '{path}' '%u'"
+        parameters[ROOT_PREEXEC] = connect_command(SmbShare("", parameters), prepares_bin=False)
     if purpose is SharePurpose.TIME_MACHINE:
         parameters["fruit:time machine"] = "yes"
     return parameters
@@ -183,6 +193,12 @@ def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
     """Return the share's parameters with only those changed whose setting differs from `spec`."""
     current = share_spec(share)
     before = _managed_parameters(share, current)
+    if has_own_bins(share) and (spec.flat_recycle_bin, spec.size_limit) != (
+        current.flat_recycle_bin,
+        current.size_limit,
+    ):
+        # A share from an earlier release has a size limit without what that implies for its bins.
+        before |= {name: share.parameter_value(name) for name in (KEEP_TREE, ROOT_PREEXEC) if name in before}
     changes = {name: value for name, value in _managed_parameters(share, spec).items() if value != before[name]}
     if "valid users" in changes and spec.users:
         # An existing read list may name users who have no access. That stays so.
@@ -218,7 +234,7 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         "hosts allow": " ".join(spec.networks),
         "vfs objects": " ".join(_vfs_modules(share, spec)),
         **_optional(_COMMON_GROUP, enabled=spec.common_group),
-        **_optional(_RECYCLE_BIN, enabled=spec.recycle_bin),
+        **bin_parameters(share, spec),
         RECYCLE_DAYS: str(spec.recycle_days) if spec.recycle_bin and spec.recycle_days else "",
         **_optional(_snapshot_parameters(share), enabled=spec.previous_versions),
         "admin users": _format_list(spec.admins),

@@ -27,7 +27,9 @@ from nasclustergui.subsystems.share.round_trips import account_consequence, new_
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
 from nasclustergui.subsystems.share.smb.access import has_directory_users
+from nasclustergui.subsystems.share.smb.bin_parameters import BIN_FILTERS, prepares_bins, with_global_command
 from nasclustergui.subsystems.share.smb.consequences import (
+    bin_layout_consequences,
     common_group_consequence,
     directory_consequences,
     macos_change_consequence,
@@ -49,8 +51,9 @@ from nasclustergui.subsystems.share.smb.parameters import (
     share_spec,
     size_limit,
 )
+from nasclustergui.subsystems.share.smb.posix_locking import POSIX_LOCKING, posix_locking_change
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
-from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps, program_steps
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
 from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
 from nasclustergui.subsystems.share.smb.steps import (
@@ -94,6 +97,9 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         _refuse_foreign_audit(node.global_parameters.get("vfs objects", ""))
     mount, mounting = _mount_volume(state, spec.volume, node)
     parameters = new_parameters(spec, mount, node.global_parameters)
+    located = SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory)
+    if posix_locking_change(state, located, state.nfs.exports):
+        parameters[POSIX_LOCKING] = "no"
     _refuse_existing(state, spec.name, parameters)
     created = SmbShare(spec.name, parameters, volume=spec.volume)
     require_modules(state, created.vfs_modules)
@@ -108,6 +114,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     )
     consequences = [
         *setting_consequences(blank, spec, node),
+        *bin_layout_consequences(None, created),
         *directory_consequences(state, spec),
         *mixed_macos_consequences(state, share_spec(created)),
         *limit.consequences,
@@ -124,7 +131,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         *limit.steps,
         *(_macos_steps(state, node) if spec.macos else ()),
         *(_snapshot_steps(state, created, node) if spec.previous_versions else ()),
-        *(_recycle_steps(state, created) if spec.recycle_days else ()),
+        *_recycle_steps(state, None, created, sets_age=bool(spec.recycle_days)),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
         *new_share_steps(state, spec.name, spec.volume, mount),
     )
@@ -170,7 +177,9 @@ def plan_edit_share(
     if sets_limit and spec.size_limit and (share.uses_libgfapi or "%" in share.path):
         raise InvalidInput(_("A size limit needs a fixed directory on a mounted volume."), field="size_limit")
     limit = size_limit_change(spec, quotas) if sets_limit else SizeLimitChange()
-    parameters = edited_parameters(share, _with_admins_admitted(current, spec))
+    parameters = edited_parameters(
+        with_global_command(share, node.global_parameters), _with_admins_admitted(current, spec)
+    )
     if parameters == share.parameters and not limit.steps:
         raise AlreadyInEffect(_("The share already has these settings."))
     if any(value.endswith("\\") or "  " in value for value in parameters.values()):
@@ -180,7 +189,11 @@ def plan_edit_share(
     added_modules = set(edited.vfs_modules) - set(share.vfs_modules)
     require_modules(state, sorted(added_modules))
     require_prerequisites(state, edited)
-    consequences = [*setting_consequences(current, spec, node), *limit.consequences]
+    consequences = [
+        *setting_consequences(current, spec, node),
+        *bin_layout_consequences(share, edited),
+        *limit.consequences,
+    ]
     if spec.macos != current.macos:
         consequences += [macos_change_consequence(enabled=spec.macos), *mixed_macos_consequences(state, spec)]
     if spec.common_group != current.common_group:
@@ -197,7 +210,7 @@ def plan_edit_share(
         *limit.steps,
         *(_macos_steps(state, node) if "fruit" in added_modules else ()),
         *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
-        *(_recycle_steps(state, edited) if sets_age else ()),
+        *_recycle_steps(state, share, edited, sets_age=sets_age),
         _with_name_check(store, node, edited, known=domain_entries(node, share)),
         *revocation.steps,
     )
@@ -313,8 +326,8 @@ def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]
 
 
 def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
-    """Leave out the marks of edits, the tuning, and the veto and closed masks that older shares lack."""
-    ignored = {*INTENTION_MARKS, *share_parameters(WorkloadProfile.GENERAL)}
+    """Leave out the marks of edits, the tuning, and the veto, closed masks and filters that older shares lack."""
+    ignored = {*INTENTION_MARKS, *BIN_FILTERS, POSIX_LOCKING, *share_parameters(WorkloadProfile.GENERAL)}
     settings = {name: value for name, value in parameters.items() if name not in ignored}
     settings |= closed_masks(SmbShare("", parameters))
     return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBES}/")}
@@ -367,7 +380,10 @@ def _snapshot_steps(state: ShareState, share: SmbShare, node: ShareNode) -> list
     return [] if volume and volume.serves_snapshots else [serve_snapshots]
 
 
-def _recycle_steps(state: ShareState, share: SmbShare) -> tuple[Step, ...]:
+def _recycle_steps(state: ShareState, before: SmbShare | None, share: SmbShare, *, sets_age: bool) -> tuple[Step, ...]:
+    if not sets_age:
+        needs_program = prepares_bins(share) and not (before and prepares_bins(before))
+        return program_steps(member.name for member in require_all_members(state)) if needs_program else ()
     if not has_standard_recycle_bin(share):
         text = _("Only the recycle bins that the application sets up on a mounted volume can be emptied by age.")
         raise InvalidInput(text, field="recycle_days")

@@ -1,22 +1,27 @@
-"""Install the timer that empties recycle bins by age. It reads the ages from Samba's registry."""
+"""The code on the nodes that creates, measures and empties recycle bins."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 
+from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
+from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.programs.catalog import RECYCLE_BIN_CLEANER
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.units import UnitVerb, unit_step
+from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins, prepares_bins
+from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
 
 CLEANER_UNIT = "nascluster-recycle"
 (CLEANER_FOLDER,) = RECYCLE_BIN_CLEANER.paths
 
 
 def cleaner_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
-    """Return the steps for these CTDB nodes. They are safe to repeat."""
+    """Install the timer that empties the bins by the ages in Samba's registry. The steps are safe to repeat."""
     timer = f"{CLEANER_UNIT}.timer"
     title = _("Install the timer that empties recycle bins")
     steps = []
@@ -26,3 +31,39 @@ def cleaner_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
             unit_step(node, _("Start and enable {unit}").format(unit=timer), UnitVerb.ENABLE_AND_RESTART, timer)
         )
     return in_parallel(title, steps)
+
+
+def program_steps(nodes: Iterable[str]) -> tuple[Step, ...]:
+    """Install the program that Samba runs to create a user's bin. It leaves the timer as it is."""
+    title = _("Install the program that creates recycle bins")
+    steps = (replace(program_step(RECYCLE_BIN_CLEANER, node, title), driver_args=SHOW_STDIN) for node in nodes)
+    return in_parallel(title, steps)
+
+
+def bin_steps_for(shares: Collection[SmbShare], nodes: Iterable[str]) -> tuple[Step, ...]:
+    """Install what the recycle bins of these shares need on CTDB nodes."""
+    if any(RECYCLE_DAYS in share.parameters for share in shares):
+        return cleaner_steps(nodes)
+    return program_steps(nodes) if any(map(prepares_bins, shares)) else ()
+
+
+def can_reach_bins(share: SmbShare) -> bool:
+    """Return whether any bins that the share has are where `bin_contents.py` looks for them."""
+    is_foreign = "recycle" in share.vfs_modules and not has_own_bins(share)
+    return bool(share.volume) and not (is_foreign or share.uses_libgfapi or "%" in share.path)
+
+
+def measure_bins_argv(shares: Iterable[SmbShare], seconds: float) -> tuple[str, ...]:
+    return _bin_contents_argv("measure", f"{seconds:g}", *(word for share in shares for word in _location(share)))
+
+
+def empty_bins_command(share: SmbShare) -> Command:
+    return Command(_bin_contents_argv("empty", *_location(share)), timeout=None)
+
+
+def _location(share: SmbShare) -> tuple[str, str]:
+    return "1" if share.has_user_directories else "0", share.path
+
+
+def _bin_contents_argv(*arguments: str) -> tuple[str, ...]:
+    return "python3", "-ISc", resource_text("share", "bin_contents.py"), *arguments

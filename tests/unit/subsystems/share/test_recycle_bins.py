@@ -1,17 +1,21 @@
-"""The age of files in recycle bins: its setting, and the script that applies it."""
+"""The settings of recycle bins, and the scripts that measure and empty them."""
 
 import os
 import time
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.subsystems.share.health import problems
+from nasclustergui.subsystems.share.smb.bin_parameters import KEEP_TREE, ROOT_PREEXEC
+from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.parameters import RECYCLE_DAYS
 from tests.support.node_scripts import node_script
 from tests.support.platforms import needs_linux
-from tests.support.shares import NODES
-from tests.unit.subsystems.share.test_share_plans import create, stored
+from tests.support.shares import NODES, share, with_bins
+from tests.unit.subsystems.share.test_share_plans import create, edit, stored
 
 DAY = 86400
 
@@ -69,3 +73,57 @@ def test_only_old_files_in_bins_are_deleted(script, tmp_path: Path, monkeypatch:
     assert os.listdir(tmp_path / ".recycle-bob") == ["moved"]
     assert deleted_on(16) == 1
     assert (tmp_path / "live/file").exists()
+
+
+def test_size_limit_implies_a_prepared_bin_without_folders() -> None:
+    limited = share("team", recycle_bin=True, size_limit=2**30)
+    assert limited.parameters[KEEP_TREE] == "no"
+    assert limited.parameters[ROOT_PREEXEC].endswith("prepare_bin.py '%P' '%U' '%u'")
+    assert limited.needs_directory
+    with pytest.raises(InvalidInput, match="would lose files"):
+        edit(limited, flat_recycle_bin=False)
+    assert not {KEEP_TREE, ROOT_PREEXEC} & edit(limited, recycle_bin=False).keys()
+
+
+def test_program_is_installed_before_the_share_needs_it() -> None:
+    steps = create(recycle_bin=True, flat_recycle_bin=True).steps
+    installing = [index for index, step in enumerate(steps) if "creates recycle bins" in step.title]
+    assert tuple(steps[index].node for index in installing) == NODES
+    assert max(installing) < next(index for index, step in enumerate(steps) if step.file_change)
+
+
+def test_other_commands_at_connection_are_kept() -> None:
+    team = share("team", recycle_bin=True)
+    custom = replace(team, parameters={**team.parameters, ROOT_PREEXEC: "/bin/own"})
+    assert edit(custom, flat_recycle_bin=True)[ROOT_PREEXEC] == "/bin/own"
+    homes = {"purpose": SharePurpose.HOMES, "common_group": False, "recycle_bin": True}
+    flat = share("own", flat_recycle_bin=True, **homes)
+    assert edit(flat, flat_recycle_bin=False) == share("own", **homes).parameters
+
+
+@pytest.mark.parametrize("size_limit", [0, 2**30])
+def test_full_share_names_its_bins_and_offers_to_empty_them(size_limit: int) -> None:
+    (problem,) = (item for item in problems(with_bins(used=2**30, size_limit=size_limit)) if "/size/" in item.key)
+    assert "recycle bins hold 300" in problem.text
+    assert ("bypass" in problem.text) == (not size_limit)
+    assert problem.action.id == "share.smb.empty-recycle-bins"
+    assert not problem.caused_by_problems
+
+
+@needs_linux("the tools of a node")
+@pytest.mark.parametrize("depth", [0, 1])
+def test_only_the_contents_of_bins_are_measured_and_emptied(tmp_path: Path, depth: int) -> None:
+    top = tmp_path / "bob" if depth else tmp_path
+    for name in ("live/.recycle-bob/file", ".recycle-bob/old/file", ".recycle-eve/file"):
+        (top / name).parent.mkdir(parents=True)
+        (top / name).write_bytes(b"x" * 100)
+    (top / ".recycle-bob/.nascluster-keep").mkdir()
+    (top / ".recycle-link").symlink_to(top / "live")
+    with node_script("share", "bin_contents") as contents:
+        assert contents.measure(str(tmp_path), depth, seconds=60) == (200, True)
+        assert not contents.measure(str(tmp_path), depth, seconds=-1)[1]
+        (top / ".recycle-bob/link").symlink_to(top / "live")
+        assert contents.empty(str(tmp_path), depth) == 0
+    assert os.listdir(top / ".recycle-bob") == [".nascluster-keep"]
+    assert os.listdir(top / ".recycle-eve") == []
+    assert (top / "live/.recycle-bob/file").exists()

@@ -1,0 +1,44 @@
+"""Plan to empty the recycle bins of a share."""
+
+from __future__ import annotations
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.permissions.storage import storage_nodes
+from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins, empty_bins_command
+
+
+@rebuildable_from_fresh_state
+def plan_empty_recycle_bins(state: ShareState, name: str, cluster: str) -> Plan:
+    """The bins may also be left from a time when the share had them turned on. Raises InvalidInput or NotFound."""
+    share = state.require_share(name)
+    if not can_reach_bins(share):
+        raise InvalidInput(_("Only the recycle bins that the application sets up on a mounted volume can be emptied."))
+    title = _("Empty the recycle bins of share {name}").format(name=share.name)
+    step = Step(
+        title=title,
+        node=storage_nodes(state, share)[0].name,
+        command=empty_bins_command(share),
+        driver=DRIVER,
+        risk=Risk.DESTRUCTIVE,
+        undo_text=_("Cannot be undone"),
+        unverified_reason=_("Users can delete further files at any time. The command fails if it cannot delete one."),
+    )
+    text = join_sentences(
+        _("This applies to all folders named .recycle-… at the top of the share, including the files already there."),
+        _("Folders of other owners that were moved into a bin are kept."),
+    )
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=(step,),
+        consequences=(Consequence(Severity.WARN, _("The deleted files of all users are gone for good"), text),),
+        undo_text=_("Cannot be undone"),
+        confirmation_name=share.name,
+        locked_resources=("share/smb",),
+        icon="trash-2",
+    )
