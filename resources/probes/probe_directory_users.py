@@ -27,12 +27,13 @@ def anyone_has_access(deadline: Deadline, path: str, write: bool) -> None:
         raise ProbeFailure(CANNOT_RUN, error.strerror or "") from None
 
 
-def have_recycle_bins(deadline: Deadline, path: str, forced_groups: list[int]) -> None:
+def have_recycle_bins(deadline: Deadline, path: str, forced_groups: list[int], preparer: str = "") -> None:
     """Check that bins can be created at all, and by the owners of a sample of the files."""
     try:
         with os.scandir(path) as entries:
             bin_owners = {owner_id(entry) for entry in entries if entry.name.startswith(BIN_PREFIX)} - {0}
-        if not bin_owners and is_only_for_root(path, WRITE) and has_writable_subdirectory(path):
+        has_bins = bin_owners or os.path.isfile(preparer)
+        if not has_bins and is_only_for_root(path, WRITE) and has_writable_subdirectory(path):
             raise ProbeFailure(PERMISSION, f"Deleted files are lost, because only root can create a bin in {path}")
         owners = sampled_owners(path) - bin_owners - {0}
     except OSError as error:
@@ -46,7 +47,7 @@ def have_recycle_bins(deadline: Deadline, path: str, forced_groups: list[int]) -
             continue
         name = user.pw_name.rpartition("\\")[2].lower()
         bins[BIN_PREFIX + name] = [uid, *forced_groups, *os.getgrouplist(user.pw_name, user.pw_gid)]
-    recycle_bins(deadline, path, bins)
+    recycle_bins(deadline, path, bins, preparer)
 
 
 def is_only_for_root(path: str, rights: int) -> bool:

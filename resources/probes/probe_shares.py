@@ -84,11 +84,12 @@ def can_list(deadline: Deadline, path: str) -> None:
     os.listdir(path)
 
 
-def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]]) -> None:
+def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]], preparer: str = "") -> None:
     """Check that each user who can delete files can use a recycle bin. Otherwise Samba deletes them without an error.
 
     Args:
         bins: For the name of each bin, its user's ID and then the group IDs.
+        preparer: The program that creates a missing bin when its user connects, if the share has one.
     """
 
     def can_write(user: list[int], directory: str) -> bool:
@@ -100,6 +101,8 @@ def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]]) -> N
     try:
         for name, user in bins.items():
             folder = os.path.join(path, name)
+            if os.path.isfile(preparer) and not os.path.lexists(folder):
+                continue
             target = folder if os.path.lexists(folder) else path
             if os.path.isdir(target) and can_write(user, target):
                 continue

@@ -12,7 +12,7 @@ from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
 from nasclustergui.subsystems.share.domain.endpoints import dns_probes, domain_probes, kerberos_id_probes
-from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.model import BIN_PREPARER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
@@ -33,6 +33,7 @@ from nasclustergui.subsystems.share.smb.access import (
     unknown_forced_names,
     writer_identities,
 )
+from nasclustergui.subsystems.share.smb.bin_parameters import prepares_bins
 from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list, preset_modules
@@ -229,16 +230,17 @@ def recycle_bin_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
         is_advisory=True,
         explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
     )
+    location = {"path": share.path, **({"preparer": BIN_PREPARER} if prepares_bins(share) else {})}
     if writers := list(writer_identities(node, share).items())[:_MAX_IDENTITIES]:
         bins = {f".recycle-{name.lower()}": list(identity) for name, identity in writers}
         yield bin_probe(
-            "shares.recycle_bins", arguments={"path": share.path, "bins": bins}, advice=advice.format(path=share.path)
+            "shares.recycle_bins", arguments={**location, "bins": bins}, advice=advice.format(path=share.path)
         )
     elif has_directory_users(node, share) and _is_writable(share):
         group = node.group(share.parameter_value("force group"))
         yield bin_probe(
             "directory_users.have_recycle_bins",
-            arguments={"path": share.path, "forced_groups": [group.gid] if group else []},
+            arguments={**location, "forced_groups": [group.gid] if group else []},
             advice=_("Let the users create folders in {path}, or create their bins there.").format(path=share.path),
         )
 
