@@ -39,6 +39,8 @@ def office(cluster: Lab) -> Iterator[Lab]:
     if cluster.spec.os == NodeOS.DEBIAN13:
         add_backports(cluster)
     run = CommandLine(cluster)
+    nodes = ",".join(("127.0.0.1", *map(cluster.address, cluster.spec.numbers)))
+    cluster.exec(1, "gluster", "volume", "set", VOLUME, "auth.allow", nodes)
     run_app(cluster, *SETUP, "--yes")
     create_user(cluster, SMB_USER)
     run("gluster guard install --yes")
@@ -52,7 +54,7 @@ def office(cluster: Lab) -> Iterator[Lab]:
     export = f"--volume {VOLUME} --directory {SHARE} --rw 10.77.0.0/24 --squash none --versions 3,4"
     run(f"share nfs create {SHARE} {export} --yes")
     run(f"share tune {SHARE} vm --no-benchmark --yes")
-    wait_for_all_clear(cluster, [STATUS], seconds=90)
+    wait_for_all_clear(cluster, [STATUS], seconds=30)
     with on_hub(cluster.name):
         yield cluster
 
@@ -111,7 +113,7 @@ def assert_same_tree_everywhere(lab: Lab, expected: dict[str, str]) -> None:
     assert others == [first, first]
     for address in FLOATING_ADDRESSES:
         lines = lab.hub("nfs-ls", "-R", f"nfs://{address}/{SHARE}", timeout=300).stdout.splitlines()
-        paths = {line.split()[-1].lstrip("/") for line in lines}
+        paths = {line.split(maxsplit=5)[-1].lstrip("/") for line in lines}
         assert {path for path in paths if not path.startswith(".")} == expected.keys(), address
 
 
@@ -123,13 +125,19 @@ def assert_options_are_documented(lab: Lab) -> None:
     assert {option for option in options if f"`{option}`" not in page} == set()
 
 
+def is_healthy(status: dict) -> bool:
+    """Leave out the one warning that an administrator would silence: NFS does not apply the Windows ACLs."""
+    keys = {problem["key"] for problem in status["problems"] if problem["severity"] != "info"}
+    return status["verdict"] == "Healthy" or keys == {f"share/access/nfs/{SHARE}"}
+
+
 def wait_for_all_clear(lab: Lab, questions: list[str], seconds: float = RECOVERY_SECONDS) -> None:
     """Ask in turn until each has had its all-clear. The bricks are judged first, since a client's listing can heal."""
     deadline = time.monotonic() + seconds
     unanswered = set(questions)
     for question in itertools.cycle(questions):
         status, output, errors = cli(lab, lab.profile_path, *question.split())
-        if status == 0 and (question != STATUS or json.loads(output)["verdict"] == "Healthy"):
+        if status == 0 and (question != STATUS or is_healthy(json.loads(output))):
             assert_equal_bricks(lab)
             unanswered.discard(question)
         if not unanswered:
