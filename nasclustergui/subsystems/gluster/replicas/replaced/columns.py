@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import short_time
+from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.gluster.replicas.replaced.model import ReplacedCopy
 from nasclustergui.subsystems.gluster.replicas.replaced.text import change_text, review_text
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
@@ -13,7 +13,7 @@ def replaced_columns() -> list[Column[ReplacedCopy]]:
     return [
         Column(_("Path"), lambda copy: copy.path, ColumnKind.ELIDED, STRETCH),
         Column(_("Brick"), lambda copy: copy.brick, width=190),
-        Column(_("Time"), lambda copy: short_time(copy.time), width=130),
+        Column(_("Time"), lambda copy: exact_time(copy.time), width=150),
         Column(_("Change"), change_text, width=190),
         Column(_("Status"), review_text, width=150),
     ]
