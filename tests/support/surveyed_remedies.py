@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
 from nasclustergui.cluster.add_service.model import ServiceFacts
 from nasclustergui.cluster.add_service.plans import plan_add_service
@@ -22,6 +23,7 @@ from nasclustergui.cluster.membership.leave.plans import plan_remove_node
 from nasclustergui.cluster.power.model import NodePower, PowerFacts, ShutdownFacts
 from nasclustergui.cluster.power.start_plans import plan_cluster_start
 from nasclustergui.cluster.rebuild.plans import plan_rebuild
+from nasclustergui.cluster.update.plans import UpdateFacts, plan_update_cluster
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem.rebuild import NodeIdentity, RebuildTarget
@@ -32,6 +34,7 @@ from nasclustergui.subsystems.drbd.disks.plans import plan_replace_disk
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.disk_replacement.plans import plan_replace, plan_reset
+from nasclustergui.subsystems.gluster.guard.plans import plan_install_guard
 from nasclustergui.subsystems.gluster.model import PeerState
 from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis
 from nasclustergui.subsystems.gluster.peers.plans import plan_repair_peer
@@ -190,9 +193,17 @@ def _set_up_smb(state: ClusterState, _subject: str) -> Plan:
     return plan_set_up_smb(facts, smb_setup.SPEC)
 
 
+def _update_cluster(state: ClusterState, _subject: str) -> Plan:
+    facts = UpdateFacts()
+    if pool := state.state_of(GLUSTER):
+        facts = UpdateFacts(corrections=(partial(plan_install_guard, pool),))
+    return plan_update_cluster(facts, CLUSTER)
+
+
 SURVEYED_PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "cluster.gluster_tls": _enable_tls,
     "cluster.replace_credentials": _finish_replacing_credentials,
+    "cluster.update": _update_cluster,
     "consul.recover": _recover_consul,
     "discovery.review": _dismiss_gaps,
     "drbd.replace-disk": _replace_drbd_disk,

@@ -20,6 +20,7 @@ from nascluster_guard.pool_usage import pool_below
 from nascluster_guard.recovery import Recovery
 from nascluster_guard.symbolic_links import SymbolicLinkWatch
 from nascluster_guard.system import RepeatingThread, logging_errors, write_state
+from nascluster_guard.write_through import remove_stored_sync
 
 STATUS_FILE = Path("/run/nascluster-brick-guard/status.json")  # systemd removes it when the service ends.
 INTERVAL = 5.0
@@ -52,6 +53,8 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit())
     boot_record = BootRecord()
     boot_record.mark_after_unclean_boot()
+    with logging_errors():
+        remove_stored_sync()
     kernel_log = KernelLog()
     guards: dict[str, PoolGuard] = {}
     recovery = RepeatingThread(Recovery().advance, RECOVERY_INTERVAL)

@@ -25,7 +25,15 @@ _LOST_WRITE = re.compile(
     r"|XFS \((\S+)\): .*(?:writeback error|page discard|Shutting down filesystem|has been shut down)"
     r"|EXT4-fs \w+ \(device (\S+)\): ext4_end_bio"
     r"|Buffer I/O error on dev (\S+), .*lost \w+ page write"
+    r"|EXT4-fs \((\S+)\): (?:Remounting filesystem read-only|.*(?:Data will be lost|potential data loss))"
+    r"|BTRFS \w+ \(device ([^\s:)]+)[^)]*\)(?:: forced readonly|: bdev .* unexpected block io error)"
 )
+# btrfs prints a disk's counters at each error of any kind, and when it is mounted. They outlast a reboot.
+_BTRFS_COUNTERS = re.compile(
+    r"BTRFS (?P<level>\w+) \(device (?P<device>[^\s:)]+)[^)]*\): bdev (?P<disk>.+) errs: "
+    r"wr (?P<writes>\d+), rd \d+, flush (?P<flushes>\d+)"
+)
+BTRFS_DIRECTORY = Path("/sys/fs/btrfs")
 
 
 def _boot_id() -> str:
@@ -76,12 +84,38 @@ def device_with_lost_write(message: str) -> str:
     return "".join(match.groups("")) if match else ""
 
 
+class BtrfsCounters:
+    """An I/O error in writing a file's data shows only in these counters."""
+
+    def __init__(self) -> None:
+        self._failures: dict[str, int] = {}  # by disk
+
+    def device_with_lost_write(self, message: str) -> str:
+        """Pass all messages of this boot in order."""
+        match = _BTRFS_COUNTERS.match(message)
+        if not match:
+            return ""
+        previous = self._failures.get(match["disk"], 0)
+        failures = int(match["writes"]) + int(match["flushes"])
+        self._failures[match["disk"]] = failures
+        return match["device"] if match["level"] == "error" and failures not in (0, previous) else ""
+
+
+def _devices_of_file_system(device: str) -> set[str]:
+    """A btrfs can span several devices, and its messages name any one of them."""
+    return {
+        device,
+        *(path.name for own in BTRFS_DIRECTORY.glob(f"*/devices/{device}") for path in own.parent.iterdir()),
+    }
+
+
 class KernelLog:
     """Reads each message of this boot once, even across restarts of the service."""
 
     def __init__(self) -> None:
         self._position: int = (read_json(LOG_POSITION) or {}).get("sequence", -1)
         self._first_errors: dict[str, float] = {}  # by device, until its bricks are marked
+        self._btrfs = BtrfsCounters()
         self._descriptor: int | None = None
         with logging_errors():  # A container has no kernel log.
             self._descriptor = os.open("/dev/kmsg", os.O_RDONLY | os.O_NONBLOCK)
@@ -91,14 +125,15 @@ class KernelLog:
         for record in self._new_records():
             header, _semicolon, message = record.partition(";")
             sequence, microseconds = map(int, header.split(",")[1:3])
-            if sequence > self._position and (device := device_with_lost_write(message)):
+            device = self._btrfs.device_with_lost_write(message) or device_with_lost_write(message)
+            if device and sequence > self._position:
                 self._first_errors.setdefault(device, min(booted_at + microseconds / 1e6, time.time()))
                 self._position = sequence
         if not self._first_errors:
             return
         for brick, mount in mounts.items():
-            if mount.device in self._first_errors:
-                mark_brick(brick.path, MarkReason.WRITE_ERROR, self._first_errors[mount.device])
+            for device in _devices_of_file_system(mount.device).intersection(self._first_errors):
+                mark_brick(brick.path, MarkReason.WRITE_ERROR, self._first_errors[device])
         write_state(LOG_POSITION, {"sequence": self._position})
         self._first_errors.clear()
 

@@ -11,21 +11,16 @@ from pathlib import Path
 
 from nascluster_node.commands import run_command
 from nascluster_node.files import read_json
-from nascluster_node.glusterd import StoredBrick, read_volume
+from nascluster_node.glusterd import StoredBrick
 
-from nascluster_guard.bricks import BrickMount, kill_brick, mounts_of, process_of
+from nascluster_guard.bricks import BrickMount, mounts_of
 from nascluster_guard.marks import MarkReason, mark_brick
+from nascluster_guard.pool_demand import PoolDemand
 from nascluster_guard.pool_usage import RELEASE_MARGIN, Restriction, lvm_name, read_unflushed_bytes, read_usage
 from nascluster_guard.reclaim import reclaim_space
-from nascluster_guard.system import (
-    BOOT_STATE_DIRECTORY,
-    RepeatingThread,
-    gluster,
-    log,
-    logging_errors,
-    opened,
-    write_state,
-)
+from nascluster_guard.stopped_bricks import release_bricks, start_due_bricks, stop_bricks
+from nascluster_guard.system import BOOT_STATE_DIRECTORY, RepeatingThread, log, logging_errors, opened, write_state
+from nascluster_guard.write_through import has_inherited_sync, remount
 
 CHECK_INTERVAL = 0.25
 MEASURE_INTERVAL = 5.0
@@ -50,6 +45,9 @@ class PoolGuard:
         self.mounts = mounts
         self.restriction = Restriction.NONE
         self._pool = pool
+        self._demand = PoolDemand(pool)
+        self._always_fits = False
+        self._stopped_notes = BOOT_STATE_DIRECTORY / pool / "stopped"
         self._needed_at = 0.0
         self._was_writable = True
         self._reclaim_at = 0.0
@@ -69,6 +67,9 @@ class PoolGuard:
             return
         unflushed = read_unflushed_bytes()  # first, so that what is flushed in between is not missed
         usage = read_usage(self._pool)
+        if usage.restriction(unflushed, RELEASE_MARGIN) or usage.lacks_data_space:
+            self._always_fits = self._demand.always_fits(usage)
+            usage = usage._replace(always_fits=self._always_fits)
         now = time.monotonic()
         needed = max(usage.restriction(unflushed), min(self.restriction, usage.restriction(unflushed, RELEASE_MARGIN)))
         if needed is self.restriction:
@@ -80,10 +81,7 @@ class PoolGuard:
                 thread.wake()
             log.warning("Thin pool %s has %d MiB free. Restriction: %s", self.name, usage.free >> 20, needed.name)
         if needed is Restriction.STOPPED:
-            for brick in filter(process_of, self.mounts):
-                with logging_errors():
-                    write_state(self._note("stopped", brick.volume), {})
-                kill_brick(brick)
+            stop_bricks(self.mounts, self._stopped_notes)
         if not usage.is_writable and self._was_writable:
             reason = MarkReason.WRITE_ERROR if usage.needs_repair else MarkReason.POOL_FULL
             for brick in self.mounts:
@@ -99,14 +97,18 @@ class PoolGuard:
     def _update_write_through(self) -> None:
         """A synchronous mount acknowledges only what the pool has stored, however fast clients write."""
         is_restricted = self.restriction >= Restriction.WRITE_THROUGH
+        for brick, mount in self.mounts.items():
+            with logging_errors():
+                if not is_restricted and has_inherited_sync(brick, mount):
+                    write_state(self._note("synchronous", mount.device), {})
         for mount in self._current_mounts("synchronous", is_restricted):
             note = self._note("synchronous", mount.device)
             if not is_restricted:
-                _remount(mount, "async")
+                remount(mount, "async")
                 note.unlink(missing_ok=True)
             elif not mount.is_synchronous:
                 write_state(note, {})
-                _remount(mount, "sync")
+                remount(mount, "sync")
                 run_command("sync", "--file-system", mount.path)
 
     def _update_reservations(self) -> None:
@@ -137,20 +139,12 @@ class PoolGuard:
         if (usage.lacks_data_space or usage.lacks_metadata_space) and not usage.needs_repair:
             has_space = False
             with logging_errors():
-                has_space = reclaim_space(self._pool, self.mounts)
+                has_space = reclaim_space(self._pool, self.mounts, always_fits=self._always_fits)
             if not has_space:
                 duration = time.monotonic() - started_at
                 self._reclaim_at = started_at + max(RECLAIM_INTERVAL, duration / RECLAIM_BUSY_FRACTION)
 
     def _restart_bricks(self) -> None:
-        for volume in {brick.volume for brick in self.mounts}:
-            note = self._note("stopped", volume)
-            if self.restriction < Restriction.STOPPED and note.exists():
-                if read_volume(volume).is_started:
-                    gluster("volume", "start", volume, "force")
-                if self.restriction < Restriction.STOPPED:
-                    note.unlink()
-
-
-def _remount(mount: BrickMount, option: str) -> None:
-    run_command("mount", "--options-source=mtab", "--options", f"remount,{option}", mount.path)
+        if self.restriction < Restriction.STOPPED:
+            release_bricks(self.mounts, self._stopped_notes)
+        start_due_bricks()

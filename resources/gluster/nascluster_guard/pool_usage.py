@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import math
 import re
 import struct
 from contextlib import suppress
@@ -38,6 +39,9 @@ class PoolUsage(NamedTuple):
     free: int
     metadata_fraction: float
     mode: str = "rw"  # as the kernel names it
+    transaction: str = ""
+    chunk_size: int = 1
+    always_fits: bool = False  # Its volumes cannot outgrow its data space, so even none left is enough.
 
     @property
     def is_writable(self) -> bool:
@@ -63,12 +67,13 @@ class PoolUsage(NamedTuple):
     def restriction(self, unflushed: int, margin: float = 1.0) -> Restriction:
         """`unflushed` counts the bytes of all disks, so it may only slow writes down, but never refuse them."""
         reserve = self.reserve * margin
+        free = math.inf if self.always_fits else self.free
         free_metadata = (1 - self.metadata_fraction) / margin
-        if not self.is_writable or self.free < reserve or free_metadata < 0.02:
+        if not self.is_writable or free < reserve or free_metadata < 0.02:
             return Restriction.STOPPED
-        if self.free < 2 * reserve or free_metadata < 0.04:
+        if free < 2 * reserve or free_metadata < 0.04:
             return Restriction.NO_NEW_DATA
-        if self.free - unflushed < 6 * reserve or free_metadata < 0.08:
+        if free - unflushed < 6 * reserve or free_metadata < 0.08:
             return Restriction.WRITE_THROUGH
         return Restriction.NONE
 
@@ -101,10 +106,11 @@ def read_usage(pool: str) -> PoolUsage:
 def parse_usage(size: int, status: str) -> PoolUsage:
     if status in ("Fail", "Error"):
         return PoolUsage(size, free=0, metadata_fraction=1.0, mode=status)
-    _transaction, metadata, data, _held_root, mode, *_flags = status.split()
+    transaction, metadata, data, _held_root, mode, *_flags = status.split()
     used_metadata, total_metadata = map(int, metadata.split("/"))
     used, total = map(int, data.split("/"))
-    return PoolUsage(size, size * (total - used) // total, used_metadata / total_metadata, mode)
+    free = size * (total - used) // total
+    return PoolUsage(size, free, used_metadata / total_metadata, mode, transaction, chunk_size=size // total)
 
 
 def read_unflushed_bytes() -> int:

@@ -18,8 +18,11 @@ MAX_METADATA_BYTES = 15 << 30
 METADATA_COPIES = 2  # LVM keeps a spare of the same size.
 
 
-def reclaim_space(pool: str, mounts: Mapping[StoredBrick, BrickMount]) -> bool:
-    """Do no more than is needed, and return whether the pool has enough space afterwards."""
+def reclaim_space(pool: str, mounts: Mapping[StoredBrick, BrickMount], *, always_fits: bool = False) -> bool:
+    """Do no more than is needed, and return whether the pool has enough space afterwards.
+
+    A pool that cannot overflow is still grown and trimmed, to make room for a snapshot, but loses no snapshot.
+    """
 
     def has_space() -> bool:
         usage = read_usage(pool)
@@ -34,7 +37,7 @@ def reclaim_space(pool: str, mounts: Mapping[StoredBrick, BrickMount]) -> bool:
     volumes = map(read_volume, {brick.volume for brick in mounts})
     for name in deletable_snapshots(volumes, [path.name for path in glusterd.STORE.glob("snaps/*")]):
         usage = read_usage(pool)
-        if usage.lacks_data_space and not usage.needs_repair:
+        if usage.lacks_data_space and not (usage.needs_repair or always_fits):
             gluster("snapshot", "delete", name)
             log.warning("Deleted snapshot %s to free space in thin pool %s", name, lvm_name(pool))
     return has_space()

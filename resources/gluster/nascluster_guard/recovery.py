@@ -7,9 +7,9 @@ import time
 from nascluster_node.commands import run_command
 from nascluster_node.glusterd import StoredVolume, own_bricks, own_uuid, read_volume, read_volumes
 
-from nascluster_guard.bricks import process_of
 from nascluster_guard.heal_daemon import HealDaemonWatch
 from nascluster_guard.marks import clear_if_refilled, mark_file
+from nascluster_guard.processes import process_of
 from nascluster_guard.read_routing import is_routed, option_changes
 from nascluster_guard.system import gluster, log, logging_errors
 

@@ -71,18 +71,28 @@ def guard_problems(state: GlusterState) -> Iterator[Problem]:
     is_expected = state.thin_pools or any(guard.version or guard.is_expected for guard in state.guards.values())
     brick_nodes = {brick.node for volume in state.volumes for brick in volume.bricks}
     guards = {node: guard for node, guard in state.guards.items() if node in brick_nodes}
-    unguarded = sorted(node for node, guard in guards.items() if not (guard.is_current or guard.read_error))
+    unguarded = sorted(node for node, guard in guards.items() if not (guard.is_active or guard.read_error))
     if is_expected and unguarded:
         yield Problem(
             key="gluster/brick-guard",
             severity=Severity.WARN,
             title=_("Bricks on {nodes} can lose writes unnoticed").format(nodes=summarize_names(unguarded)),
             text=_(
-                "The brick guard is missing, turned off or outdated. It keeps thin pools from filling, and has the "
+                "The brick guard is missing or turned off. It keeps thin pools from filling, and has the "
                 "copies compared after a power cut or a write error."
             ),
             advice=(_("Install it: nasclustergui gluster guard install"),),
             action=Action("gluster.install-guard", subject="", label=_("Install brick guard…")),
+        )
+    running = {node: guard for node, guard in guards.items() if guard.is_active and not guard.read_error}
+    if outdated := sorted(node for node, guard in running.items() if not guard.is_current):
+        yield Problem(
+            key="gluster/outdated-brick-guard",
+            severity=Severity.WARN,
+            title=_("The brick guard on {nodes} is outdated").format(nodes=summarize_names(outdated)),
+            text=_("It still guards the bricks, but lacks the corrections of this release."),
+            advice=(_("Update it: nasclustergui cluster upgrade"),),
+            action=Action("cluster.update", subject="", label=_("Update cluster…")),
         )
     for node, guard in guards.items():
         if guard.read_error:

@@ -8,6 +8,7 @@ from urllib.parse import quote
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.gluster_switches import is_on
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
@@ -72,6 +73,14 @@ def _install_consequences(state: GlusterState) -> Iterator[Consequence]:
     if nearly_full := [pool.label for pool in state.thin_pools if pool.is_nearly_full]:
         text = _("These thin pools are nearly full: {pools}.").format(pools=summarize_names(nearly_full))
         yield Consequence(Severity.WARN, _("Bricks may refuse writes or stop at once"), text)
+    if state.thin_pools and any(
+        is_on(volume.options.get("cluster.brick-multiplex", "off")) for volume in state.volumes
+    ):
+        text = _(
+            "The guard detaches only the bricks of a full pool. If their process does not respond, it ends the process "
+            "and starts its other bricks again."
+        )
+        yield Consequence(Severity.WARN, _("With brick multiplexing, a full pool can interrupt other volumes"), text)
     yield Consequence(
         Severity.INFO,
         _("Thin pools are kept from filling"),

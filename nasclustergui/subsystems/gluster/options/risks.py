@@ -322,7 +322,7 @@ def _check_boolean(name: str, enabled: bool) -> OptionWarning | None:
             severity = Severity.WARN
             title = _("One brick process serves many bricks")
             text = _(
-                "If that process crashes, all its bricks go offline. "
+                "If that process crashes, or hangs on a full thin pool, all its bricks go offline. "
                 "The option takes effect the next time each volume is started."
             )
     return _warning(severity, title, text, Risk.CAUTION) if title else None

@@ -96,11 +96,23 @@ def test_later_event_keeps_the_earlier_time_and_the_worse_reason(
         ("dm-4: writeback error on inode 135, offset 0, sector 2048", "dm-4"),
         ("XFS (sdb): Filesystem has been shut down due to log error (0x2).", "sdb"),
         ("EXT4-fs warning (device sdb1): ext4_end_bio:343: I/O error 10 writing to inode 12", "sdb1"),
+        ("EXT4-fs (sdb1): Remounting filesystem read-only", "sdb1"),
+        ("BTRFS info (device sda3: state E): forced readonly", "sda3"),
+        ("BTRFS info (device loop4 state EA): forced readonly", "loop4"),
+        ("BTRFS warning (device dm-4): bdev /dev/mapper/vg-brick unexpected block io error: 3", "dm-4"),
+        ("BTRFS info (device loop4): checking UUID tree", ""),
         ("XFS (dm-4): Ending clean mount", ""),
     ],
 )
 def test_kernel_messages(message: str, device: str) -> None:
     assert lost_writes.device_with_lost_write(message) == device
+
+
+def test_only_new_write_errors_of_btrfs_count() -> None:
+    message = "BTRFS {} (device dm-0): bdev /dev/mapper/a errs: wr {}, rd {}, flush {}, corrupt 0, gen 0"
+    events = [("info", 4, 0, 0), ("error", 4, 1, 0), ("error", 5, 1, 0), ("error", 5, 1, 1), ("error", 0, 1, 0)]
+    counters = lost_writes.BtrfsCounters()
+    assert [counters.device_with_lost_write(message.format(*event)) for event in events] == ["", "", "dm-0", "dm-0", ""]
 
 
 @pytest.mark.parametrize(

@@ -78,6 +78,17 @@ def test_guard_is_expected_except_on_plain_disks_that_were_set_up_by_hand() -> N
     assert find_problems(state(PLAIN, guards={"node1": NodeGuard(), "node2": RUNNING}))
 
 
+def test_running_guard_of_an_earlier_release_is_only_outdated() -> None:
+    (problem,) = find_problems(state(thin_volume(), guards={"node1": replace(RUNNING, version=GUARD_VERSION - 1)}))
+    assert (problem.title, problem.action.label) == ("The brick guard on node1 is outdated", "Update cluster…")
+
+
+def test_installation_warns_of_brick_multiplexing() -> None:
+    volume = replace(thin_volume(), options={"cluster.brick-multiplex": "on"})
+    plan = plan_install_guard(state(volume, guards={"node1": NodeGuard()}), "lab")
+    assert any("multiplexing" in consequence.title for consequence in plan.consequences)
+
+
 def test_installation_covers_only_the_nodes_that_lack_it() -> None:
     pool = state(PLAIN, peers=[peer(1), peer(2)], guards={"node1": RUNNING, "node2": NodeGuard()})
     assert {step.node for step in plan_install_guard(pool, "lab").steps} == {"node2"}
