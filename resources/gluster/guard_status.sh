@@ -1,4 +1,5 @@
-# Print the brick guard's status and its marks. $1 is the directory of the installed program.
+# Print the brick guard's status and its marks, and where CTDB's cluster lock is.
+# $1 is the directory of the installed program.
 # shellcheck shell=sh
 print_file() {
   [ -e "$2" ] || return 0
@@ -13,4 +14,8 @@ print_file status /run/nascluster-brick-guard/status.json
 for file in /var/lib/nascluster/suspect-bricks/*.json; do
   print_file "mark ${file##*/}" "$file"
 done
+if [ -r /etc/ctdb/ctdb.conf ]; then
+  sed -nE -e 's/^[[:space:]]*(cluster|recovery) lock[[:space:]]*=/@ctdb-lock /p' \
+    -e '/ - fuse\.glusterfs /s/^/@mount /p' /etc/ctdb/ctdb.conf /proc/self/mountinfo
+fi
 echo @end

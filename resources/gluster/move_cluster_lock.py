@@ -22,6 +22,7 @@ from nascluster_node.commands import run_command
 from nascluster_node.glusterd import client_volfile
 
 ELECTION_SECONDS = 120
+HASHED_NAME = r"^\.(.+)\.[^.]+$"  # GlusterFS's default: .NAME.SUFFIX goes to the same set as NAME
 
 
 @contextmanager
@@ -32,7 +33,7 @@ def mounted_without(volume: str, set_indices: Sequence[str]) -> Iterator[str]:
     options = {
         "decommissioned-bricks": ",".join(sets[int(index)] for index in set_indices),
         "lookup-optimize": "off",
-        "rsync-hash-regex": r"^\.(.+)\.[^.]+$",  # .NAME.SUFFIX goes to the same set as NAME
+        "rsync-hash-regex": HASHED_NAME,
     }
     point = tempfile.mkdtemp(prefix="nascluster-lock-", dir="/run")
     command = ["glusterfs", f"--volfile={volfile}", f"--volfile-id=/{volume}", f"--volume-name={volume}-dht"]
@@ -74,7 +75,8 @@ def move_lock(lock: str) -> str:
     # The migration fixes the layout again. If two sets stay, a second pass can swap their ranges, but no later one.
     for _pass in range(2):
         os.setxattr(directory, "distribute.fix.layout", b"yes")
-    descriptor, replacement = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
+    hashed_name = re.sub(HASHED_NAME, r"\1", name)
+    descriptor, replacement = tempfile.mkstemp(prefix=f".{hashed_name}.", dir=directory)
     os.close(descriptor)
     try:
         if bricks_of(replacement) == bricks_of(lock):

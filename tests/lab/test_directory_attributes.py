@@ -58,7 +58,6 @@ def test_windows_acl_is_repaired_and_survives_growing_and_shrinking(cluster: Lab
     change(cluster, "add-brick", "files", third, "--rebalance")
     assert {smbcacls(cluster) for _read in range(10)} == {acl}
     cluster.sh(1, "setfattr -x security.NTACL /bricks/d[12]/files/team/hr")
-    cluster.sh(1, "gluster volume set files server.tcp-user-timeout 42")  # The SMB setup sets this option.
     change(cluster, "remove-brick", "files", third)
     (with_lock,) = cluster.sh(1, "find /bricks/d[12]/files/.ctdb -name lock ! -perm 1000").stdout.split()
     change(cluster, "remove-brick", "files", f"node1:{with_lock.removesuffix('/.ctdb/lock')}")

@@ -7,12 +7,12 @@ broken connection is logged once and the query is retried.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import format_count, format_decimal, format_size
 from nasclustergui.core.waiting import StallReporter
@@ -22,7 +22,15 @@ from nasclustergui.subsystems.gluster.commands.heal import parse_crawls
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.commands.tasks import parse_rebalance, reports_no_task
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter, ProgressEstimate
-from nasclustergui.subsystems.gluster.model import GlusterState, Task, TaskState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import (
+    GlusterState,
+    NodeProgress,
+    Task,
+    TaskState,
+    Volume,
+    VolumeStatus,
+    VolumeType,
+)
 from nasclustergui.subsystems.gluster.rebalance.meter import (
     RebalanceMeter,
     StallDetector,
@@ -41,6 +49,7 @@ HEAL_STALL_TIMEOUT = 900.0  # seconds without any change; the self-heal daemons 
 BRICK_START_TIMEOUT = 30.0  # seconds
 
 StateReader = Callable[[Job], GlusterState]
+FailureExplainer = Callable[[Sequence[NodeProgress]], str]  # Names the files that failed on these nodes.
 T = TypeVar("T")
 
 
@@ -52,7 +61,7 @@ class TaskProgressWaiter:
         self._read = read
         self._clock = clock
 
-    def wait_for_rebalance(self, volume: str, job: Job) -> None:
+    def wait_for_rebalance(self, volume: str, job: Job, explain: FailureExplainer | None = None) -> None:
         """Wait for the rebalance to finish. Raises NasError if it failed, was stopped or could not move some files."""
         meter: RebalanceMeter | None = None
         error_log = QueryErrorLog(job)
@@ -64,7 +73,7 @@ class TaskProgressWaiter:
                 polls_without_task = 0
                 meter = meter or self._create_meter(volume, task, job)
                 _report_rebalance(volume, task, meter.add(self._clock(), task), job)
-                if _check_finished(volume, task):
+                if _check_finished(volume, task, explain):
                     return
                 _raise_if_rebalance_stalled(volume, task, stall_detector.add(self._clock(), task))
             elif error_log.last_query_succeeded:
@@ -201,21 +210,22 @@ class QueryErrorLog:
         return result
 
 
-def _check_finished(volume: str, task: Task) -> bool:
+def _check_finished(volume: str, task: Task, explain: FailureExplainer | None) -> bool:
     failures = sum(node.failures for node in task.node_progress)
+    has_ended = task.state in (TaskState.COMPLETED, TaskState.FAILED)
+    explanation = explain(task.node_progress) if explain and failures and has_ended else ""
     if task.state is TaskState.COMPLETED and failures:
         text = ngettext(
             "The rebalance of {volume} finished, but {n} file could not be migrated.",
             "The rebalance of {volume} finished, but {n} files could not be migrated.",
             failures,
         ).format(volume=volume, n=format_count(failures))
-        hint = _(
-            "They remain on their previous bricks. See /var/log/glusterfs/{volume}-rebalance.log for the reasons."
-        ).format(volume=volume)
+        hint = join_sentences(explanation, _("The files remain on their previous bricks until you rebalance again."))
         raise NasError(text, hint=hint)
     if task.state is TaskState.FAILED:
         text = _("The rebalance of {volume} failed.").format(volume=volume)
         hint = _("A brick or node went offline. Bring it back online, then rebalance again. No files were lost.")
+        hint = join_sentences(explanation, hint)
         raise NasError(text, hint=hint, details="\n".join(f"{node.node}: {node.state}" for node in task.node_progress))
     if task.state is TaskState.STOPPED:
         raise NasError(_("The rebalance of {volume} was stopped by someone else.").format(volume=volume))

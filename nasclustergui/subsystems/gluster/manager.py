@@ -157,6 +157,7 @@ class GlusterManager(Manager[GlusterState]):
         self._inspections.start_if_due(merged, reading.working_disks)
         self._inspections.inspect_snapshots_if_due(merged, peers)
         self._inspections.inspect_tls_if_due(merged, peers)
+        self._inspections.poll_verifications(merged, job)
         guards = self._inspections.poll_guards(merged, peers, job)
         merged = tuple(self._inspections.apply(self._liveness.findings.apply(volume)) for volume in merged)
         self._volumes = merged = assemble.reuse_unchanged(self._volumes, merged)
@@ -315,14 +316,19 @@ class GlusterManager(Manager[GlusterState]):
         try:
             match step.background_task:
                 case WaitFor.REBALANCE_FINISHED:
-                    follower.wait_for_rebalance(volume, job)
+                    from nasclustergui.subsystems.gluster.rebalance.not_moved import explain_not_moved
+
+                    explain = partial(explain_not_moved, self.pool, volume, job=job, includes_skipped=False)
+                    follower.wait_for_rebalance(volume, job, explain)
                 case WaitFor.HEAL_FINISHED:
                     from nasclustergui.subsystems.gluster.heal.stall import find_stall_cause
+                    from nasclustergui.subsystems.gluster.replicas.comparison_wait import wait_after_heal
 
                     find_cause = partial(find_stall_cause, self.pool, volume, job)
                     follower.wait_for_heal(
                         volume, full=bool(step.driver_args.get("full")), job=job, find_cause=find_cause
                     )
+                    wait_after_heal(self.pool, volume, job)
                 case WaitFor.BRICKS_ONLINE:
                     follower.wait_for_bricks(volume, job)
                 case other if other in task_waiters_by_name():

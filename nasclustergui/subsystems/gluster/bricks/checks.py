@@ -29,6 +29,7 @@ from nasclustergui.subsystems.gluster.checks import VolumeCheck
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
+from nasclustergui.subsystems.gluster.replicas.comparison_wait import uncompared_reason, wait_for_comparison
 
 
 @dataclass(frozen=True)
@@ -48,8 +49,12 @@ class NotOnlyGoodCopy(BricksCheck, precondition="not_only_copy"):
             return _("Cannot verify that the data on these bricks also exists elsewhere: {reason}").format(
                 reason=state.status_error
             )
+        # Pending heals have sources that are known, and a brick whose heals are stuck must stay replaceable.
+        healed = [brick for brick in volume.bricks if brick.name in self.bricks and not volume.heal_pending]
+        if healed:
+            volume = wait_for_comparison(pool, volume, job)
         only_copies = only_good_copies(volume, self.bricks, read_pending_heals(pool, volume, job))
-        return only_copies[0].reason if only_copies else ""
+        return only_copies[0].reason if only_copies else uncompared_reason(volume, healed)
 
 
 class NoUncommittedRemoval(VolumeCheck, precondition="no_removal"):
@@ -86,7 +91,7 @@ class BricksEmptied(BricksCheck, precondition="bricks_emptied"):
         if task is None:
             return _removal_ended_text(self.bricks)
         try:
-            require_complete(self.volume, self.bricks, task)
+            require_complete(pool, self.volume, self.bricks, task, job)
         except NasError as error:
             return join_sentences(str(error), error.hint)
         leaving = [brick for brick in pool.read_volume(self.volume, job).bricks if brick.name in self.bricks]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from argparse import Namespace
 from dataclasses import dataclass, replace
+from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
@@ -26,6 +27,7 @@ from nasclustergui.subsystems.gluster.cli.pool import (
     run_query,
 )
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.rebalance.not_moved import explain_not_moved
 
 ACTIONS = ("start", "status", "stop", "commit", "force")
 
@@ -61,7 +63,7 @@ def remove(session: Session, options: Namespace) -> Exit:
     state, volume = read_pool_and_volume(session, options)
     arguments = replace(arguments, bricks=tuple(map(volume.resolve_brick_name, arguments.bricks)))
     if arguments.action == "status":
-        return _print_status(volume, options)
+        return _print_status(session, volume, options)
     if arguments.action in ("", "start", "force"):
         # With --ensure, there is nothing to do if the bricks are already gone.
         raise_if_brick_change_already_applied(options, volume, to_remove=arguments.bricks)
@@ -146,7 +148,7 @@ def _plan_reduce_replicas(
     return plan
 
 
-def _print_status(volume: Volume, options: Namespace) -> Exit:
+def _print_status(session: Session, volume: Volume, options: Namespace) -> Exit:
     task = find_remove_brick_task(volume.tasks)
     if options.json:
         print_json(
@@ -171,4 +173,8 @@ def _print_status(volume: Volume, options: Namespace) -> Exit:
             time=format_duration(node.run_time_seconds),
         )
         print_line(f"  {node.node or DASH}  {node.state.label}  {moved}")
+    if task.files_not_migrated:
+        print_line(
+            run_query(session, partial(explain_not_moved, includes_skipped=True), volume.name, task.node_progress)
+        )
     return Exit.OK

@@ -97,7 +97,7 @@ class RemovalFollower:
             raise _stopped_error(self._volume)
         if task.state not in (TaskState.FAILED, TaskState.COMPLETED):
             return False
-        require_complete(self._volume, self._bricks, task)
+        require_complete(self._pool, self._volume, self._bricks, task, self._job)
         self._job.write_output("", removal.migration_summary(*task.node_progress))
         return True
 

@@ -37,6 +37,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.postconditions import lacks_bricks, no_removal
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
+from nasclustergui.subsystems.gluster.replicas.checks import CopiesCompared
 
 
 class RemovalAction(StrEnum):
@@ -71,7 +72,7 @@ def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState,
     bricks = _in_volume_order(volume, bricks)
     node = pick_command_node(state)
     consequences = _removal_consequences(volume, set_indices, bricks, state)
-    steps = _migrate_and_commit_steps(volume, bricks, node)
+    steps = _migrate_and_commit_steps(volume, bricks, node, state)
     return _removal_plan(
         volume, cluster, title=_("Remove bricks from {volume}"), steps=steps, consequences=consequences
     )
@@ -126,7 +127,10 @@ def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Pla
     bricks = _in_volume_order(volume, task.bricks)
     set_indices = _validate_removal(volume, bricks, state, is_retry=True)
     consequences = (_status_consequence(task), *_removal_consequences(volume, set_indices, bricks, state))
-    steps = [removal_step(volume, bricks, node, RemovalAction.STOP), *_migrate_and_commit_steps(volume, bricks, node)]
+    steps = [
+        removal_step(volume, bricks, node, RemovalAction.STOP),
+        *_migrate_and_commit_steps(volume, bricks, node, state),
+    ]
     return _removal_plan(
         volume, cluster, title=_("Retry removing bricks from {volume}"), steps=steps, consequences=consequences
     )
@@ -220,6 +224,7 @@ def removal_step(
             same_bricks(volume),
             NoTaskRunning(name),
             NoUncommittedRemoval(name),
+            CopiesCompared(name),
         ],
         RemovalAction.STATUS: [VolumeStarted(name), same_removal],
         RemovalAction.STOP: [same_removal],
@@ -249,10 +254,10 @@ def removal_step(
     return step.with_postconditions(lacks_bricks(volume.name, bricks, set_size=replica))
 
 
-def _migrate_and_commit_steps(volume: Volume, bricks: Sequence[str], node: str) -> list[Step]:
+def _migrate_and_commit_steps(volume: Volume, bricks: Sequence[str], node: str, state: GlusterState) -> list[Step]:
     return [
         *(safeguard_steps(volume, node) if _leaves_several_sets(volume, bricks) else ()),
-        *move_lock_steps(volume, bricks, node),
+        *move_lock_steps(volume, bricks, node, state),
         removal_step(volume, bricks, node, RemovalAction.START),
         *_commit_steps(volume, bricks, node),
     ]
@@ -377,7 +382,7 @@ def _removal_consequences(
         *_unknown_status_consequences(volume),
         *_space_consequences(space),
         *_pending_heal_consequences(volume, set_indices),
-        *move_lock_consequences(volume),
+        *move_lock_consequences(volume, state),
         *(safeguard_consequences(volume) if _leaves_several_sets(volume, bricks) else ()),
     ]
     text = _("The files remain readable and writable. Brick and network load is higher until the migration ends.")

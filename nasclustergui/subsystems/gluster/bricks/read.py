@@ -8,7 +8,7 @@ from functools import partial
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, UnexpectedOutput
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
 from nasclustergui.core.units import format_count
@@ -21,6 +21,7 @@ from nasclustergui.subsystems.gluster.commands.tasks import parse_remove_brick, 
 from nasclustergui.subsystems.gluster.model import Brick, NodeProgress, Task, TaskState
 from nasclustergui.subsystems.gluster.parallel import gather_results_or_errors, group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output
+from nasclustergui.subsystems.gluster.rebalance.not_moved import explain_not_moved
 
 MAX_LISTED_FILES = 5  # file names listed per brick
 SEARCH_TIMEOUT = 600.0  # seconds allowed for searching a drained brick
@@ -97,7 +98,7 @@ def current_removal(pool: Pool, volume: str, job: Job) -> Task | None:
     )
 
 
-def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
+def require_complete(pool: Pool, volume: str, bricks: Sequence[str], task: Task, job: Job) -> None:
     """Raise NasError unless the removal has completed and migrated every file."""
     details = "\n".join(map(node_status_text, task.node_progress))
     names = ", ".join(bricks)
@@ -107,7 +108,10 @@ def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
             "A brick or node of {volume} went offline during the migration. "
             "Bring it back online and retry the removal, or stop the removal and keep the bricks."
         )
-        raise NasError(text, hint=hint.format(volume=volume), details=details)
+        hint = hint.format(volume=volume)
+        if task.files_not_migrated:
+            hint = join_sentences(explain_not_moved(pool, volume, task.node_progress, job, includes_skipped=True), hint)
+        raise NasError(text, hint=hint, details=details)
     if task.state is not TaskState.COMPLETED:
         text = _("The bricks of {volume} are not empty yet: {state}.").format(volume=volume, state=task.state.label)
         raise NasError(text, hint=_("Wait until the removal has completed."))
@@ -117,12 +121,10 @@ def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
             "{n} files could not be migrated from {bricks}; the removal was not committed.",
             n,
         )
-        hint = _(
-            "The files remain in place and accessible to clients. "
-            "See {log} on the bricks' nodes for the cause; "
-            "often the files are locked, or the other bricks are too full. "
-            "Fix it and retry the removal, or stop the removal and keep the bricks."
-        ).format(log=f"/var/log/glusterfs/{volume}-rebalance.log")
+        hint = join_sentences(
+            explain_not_moved(pool, volume, task.node_progress, job, includes_skipped=True),
+            _("Then retry the removal, or stop it and keep the bricks. Clients can still use the files."),
+        )
         raise NasError(text.format(n=format_count(n), bricks=names), hint=hint, details=details)
 
 

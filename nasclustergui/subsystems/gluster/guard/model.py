@@ -53,6 +53,7 @@ class NodeGuard:
         restrictions: By thin pool, as GROUP/POOL.
         suspicions: By brick path.
         read_error: Why the other fields are those of an earlier reading, or "".
+        ctdb_locks: The path of CTDB's cluster lock within its volume, by volume. It is read with or without a guard.
     """
 
     version: int = 0
@@ -61,6 +62,7 @@ class NodeGuard:
     restrictions: Mapping[str, PoolRestriction] = field(default_factory=dict)
     suspicions: Mapping[str, BrickSuspicion] = field(default_factory=dict)
     read_error: str = ""
+    ctdb_locks: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def is_current(self) -> bool:

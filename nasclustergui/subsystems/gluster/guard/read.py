@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 from collections.abc import Collection, Mapping
 from dataclasses import replace
+from pathlib import PurePosixPath
 from urllib.parse import unquote
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
+from nasclustergui.machines.fstab import unescape_mount_path
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.gluster.guard.model import (
@@ -54,7 +56,21 @@ def parse_guard(tags: Mapping[str, list[str]]) -> NodeGuard:
         is_expected="set-up" in tags,
         restrictions={name: PoolRestriction(value) for name, value in pools.items()},
         suspicions={unquote(name.removesuffix(".json")): _parse_mark(text) for name, _space, text in marks},
+        ctdb_locks=_parse_ctdb_locks(tags),
     )
+
+
+def _parse_ctdb_locks(tags: Mapping[str, list[str]]) -> dict[str, str]:
+    """A lock that a helper program takes, which is written as "!COMMAND", lies below no mount point."""
+    lock = PurePosixPath(tags.get("ctdb-lock", [""])[-1].strip())
+    locks: dict[str, str] = {}
+    mounts = (list(map(unescape_mount_path, line.split())) for line in tags.get("mount", ()))
+    for _id, _parent, _device, root, point, *_options, source, _own_options in mounts:
+        if lock.is_relative_to(point):
+            volume, _slash, directory = source.rpartition(":")[2].lstrip("/").partition("/")
+            path = PurePosixPath(directory, root.lstrip("/"), lock.relative_to(point))
+            locks = {volume.removesuffix(".tcp"): str(path)}  # A later mount hides an earlier one.
+    return locks
 
 
 def _parse_mark(text: str) -> BrickSuspicion:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from argparse import Namespace
+from functools import partial
 from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
@@ -27,6 +28,7 @@ from nasclustergui.subsystems.gluster.rebalance import model
 from nasclustergui.subsystems.gluster.rebalance.findings import RebalanceFinding, node_name, rebalance_findings
 from nasclustergui.subsystems.gluster.rebalance.meter import create_rebalance_meter, node_key
 from nasclustergui.subsystems.gluster.rebalance.model import RebalanceSurvey
+from nasclustergui.subsystems.gluster.rebalance.not_moved import explain_not_moved
 from nasclustergui.subsystems.gluster.rebalance.plans import (
     plan_clear_stale_record,
     plan_monitor_rebalance,
@@ -71,7 +73,12 @@ def _run_status(session: Session, options: Namespace) -> Exit:
         # raises if the rebalance fails
         run_job(monitor_job, lambda job: session.require_manager(GLUSTER).wait_for_task(step, job), read_only=True)
         state, volume = read_pool_and_volume(session, options)
-    return _print_status(volume, state, _read_survey(session, volume), options.json)
+    survey = _read_survey(session, volume)
+    exit_code = _print_status(volume, state, survey, options.json)
+    progress = model.last_run_progress(survey)
+    if not options.json and any(node.failures for node in progress):
+        print_line(run_query(session, partial(explain_not_moved, includes_skipped=False), volume.name, progress))
+    return exit_code
 
 
 def _plan_repair(volume: Volume, state: GlusterState, survey: RebalanceSurvey, cluster: str, wait: bool) -> Plan:

@@ -7,6 +7,7 @@ process has "rebalance/V" in its command line.
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 from dataclasses import replace
 from functools import partial
 
@@ -16,7 +17,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_script
-from nasclustergui.machines.scripts import shell
+from nasclustergui.machines.scripts import run_revised_script, shell
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
@@ -41,13 +42,8 @@ FIND_PROCESS_FUNCTION = load_script("gluster", "rebalance_process.sh")
 NODE_STATE_SCRIPT = FIND_PROCESS_FUNCTION + load_script("gluster", "rebalance_state.sh", final_newline=False)
 TERMINATE_SCRIPT = FIND_PROCESS_FUNCTION + load_script("gluster", "rebalance_terminate.sh")
 MAX_FILES_PER_NODE = 50
-NOT_MOVED_SCRIPT = """log="/var/log/glusterfs/$1-rebalance.log"
-[ -r "$log" ] || exit 0
-begun=$(grep -naF "Started running" "$log" | tail -n 1 | cut -d: -f1)
-tail -n "+${begun:-1}" "$log" | grep -aE \
- "migrate-data (failed|skipped) for|File migration skipped for|Migrat(e|ion) (file )?(failed|skipped)|\
-data movement of file|fix layout on" \
- | head -n "$2" """
+NOT_MOVED_SCRIPT = load_script("gluster", "not_moved.sh")
+_EARLIER_NOT_MOVED_SCRIPTS = ("038d475c8cd5ddc4",)
 MAX_LINES_PER_FILE = 4  # maximum number of log lines about one file
 
 FIX_LAYOUT = "4"  # glusterd's GF_DEFRAG_CMD_START_LAYOUT_FIX
@@ -65,6 +61,18 @@ STATUS_PATTERNS = (
         NotMovedStatus.SKIPPED,
     ),
     (re.compile(r"File migration skipped for (?P<path>/.*?)\.\s*$"), NotMovedStatus.SKIPPED),
+    (
+        re.compile(r"Migrate file failed: (?P<path>/.*) lookup failed(?: \[(?P<reason>[^\]]*)\])?\s*$"),
+        NotMovedStatus.FAILED,
+    ),
+    (re.compile(r"(?:Setxattr failed\. )?Dir[: ](?P<path>/.*) (?P<reason>renamed or removed)"), NotMovedStatus.FAILED),
+    (
+        re.compile(
+            r"(?:lookup|Setxattr|Settle hash|gf_defrag_process_dir) failed for(?: directory)?[: ]+(?P<path>/.*?)"
+            r"(?: \[(?P<reason>[^\]]*)\])?\s*$"
+        ),
+        NotMovedStatus.FAILED,
+    ),
 )
 REASON_PATTERNS = (
     re.compile(r"Migrate file failed: ?(?P<path>/.*?): ?(?P<reason>.*)"),
@@ -127,7 +135,9 @@ def parse_not_moved(response: GlusterResponse) -> tuple[NotMovedFile, ...]:
         for pattern, status in STATUS_PATTERNS:
             if file_match := pattern.match(text):
                 path = file_match["path"].strip()
-                reason = reasons.get(path, "") or (file_match.groupdict().get("reason") or "")
+                reason = file_match.groupdict().get("reason") or ""
+                if status is NotMovedStatus.SKIPPED or not reason:  # A failure's error code says more than its step.
+                    reason = reasons.get(path, reason)
                 files.setdefault(
                     path, NotMovedFile(node=response.node, path=path, status=status, reason=reason, time=match["time"])
                 )
@@ -204,12 +214,16 @@ def _has_stale_record(response: GlusterResponse) -> bool:
     return False
 
 
-def read_not_moved(pool: Pool, volume: Volume, job: Job) -> NotMovedList:
-    """Read the first files that the last rebalance didn't migrate from every node's log. Raises Cancelled."""
+def read_not_moved(pool: Pool, volume: Volume, job: Job, nodes: Collection[str] | None = None) -> NotMovedList:
+    """Read the first files that the last rebalance didn't migrate, by default from every log. Raises Cancelled."""
     command = shell(NOT_MOVED_SCRIPT, volume.name, str(MAX_FILES_PER_NODE * MAX_LINES_PER_FILE), timeout=30.0)
-    by_node, unreachable = query_in_parallel(
-        volume_nodes(volume), lambda node: pool.query_node(node, command, parse_not_moved, job)
-    )
+
+    def read_node(node: str) -> tuple[NotMovedFile, ...]:
+        query = command.as_side_effect_free()
+        result = run_revised_script(pool.nodes[node], query, job, earlier_digests=_EARLIER_NOT_MOVED_SCRIPTS)
+        return parse_not_moved(GlusterResponse(command, result, node))
+
+    by_node, unreachable = query_in_parallel(volume_nodes(volume) if nodes is None else sorted(nodes), read_node)
     files = tuple(file for node_files in by_node.values() for file in node_files[:MAX_FILES_PER_NODE])
     return NotMovedList(
         files, unreachable, tuple(node for node, node_files in by_node.items() if len(node_files) >= MAX_FILES_PER_NODE)

@@ -11,9 +11,10 @@ import pytest
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.bricks.ctdb_lock import LOCK_PATH, move_lock_steps
 from nasclustergui.subsystems.gluster.drivers import CHECK_TABLE
+from nasclustergui.subsystems.gluster.guard.read import parse_guard
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.share.volume_options import FAILOVER_OPTIONS
-from tests.recorded.pools import volume
+from tests.recorded.pools import state, volume
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs the sticky bit on a file")
@@ -30,10 +31,28 @@ def test_only_a_link_file_may_stay_behind(tmp_path: Path, mode: int | None, has_
         read_volume=lambda *_arguments: shared,
         query_node=lambda _node, command, *_arguments: subprocess.check_output(command.argv, text=True),
     )
-    (step,) = move_lock_steps(shared, [leaving.name], "node1")
+    (step,) = move_lock_steps(shared, [leaving.name], "node1", state(shared))
     (condition,) = step.postconditions
 
     check = CHECK_TABLE.postconditions[condition.verifier].load(condition.args, step)
 
     expected = "" if has_left else f"{LOCK_PATH} is still on {leaving.name}."
     assert check.find_difference(pool, step, Job("verify")) == expected
+
+
+@pytest.mark.parametrize(
+    ("setting", "source", "root", "path"),
+    [
+        (" /mnt/a b/lockfile", "localhost:/data", "/", "lockfile"),
+        ("/mnt/a b/ctdb/.lock", "node1:data/smb", "/bound", "smb/bound/ctdb/.lock"),
+        ("/mnt/a b/lockfile", "localhost:/other", "/", ""),
+        ("/mnt/a bc/lockfile", "localhost:/data", "/", ""),
+        ("!/usr/libexec/ctdb/helper /mnt/a b/lockfile", "localhost:/data", "/", ""),
+    ],
+)
+def test_lock_that_was_configured_by_hand_is_found(setting: str, source: str, root: str, path: str) -> None:
+    mount = rf"90 25 0:50 {root} /mnt/a\040b rw shared:7 - fuse.glusterfs {source} rw,user_id=0"
+    guards = {"node2": parse_guard({"ctdb-lock": [setting], "mount": [mount]})}
+    shared = volume(VolumeType.DISTRIBUTE, (1, 2))
+    steps = move_lock_steps(shared, [shared.bricks[1].name], "node1", state(shared, guards=guards))
+    assert [step.command.argv[-2] for step in steps] == ([path] if path else [])
