@@ -8,6 +8,7 @@ import pytest
 
 from tests.lab import inside
 from tests.lab.app import App
+from tests.lab.backup_commands import run_json
 from tests.lab.backup_runner import disk_target
 from tests.lab.cluster import Lab
 from tests.lab.file_restore import (
@@ -126,9 +127,9 @@ def test_only_shares_in_the_backup_are_protected(cluster: Lab, disk: dict, app: 
     assert [found[name] for name in ("tmp", "images")] == [("none", "excluded", False)] * 2
     run_app(cluster, "backup", "run", "usb", "--yes")
     assert protection(cluster)["later"] == ("unproven", None, True)
-    app.workspace.run_action("protection.data")
+    app.page("protection")
     create_share("latest", "latest")
-    table = app.workspace.services["protection"].data
+    table = app.workspace.protection_page.data
     expected = {("deep", "proven", None), ("latest", "none", "not-backed-up-yet")}
     app.wait(lambda: expected <= {(item.name, item.level, item.reason) for item in table.items}, "the shares", 120)
 
@@ -142,7 +143,7 @@ def test_restored_folders_get_their_limits_back(cluster: Lab, disk: dict) -> Non
         assert "not get" not in run_app(cluster, "restore", "files", path, "--share", SHARE, "--from=usb", "--yes")
         assert read_limits(cluster, VOLUME) == before
     cluster.sh(1, f"rm -r {MOUNT_POINT}/{SHARE}/scans")  # `quota list` fails from now on.
-    assert json.loads(run_app(cluster, "backup", "run", "usb", "--yes", "--json"))["result"]["warnings"] == []
+    assert run_json(cluster, "backup run usb --yes")["result"]["warnings"] == []
 
 
 def test_update_repairs_a_runner_that_lacks_a_file(cluster: Lab, disk: dict) -> None:
