@@ -212,6 +212,22 @@ def test_hanging_smartctl_does_not_block_the_other_data(app: MachineTabsApp, clu
     app.open_tab("node2", "disks")
 
 
+def test_dead_disk_without_a_brick_is_noticed_soon(app: MachineTabsApp, cluster: Lab, profile: Path) -> None:
+    """No tab is open, and the next regular reading is minutes away."""
+    app.open_tab("node1", "hardware")
+    device = cluster.add_disk(2, 300)
+    cluster.sh(2, f"mkfs.xfs -q {device} && mkdir /srv/spare && mount {device} /srv/spare")
+    try:
+        cluster.exec(2, "xfs_io", "-x", "-c", "shutdown", "/srv/spare")
+        app.wait(lambda: "nodes/node2/file-system//srv/spare" in app.problems(), "the alert", 60)
+        code, out, _err = cli(cluster, profile, "show", "node2")
+        assert (code, "I/O errors" in out) == (1, True)
+    finally:
+        cluster.exec(2, "umount", "/srv/spare")
+        cluster.remove_disk(2, device)
+    app.wait(lambda: "nodes/node2/file-system//srv/spare" not in app.problems(), "the alert to be over", 60)
+
+
 def test_clock_skew_raises_an_alert(app: MachineTabsApp, cluster: Lab, profile: Path) -> None:
     """All lab nodes share one clock, so `date` on node2 is faked."""
     install_script(cluster, 2, "/usr/local/bin/date", '#!/bin/sh\nexec /bin/date -d "+30 seconds" "$@"')
