@@ -74,7 +74,7 @@ def _coverage_consequences(state: MonitoringState) -> Iterator[Consequence]:
         "SATA and SAS disks run a short self-test every Sunday and a long one every month, which slows them down. "
         "Virtual disks report nothing."
     )
-    yield Consequence(Severity.INFO, _("smartd reports failing disks"), text)
+    yield Consequence(Severity.INFO, _("The nodes report failing and missing disks"), text)
     skipped = [
         item.node for item in state.nodes if item.unreachable or not item.component(NODE_EXPORTER).is_managed_by_app
     ]
