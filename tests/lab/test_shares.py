@@ -530,3 +530,12 @@ def test_samba_without_ctdb_on_one_volume_is_reported(cluster: Lab, run: Command
     with exclusive_open(cluster, 1, "Old Team") as first, exclusive_open(cluster, 2, "Old Team") as second:
         assert (first, second) == ("open", "open")
         assert [file["node"] for file in run.data("share files")] == ["node1", "node2"]
+
+
+@pytest.mark.long
+def test_new_share_that_denies_access_is_no_success(cluster: Lab, run: CommandLine) -> None:
+    cluster.sh(1, f"mkdir -m 700 {MOUNT_POINT}/closed && touch {MOUNT_POINT}/closed/file")
+    assert "Failed check: " in run("share create closed files --yes", Exit.NOT_IN_EFFECT)
+    run("share create open files --yes")  # The other share's problem is not its own.
+    run("share delete closed --yes")
+    run("share delete open --yes")
