@@ -152,7 +152,7 @@ def test_bin_without_folders_works_on_a_full_volume(cluster: Lab) -> None:
     folder = f"{MOUNT_POINT}/flat"
     cluster.sh(1, f"mkdir -m 755 {folder} && install -d -o alice {folder}/Contracts")  # She cannot write to the top.
     cluster.sh(1, f"install -o alice -m 664 /etc/debian_version {folder}/Contracts/lease.pdf")
-    CommandLine(cluster)("share create flat files --recycle-bin --flat-recycle-bin --yes")
+    CommandLine(cluster)("share create flat files --no-common-group --recycle-bin --flat-recycle-bin --yes")
     cluster.sh(1, "gluster volume set files storage.reserve 95")
     try:
         wait_until_full(cluster, folder)
