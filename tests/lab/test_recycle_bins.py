@@ -89,12 +89,14 @@ def test_deletions_on_a_full_share_reach_the_bin(cluster: Lab) -> None:
     assert files_in(cluster, f"{folder}/.recycle-alice") == in_bin
     assert cluster.sh(1, f"cat {folder}/.recycle-alice/{long_name}").stdout == "4\n"
 
+    fill(cluster, folder, 1)  # The replaced file has freed a block.
     problems = {problem["key"]: problem for problem in json.loads(run_app(cluster, "status", "--json"))["problems"]}
     assert "Its recycle bins hold" in problems["share/smb/sales/size/full"]["text"]
     assert "bypass" not in problems["share/smb/sales/size/full"]["text"]
 
     smb(cluster, "sales", "del .recycle-alice/lease.pdf; deltree .recycle-alice/.nascluster-keep; del last")
     assert files_in(cluster, f"{folder}/.recycle-alice") == sorted({*in_bin, "last"} - {"lease.pdf"})
+    cluster.sh(1, f"rm -f {folder}/filler")
     run("share empty-recycle-bins sales --confirm sales --yes")
     assert files_in(cluster, folder) == ["nested/filler"]
     cluster.sh(1, f"test -d {folder}/.recycle-alice/.nascluster-keep/.nascluster-keep")

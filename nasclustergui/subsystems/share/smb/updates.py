@@ -108,7 +108,11 @@ def plan_update_share(state: ShareState, name: str, cluster: str) -> Plan:
     steps: list[Step] = []
     if ROOT_PREEXEC in updates:
         steps += program_steps(member.name for member in require_all_members(state))
-    steps += (share_parameter_step(node, share, parameter, value) for parameter, value in updates.items())
+    for parameter, value in updates.items():
+        step = share_parameter_step(node, share, parameter, value)
+        if parameter in (*BIN_FILTERS, ROOT_PREEXEC):  # Their values are too long for a title.
+            step = replace(step, title=_("Store {name} in Samba's registry").format(name=parameter))
+        steps.append(step)
     changed = {parameter: value for parameter, value in updates.items() if value is not None}
     consequences = list(bin_layout_consequences(share, replace(share, parameters={**share.parameters, **changed})))
     if BIN_FILTERS.keys() & updates.keys():
