@@ -67,6 +67,25 @@ def test_moved_directories_are_complete_before_a_go(cluster: Lab) -> None:
     assert len({cluster.sh(n, usage).stdout for n in (1, 2, 3)}) == 1
 
 
+def test_directory_whose_move_one_brick_refuses_is_whole_before_a_go(cluster: Lab) -> None:
+    create_mounted(cluster, "split")
+    change(cluster, "quota", "split", "enable")
+    cluster.sh(1, "gluster volume quota split limit-usage /team 100MB && mkdir /mnt/split/team/new")
+    cluster.sh(2, "kill -KILL $(cat /run/gluster/vols/split/*-split.pid)")
+    moves = "for i in $(seq 3000); do mv old/sub new/ && mv new/sub old/ || break; done"
+    cluster.sh(1, f"cd /mnt/split/team && mkdir -p old/sub/a/b && echo x > old/sub/a/b/file && {moves}", timeout=600)
+    assert "size key not present" in "".join(
+        cluster.sh(n, "cat /var/log/glusterfs/bricks/*-split.log").stdout for n in (1, 3)
+    )
+    cluster.sh(1, "gluster volume start split force")
+    assert wait_until(lambda: json.loads(reboot_answer(cluster))["answer"] == "go", 400, pause=5), reboot_answer(
+        cluster
+    )
+    first, second, third = trees(cluster, "split")
+    assert first == second == third
+    assert cluster.sh(1, "cat /mnt/split/team/*/sub/file /mnt/split/team/*/sub/a/b/file").stdout == "kept\nx\n"
+
+
 def test_heal_that_a_quota_blocks_is_explained_and_finished(cluster: Lab) -> None:
     create_mounted(cluster, "stuck")
     cluster.sh(1, "gluster volume quota stuck enable && gluster volume quota stuck limit-usage /team 30MB")

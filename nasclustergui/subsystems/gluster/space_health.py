@@ -89,7 +89,7 @@ def _describe_shortage(volume: Volume, bricks: Sequence[Brick]) -> str:
 def _remedy(volume: Volume, bricks: Sequence[Brick]) -> str:
     if not any(has_no_space(volume, brick) for brick in bricks) and all(b.filesystem == "xfs" for b in bricks):
         return _("Delete files, add bricks and rebalance, or allow more inodes with “xfs_growfs -m PERCENT”.")
-    return _("Add bricks and rebalance, or delete files.")
+    return _("Add bricks and rebalance, or delete files and empty any recycle bins.")
 
 
 def _nearly_full_problem(volume: Volume) -> Problem | None:
@@ -110,7 +110,7 @@ def _nearly_full_problem(volume: Volume) -> Problem | None:
         severity=Severity.WARN,
         title=title,
         text=text,
-        advice=(_("Add bricks and rebalance, or delete files."),),
+        advice=(_("Add bricks and rebalance, or delete files and empty any recycle bins."),),
         action=_add_space_action(volume),
     )
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any, NamedTuple
@@ -379,7 +379,7 @@ def _has_failed_self_test(data: JsonRow) -> bool | None:
     return False if "ata_smart_self_test_log" in data or "nvme_self_test_log" in data else None
 
 
-def _self_test(kind: object, result: object, extended_kinds: Iterable[int], failures: range) -> SelfTest:
+def _self_test(kind: object, result: object, extended_kinds: Container[object], failures: range) -> SelfTest:
     return SelfTest(has_failed=result in failures, is_extended_pass=result == 0 and kind in extended_kinds)
 
 

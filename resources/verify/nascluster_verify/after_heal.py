@@ -15,10 +15,11 @@ from nascluster_verify.model import DIRECTORY, MAX_FINDINGS, UNREADABLE, VerifyE
 from nascluster_verify.recheck import recheck
 from nascluster_verify.refill import refill_directories
 from nascluster_verify.replicas import Replicas
+from nascluster_verify.twins import join_twins
 
 _RATE = 200 << 20
 _BATCH_PATHS = 250
-_MAX_REFILL_ROUNDS = 5  # After these, what still differs becomes a finding.
+_MAX_REFILL_ROUNDS = 10  # After these, what still differs becomes a finding.
 _RECOUNT_SECONDS = 1.0  # GlusterFS counts in the background.
 
 
@@ -34,7 +35,11 @@ def compare_if_due(replicas: Replicas) -> None:
     are_online = all(index.is_online for index in indexes)
     if are_online and any(index.is_dozing for index in indexes):
         heal.start_heal(replicas.brick_set)
-    if all(index.is_covered for index in indexes) or not all(index.is_settled for index in indexes if index.stamp):
+    # A file's heal stays pending until its directory is refilled, which can take a round for each level.
+    are_at_rest = all(
+        index.is_settled or (report.refill_rounds and index.is_dozing) for index in indexes if index.stamp
+    )
+    if all(index.is_covered for index in indexes) or not are_at_rest:
         return
     if not is_healed and (stamps == report.compared_stamps or not are_online):
         return
@@ -42,7 +47,7 @@ def compare_if_due(replicas: Replicas) -> None:
     ages = [index.uncovered for index in indexes if not index.is_covered]
     comparison = Comparison(replicas, ages, is_healed=is_healed)
     is_complete = comparison.run()
-    report.compared_stamps = stamps
+    report.compared_stamps = [] if comparison.refilled else stamps
     report.refill_rounds = report.refill_rounds + 1 if comparison.refilled else 0
     replicas.save_report()
     if comparison.refilled:
@@ -91,9 +96,13 @@ class Comparison:
         report.comparing = ""
         if self.refilled or not self._is_healed:
             return False
-        recheck(self._replicas, {*self._candidates, *report.differences, *report.skipped})
+        paths_left = {*self._candidates, *report.differences, *report.skipped}
+        recheck(self._replicas, paths_left, are_counters_stale=self._are_indexes_empty)
         self._recount_usage()
         return len(self._candidates) < MAX_FINDINGS
+
+    def _are_indexes_empty(self) -> bool:
+        return all(IndexState(*fields).is_empty for fields in self._replicas.call("read_heal_index"))
 
     def _compare(self, paths: list[str]) -> None:
         age = None if self._is_search or self._known_age is None else self._known_age + time.monotonic() - self._began
@@ -101,6 +110,9 @@ class Comparison:
         data_positions = self._replicas.brick_set.data_positions
         differing = {path: entries for path, entries in described.items() if _differ(entries, data_positions)}
         if self._replicas.report.refill_rounds < _MAX_REFILL_ROUNDS:
+            for path in join_twins(self._replicas, described):
+                sys.stderr.write(f"{path!r}: A failed move had left it under two names. They are joined.\n")
+                self.refilled.append(path)
             for path in refill_directories(self._replicas, differing, age):
                 sys.stderr.write(f"{path!r}: A brick lacked its entries or permissions. They are being healed.\n")
                 self.refilled.append(path)

@@ -62,6 +62,7 @@ def serve(channel: Channel, brick_set: BrickSet, position: int) -> None:
             "remove": editor.remove,
             "prepare_name": editor.prepare_name,
             "blame": editor.blame,
+            "join_twins": editor.join_twins,
             "sync": editor.sync,
         }
         while True:

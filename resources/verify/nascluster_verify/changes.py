@@ -37,12 +37,14 @@ class ChangedEntry(NamedTuple):
         names: A checksum of the names in it.
         usage: Its quota counters.
         is_new: It has got its name within the time that is compared.
+        twin: Another path of the brick with the same GFID, or "".
     """
 
     copy: Copy
     names: str = ""
     usage: str = ""
     is_new: bool = False
+    twin: str = ""
 
 
 class ChangeReader:
@@ -114,12 +116,22 @@ class ChangeReader:
                 for name in _compared_names(directory, path):
                     digest.update(os.fsencode(f"{name}/"))
                 usage = read_attribute(entry_path(directory, "."), self._usage_attribute) if self._has_quota else b""
+                twin = self._find_twin(directory, copy.gfid)
         except OSError:
             return ChangedEntry(self._reader.describe(path, False))
         is_new = False
         with suppress(OSError):  # GlusterFS creates the handle anew with each name.
             is_new = os.lstat(handle_path(self._root, copy.gfid)).st_ctime >= since
-        return ChangedEntry(copy, digest.hexdigest(), usage.hex(), is_new)
+        return ChangedEntry(copy, digest.hexdigest(), usage.hex(), is_new, twin)
+
+    def _find_twin(self, directory: int, gfid: str) -> str:
+        """Return the path to which the handle leads, if that is not this directory."""
+        handle = handle_path(self._root, gfid)
+        with suppress(OSError):
+            if not os.path.samestat(os.stat(handle), os.fstat(directory)):
+                path = os.path.relpath(os.path.realpath(handle), os.path.realpath(entry_path(self._root, ".")))
+                return "" if path.startswith("..") or is_internal(path.partition("/")[0]) else f"/{path}"
+        return ""
 
     def list_entries(self, path: str) -> dict[str, str] | None:
         """Return the GFID for each name in a directory, without link files, or None if it cannot be read."""

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import stat
 import struct
 import subprocess
 import time
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from nascluster_node.glusterd import StoredBrick
@@ -90,6 +91,32 @@ class BrickEditor:
                 entries + (aspect == ENTRIES),
             )
             os.setxattr(location, attribute, counters, follow_symlinks=False)
+        self._add_to_heal_index(gfid)
+
+    def join_twins(self, path: str, other: str) -> None:
+        """Of two directories with one GFID, leave the one that has entries, at `path`."""
+        with ExitStack() as stack:
+            parents, name = stack.enter_context(open_parents(self._root, path))
+            other_parents, other_name = stack.enter_context(open_parents(self._root, other))
+            location = entry_path(parents[-1], name)
+            other_location = entry_path(other_parents[-1], other_name)
+            gfid = read_attribute(location, "trusted.gfid").hex()
+            if read_attribute(other_location, "trusted.gfid").hex() != gfid:
+                raise VerifyError("It has changed during the repair.")
+            parent_gfid = format_gfid(read_attribute(entry_path(parents[-1], "."), "trusted.gfid").hex())
+            try:  # Both calls refuse to remove a directory that has entries.
+                os.rename(other_location, location)
+            except OSError as error:
+                if error.errno not in (errno.ENOTEMPTY, errno.EEXIST):
+                    raise
+                os.rmdir(other_location)
+        handle = handle_path(self._root, gfid)
+        Path(f"{handle}.new").unlink(missing_ok=True)
+        os.symlink(f"../../{parent_gfid[:2]}/{parent_gfid[2:4]}/{parent_gfid}/{name}", f"{handle}.new")
+        os.replace(f"{handle}.new", handle)
+        self._add_to_heal_index(gfid)  # A heal by GFID has seen the counters of only one of them.
+
+    def _add_to_heal_index(self, gfid: str) -> None:
         index = Path(entry_path(self._root, f"{BRICK_METADATA}/indices/xattrop"))
         with suppress(FileExistsError):
             if base := next(index.glob("xattrop-*"), None):

@@ -21,8 +21,8 @@ from nascluster_verify.records import state_file
 
 _NOTE_SECONDS = 10
 _SETTLE_SECONDS = 1  # A further change within the same tick of the kernel's clock would leave the stamp as it is.
-_WAKE_SECONDS = (10, 60)
-_STUCK_SECONDS = 300
+_DOZE_SECONDS = 10
+_STUCK_SECONDS = 60
 
 
 class IndexState(NamedTuple):
@@ -51,8 +51,7 @@ class IndexState(NamedTuple):
     @property
     def is_dozing(self) -> bool:
         """Whether heals have just stopped. What a crawl has left over would wait ten minutes for the next one."""
-        earliest, latest = _WAKE_SECONDS
-        return not self.is_empty and earliest <= self.idle < latest
+        return not self.is_empty and _DOZE_SECONDS <= self.idle < _STUCK_SECONDS
 
 
 class HealIndex:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 
 from nascluster_verify.model import FILE, UNREADABLE, Copy, Difference, differing_attributes, is_pending_heal
 from nascluster_verify.replicas import Replicas
@@ -71,21 +71,27 @@ class Candidate:
         return [(byte_range, sums) for byte_range, sums in results if len(set(sums)) > 1 or UNREADABLE in sums]
 
 
-def recheck(replicas: Replicas, paths: Iterable[str]) -> None:
-    """Compare these entries until each is settled, and update the report's findings."""
+def recheck(replicas: Replicas, paths: Iterable[str], are_counters_stale: Callable[[], bool] = lambda: False) -> None:
+    """Compare these entries until each is settled, and update the report's findings.
+
+    An entry whose counters say that a heal is pending is skipped, unless they are stale, so that none will come.
+    """
     report = replicas.report
     candidates = [Candidate(replicas, path) for path in sorted(paths)]
     by_gfid = {copy.gfid: item for item in report.differences.values() for copy in item.copies if copy.gfid}
     for attempt in range(_ROUNDS):
         if attempt and candidates:
             time.sleep(PAUSE_SECONDS)
-        candidates = [candidate for candidate in candidates if not _settle(replicas, candidate, by_gfid)]
+        expects_heals = bool(candidates) and not are_counters_stale()
+        candidates = [item for item in candidates if not _settle(replicas, item, by_gfid, expects_heals=expects_heals)]
     withhold_partial_removals(report.differences)
     report.skipped.update(candidate.path for candidate in candidates)
     report.skipped.difference_update(report.differences)
 
 
-def _settle(replicas: Replicas, candidate: Candidate, by_gfid: Mapping[str, Difference]) -> bool:
+def _settle(
+    replicas: Replicas, candidate: Candidate, by_gfid: Mapping[str, Difference], *, expects_heals: bool
+) -> bool:
     """Return whether the entry is settled. `by_gfid` finds an earlier finding whose path has changed."""
     report = replicas.report
     path = candidate.path
@@ -95,7 +101,7 @@ def _settle(replicas: Replicas, candidate: Candidate, by_gfid: Mapping[str, Diff
         return True
     if candidate.confirmations < _CONFIRMATIONS:
         return False
-    if candidate.is_healing:
+    if candidate.is_healing and expects_heals:
         report.skipped.add(path)
         return True
     copies = replicas.describe(path, with_content=True)

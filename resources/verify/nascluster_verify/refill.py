@@ -30,7 +30,11 @@ class Refill(NamedTuple):
 def find_refill(replicas: Replicas, path: str, entries: list[ChangedEntry]) -> Refill | None:
     """Return what a directory lacks, if that is all that differs and enough trusted bricks agree."""
     copies = [entry.copy for entry in entries]
-    if len({copy.identity for copy in copies}) > 1 or copies[0].kind != DIRECTORY:
+    if (
+        len({copy.identity for copy in copies}) > 1
+        or copies[0].kind != DIRECTORY
+        or any(entry.twin for entry in entries)
+    ):
         return None
     listings = replicas.call("list_entries", path)
     if None in listings or any(copy.is_healing for copy in copies):

@@ -69,7 +69,7 @@ def _reached_limit_problem(volume: Volume, reached: ReachedQuota, action: Action
     else:
         text = _("The limit is {limit}. Writes fail with “Disk quota exceeded”.")
         text = text.format(limit=format_size(reached.limit))
-    advice = (_("Raise the limit, or delete files."),)
+    advice = (_("Raise the limit, or delete files and empty any recycle bins."),)
     if reached.path != "/":
         path = printable(reached.path)
         title = _("Volume {volume}: {path} has reached its quota")

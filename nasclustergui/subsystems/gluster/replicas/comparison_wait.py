@@ -54,8 +54,10 @@ def wait_for_comparison(pool: Pool, volume: Volume, job: Job) -> Volume:
 
 def wait_after_heal(pool: Pool, volume_name: str, job: Job) -> None:
     """Let a step that has healed a volume end only when its copies are compared."""
-    before = pool.read_full_state(job).volume(volume_name)
-    if before and wait_for_comparison(pool, before, job).verification.difference_count:
+    volume = pool.read_full_state(job).volume(volume_name)
+    if volume is None or not volume.verification.heal_indexes:
+        return
+    if wait_for_comparison(pool, volume, job).verification.difference_count:
         text = _("The heal has ended, but the bricks of {volume} differ.").format(volume=volume_name)
         job.add_notice(join_sentences(text, _("Verify and repair the volume first.")))
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Resolution, Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import Volume
-from nasclustergui.subsystems.gluster.replicas.after_heal import comparison_problems
+from nasclustergui.subsystems.gluster.replicas.after_heal import comparison_problems, uncompared_sets
 
 
 def verification_problems(volume: Volume) -> Iterator[Problem]:
@@ -56,8 +56,17 @@ def _difference_problems(volume: Volume, action: Action) -> Iterator[Problem]:
             advice.insert(
                 0, _("Run “cluster upgrade” first. The nodes then drop what is only GlusterFS's bookkeeping.")
             )
+        may_be_repaired = volume.suspect_bricks or verification.is_running or uncompared_sets(volume)
         yield volume_problem(
-            volume, "differences", Severity.CRITICAL, title, text, tuple(advice), action, n=format_count(count)
+            volume,
+            "differences",
+            Severity.CRITICAL,
+            title,
+            text,
+            tuple(advice),
+            action,
+            resolution=Resolution.UNCERTAIN if may_be_repaired else Resolution.MANUAL,
+            n=format_count(count),
         )
     if count := verification.minor_count:
         title = ngettext(

@@ -118,10 +118,9 @@ def test_localhost_is_resolved_to_queried_node(made: ManagerFactory) -> None:
 def test_heal_counts_are_read_without_lock_once_per_node(made: ManagerFactory) -> None:
     pool = FakePool(**ALL_UP)
     read(made(pool))
-    assert sorted(node for node, line in pool.nodes.ran if line[0] == "sh" and "xattrop" in line[2]) == [
-        "node1",
-        "node4",
-    ]
+    scripts = [(node, line[2]) for node, line in pool.nodes.ran if line[0] == "sh"]
+    counting = [node for node, script in scripts if "xattrop" in script and "nascluster/verify" not in script]
+    assert sorted(counting) == ["node1", "node4"]
     assert pool.nodes.commands("volume", "heal") == []
 
 

@@ -29,7 +29,8 @@ METADATA = bytes([0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0])
 @pytest.fixture
 def bricks(folders: FolderReplicas, monkeypatch: pytest.MonkeyPatch) -> FolderReplicas:  # noqa: F811
     monkeypatch.setattr(node.refill, "CONFIRMATION_SECONDS", 0)
-    monkeypatch.setattr(node.after_heal, "heal", Mock())
+    for function in ("look_up", "start_heal"):
+        monkeypatch.setattr(node.heal, function, Mock())
     monkeypatch.setattr(node.after_heal, "_RECOUNT_SECONDS", 0)
     monkeypatch.setattr(node.records, "STATE_DIRECTORY", folders.folder)
     folders.brick_set.settings["cluster.granular-entry-heal"] = "on"
@@ -195,3 +196,40 @@ def test_quota_usage_that_differs_is_counted_again(bricks: FolderReplicas) -> No
     assert compare(bricks).differences == {}
     assert os.getxattr(f"{bricks.bricks[1]}/d1", "trusted.glusterfs.quota.dirty") == b"1\0"
     node.after_heal.heal.look_up.assert_called_once_with(bricks.brick_set, ["/d1"])
+
+
+def test_difference_whose_counters_no_index_lists_is_a_finding(bricks: FolderReplicas) -> None:
+    empty(bricks, 1, "/d1")
+    os.setxattr(f"{bricks.bricks[0]}/d1", "trusted.afr.data-client-1", ALL_ENTRIES)
+    end_heal(bricks)
+    assert "/d1/f1" in compare(bricks).differences
+
+
+def split_directory(bricks: FolderReplicas) -> None:
+    """Leave /d1 as after a move to /d2/moved that only the last brick has made."""
+    gfid = gfid_of(bricks, "/d1")
+    for position, brick in enumerate(bricks.bricks):
+        if position == 2:
+            os.rename(f"{brick}/d1", f"{brick}/d2/moved")
+        created = f"{brick}/d1" if position == 2 else f"{brick}/d2/moved"
+        os.mkdir(created)
+        os.setxattr(created, "trusted.gfid", bytes.fromhex(gfid))
+        os.setxattr(brick, "trusted.gfid", bytes(15) + b"\1")
+        handle = Path(bricks.brick_set.bricks[position].handle_path(node.directories.format_gfid(gfid)))
+        handle.parent.mkdir(parents=True)
+        handle.symlink_to(created)
+    end_heal(bricks)
+
+
+def test_directory_under_two_names_is_joined(bricks: FolderReplicas) -> None:
+    split_directory(bricks)
+    compare(bricks)
+    assert all(Path(brick, "d1/f1").exists() and not Path(brick, "d2/moved").exists() for brick in bricks.bricks)
+
+
+def test_twins_that_both_have_files_are_left_to_the_administrator(bricks: FolderReplicas) -> None:
+    split_directory(bricks)
+    Path(bricks.bricks[0], "d2/moved/new").touch()
+    assert compare(bricks).differences
+    assert Path(bricks.bricks[0], "d2/moved/new").exists()
+    assert Path(bricks.bricks[2], "d2/moved/f1").exists()
