@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Step
+from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
@@ -22,7 +22,6 @@ from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDaemonsRun
 from nasclustergui.subsystems.gluster.quota.read import COUNT_LISTENING_SOCKETS, LISTENING_SOCKET_PATTERN
-from nasclustergui.subsystems.gluster.replicas.after_heal import nodes_without_watch
 from nasclustergui.subsystems.gluster.replicas.program import install_steps as install_verification_steps
 
 _DAEMON_START_TIMEOUT = 45.0  # seconds
@@ -55,8 +54,10 @@ def plan_unblock_heals(volume: Volume, state: GlusterState, cluster: str) -> Pla
 def unblock_heals_steps(volume: Volume, state: GlusterState, node: str = "") -> Iterator[Step]:
     """Yield the steps that turn anonymous inodes off, and install the comparison that makes this safe."""
     if can_quota_block_heals(volume, state):
-        for idle_node in nodes_without_watch(volume, volume.bricks):
-            yield from install_verification_steps(idle_node)
+        reachable = (brick for brick in volume.bricks if brick.node and brick.host_uuid not in state.disconnected_uuids)
+        nodes = dict.fromkeys(brick.node for brick in reachable)
+        installation = [step for name in nodes for step in install_verification_steps(name)]
+        yield from in_parallel(_("Install the replica verification"), installation)
         step = gluster_step(
             _("Keep quotas from blocking the heals of {volume}").format(volume=volume.name),
             node or pick_command_node(state),

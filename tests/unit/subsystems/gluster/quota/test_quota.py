@@ -301,8 +301,8 @@ def test_directories_come_from_the_first_brick_that_has_them() -> None:
 def test_enable_and_disable() -> None:
     off = QuotaTarget(volume(), VolumeQuota(False), state(), "lab")
     plan = plan_enable(off)
-    assert plan.steps[0].command.argv[-2:] == ("cluster.use-anonymous-inode", "no")
-    plan = replace(plan, steps=plan.steps[1:])
+    assert plan.steps[-2].command.argv[-2:] == ("cluster.use-anonymous-inode", "no")
+    plan = replace(plan, steps=plan.steps[-1:])
     assert command_line(plan) == "volume quota data enable"
     assert undo_line(plan) == "volume quota data disable"
     assert plan.consequences[0].severity is Severity.BUSY
