@@ -8,18 +8,17 @@ from collections.abc import Iterator
 from random import Random
 
 Change = tuple[str, ...]  # "mkdir", "write", "rename", "delete" or "rmdir", and its arguments
-Tree = dict[str, str | None]  # The text of each file, and None for each folder
 MAX_DEPTH = 5
 
 
 class OfficeWork:
+    """`tree` has the text of each file, and None for each folder."""
+
     def __init__(self, folder: str, seed: int) -> None:
         self._top = folder
         self._random = Random(f"{folder}{seed}")
         self._numbers = itertools.count()
-        self.tree: Tree = {}
-        self._history: list[Tree] = []  # Before each of the latest changes
-        self._refused: int | None = None
+        self.tree: dict[str, str | None] = {}
 
     def first_changes(self) -> list[Change]:
         changes = [self._apply("mkdir", self._top)]
@@ -29,7 +28,6 @@ class OfficeWork:
 
     def changes(self) -> list[Change]:
         """Return each kind of work at least once, in random order."""
-        self._history = []
         kinds = [
             self._new_folder,
             self._new_file,
@@ -52,18 +50,11 @@ class OfficeWork:
             changes += kind()
         return changes
 
-    def stop_at(self, number: int) -> None:
-        """Note that this change was refused, so it may or may not have happened, and that no further one was tried."""
-        self._refused = number
-
-    def assert_matches(self, checksums: dict[str, str]) -> None:
-        """Compare with the checksum of each file of the share, and "folder" for each folder."""
-        own = {path: checksum for path, checksum in checksums.items() if _contains(self._top, path)}
-        if self._refused is not None:
-            before, after = [*self._history, self.tree][self._refused : self._refused + 2]
-            self.tree = after if own == _checksums(after) else before
-            self._refused = None
-        assert own == _checksums(self.tree)
+    def checksums(self) -> dict[str, str]:
+        return {
+            path: "folder" if text is None else hashlib.sha256(text.encode()).hexdigest()
+            for path, text in self.tree.items()
+        }
 
     def _new_folder(self) -> Iterator[Change]:
         folder = self._new_path("folder")
@@ -107,8 +98,7 @@ class OfficeWork:
         unrelated = [path for path in self._folders() if not (_contains(path, first) or _contains(first, path))]
         if unrelated:
             second = self._random.choice(unrelated)
-            aside = f"{self._top}/aside{next(self._numbers)}"
-            for old, new in ((first, aside), (second, first), (aside, second)):
+            for old, new in ((first, f"{self._top}/aside"), (second, first), (f"{self._top}/aside", second)):
                 yield self._apply("rename", old, new)
 
     def _write(self, path: str) -> Change:
@@ -117,7 +107,6 @@ class OfficeWork:
         return self._apply("write", path, self._random.randbytes(length).hex())
 
     def _apply(self, name: str, path: str, *arguments: str) -> Change:
-        self._history.append(dict(self.tree))
         if name == "rename":
             self.tree.update({arguments[0] + old[len(path) :]: self.tree.pop(old) for old in self._subtree(path)})
         elif name in ("delete", "rmdir"):
@@ -138,12 +127,6 @@ class OfficeWork:
 
     def _files(self) -> list[str]:
         return sorted(path for path, text in self.tree.items() if text is not None)
-
-
-def _checksums(tree: Tree) -> dict[str, str]:
-    return {
-        path: "folder" if text is None else hashlib.sha256(text.encode()).hexdigest() for path, text in tree.items()
-    }
 
 
 def _contains(folder: str, path: str) -> bool:

@@ -67,23 +67,39 @@ def test_moved_directories_are_complete_before_a_go(cluster: Lab) -> None:
     assert len({cluster.sh(n, usage).stdout for n in (1, 2, 3)}) == 1
 
 
-def test_directory_whose_move_one_brick_refuses_is_whole_before_a_go(cluster: Lab) -> None:
+def test_move_that_one_brick_refuses_is_mended_and_then_prevented(cluster: Lab) -> None:
+    def move_without_a_brick(count: int) -> bool:
+        """Return whether all moves succeed."""
+        cluster.sh(2, "kill -KILL $(cat /run/gluster/vols/split/*-split.pid)")
+        there_and_back = "mv old/sub new/ && mv new/sub old/"
+        moves = f"mv new/sub old/; for i in $(seq {count}); do {there_and_back} || exit; done"
+        status = cluster.sh(1, f"cd /mnt/split/team; {moves}", check=False, timeout=600).returncode
+        cluster.sh(1, "gluster volume start split force")
+        return status == 0
+
+    def assert_whole_at_go() -> None:
+        is_go = wait_until(lambda: json.loads(reboot_answer(cluster))["answer"] == "go", 400, pause=5)
+        assert is_go, reboot_answer(cluster)
+        first, second, third = trees(cluster, "split")
+        assert first == second == third
+        assert cluster.sh(1, "cd /mnt/split/team; cat */sub/file */sub/a/b/file").stdout == "kept\nx\n"
+
     create_mounted(cluster, "split")
     change(cluster, "quota", "split", "enable")
-    cluster.sh(1, "gluster volume quota split limit-usage /team 100MB && mkdir /mnt/split/team/new")
-    cluster.sh(2, "kill -KILL $(cat /run/gluster/vols/split/*-split.pid)")
-    moves = "for i in $(seq 3000); do mv old/sub new/ && mv new/sub old/ || break; done"
-    cluster.sh(1, f"cd /mnt/split/team && mkdir -p old/sub/a/b && echo x > old/sub/a/b/file && {moves}", timeout=600)
-    assert "size key not present" in "".join(
-        cluster.sh(n, "cat /var/log/glusterfs/bricks/*-split.log").stdout for n in (1, 3)
-    )
-    cluster.sh(1, "gluster volume start split force")
-    assert wait_until(lambda: json.loads(reboot_answer(cluster))["answer"] == "go", 400, pause=5), reboot_answer(
-        cluster
-    )
-    first, second, third = trees(cluster, "split")
-    assert first == second == third
-    assert cluster.sh(1, "cat /mnt/split/team/*/sub/file /mnt/split/team/*/sub/a/b/file").stdout == "kept\nx\n"
+    for n in (1, 2, 3):
+        cluster.sh(n, "systemctl stop nascluster-verify-watch")
+    cluster.sh(1, "gluster volume quota split limit-usage /team 100MB")
+    cluster.sh(1, "gluster volume set split cluster.read-subvolume-index 0")  # glusterd writes the volfiles anew.
+    cluster.sh(1, "cd /mnt/split/team && mkdir -p new old/sub/a/b && echo x > old/sub/a/b/file")
+    assert not move_without_a_brick(3000)
+    cluster.sh(1, "gluster volume reset split cluster.read-subvolume-index")
+    for n in (1, 2, 3):
+        cluster.sh(n, "systemctl start nascluster-verify-watch")
+    assert_whole_at_go()
+
+    assert move_without_a_brick(300)
+    assert_whole_at_go()
+    assert cluster.sh(1, "stat -c %a /var/lib/glusterd/quotad/quotad.vol").stdout == "600\n"
 
 
 def test_heal_that_a_quota_blocks_is_explained_and_finished(cluster: Lab) -> None:

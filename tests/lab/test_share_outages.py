@@ -1,9 +1,5 @@
-"""People work on a share with every option on while each node in turn is off. Healthy and GO mean equal copies.
+"""People work on a share with every option on while each node in turn is off. Healthy and GO mean equal copies."""
 
-GlusterFS refuses about one in 300 moves of a folder while a node is off. The folder must then be whole under one name.
-"""
-
-import errno
 import itertools
 import json
 import time
@@ -33,7 +29,7 @@ SUBPARTS = ("seeds_1_to_3", "seeds_4_to_6", "seeds_7_to_10")
 SEEDS = [pytest.param(seed, id=f"{SUBPARTS[min((seed - 1) // 3, 2)]}-{seed}") for seed in range(1, 11)]
 SHARE = "office"
 SCRIPTS = Path(__file__).parent / "scripts"
-RECOVERY_SECONDS = 420
+RECOVERY_SECONDS = 300
 STATUS = "status --json"
 OUTAGES = ("shutdown", "power cut", "cable")
 
@@ -69,22 +65,12 @@ def run_smb_client(lab: Lab, verb: str, address: str, text: str = "") -> str:
     return lab.hub("/usr/bin/python3", str(SCRIPTS / "smb_tree.py"), *arguments, text=text, timeout=600).stdout
 
 
-def work_over_smb(lab: Lab, address: str, work: OfficeWork, changes: list[Change]) -> None:
-    if refused := run_smb_client(lab, "change", address, json.dumps(changes)):
-        work.stop_at(int(refused))
-
-
-def work_over_nfs(address: str, work: OfficeWork, changes: list[Change]) -> None:
+def work(lab: Lab, address: str, over_smb: list[Change], over_nfs: list[Change]) -> None:
+    run_smb_client(lab, "change", address, json.dumps(over_smb))
     with closing(NfsClient(address, f"/{SHARE}", version=3)) as client:
-        for number, (name, path, *rest) in enumerate(changes):
+        for name, path, *rest in over_nfs:
             arguments = [text.encode() if name == "write" else f"/{text}" for text in rest]
-            try:
-                after_grace(partial(getattr(client, name), f"/{path}", *arguments))
-            except OSError as error:
-                if (name, error.errno) != ("rename", errno.EINVAL):
-                    raise
-                work.stop_at(number)
-                return
+            after_grace(partial(getattr(client, name), f"/{path}", *arguments))
 
 
 def switch_off(lab: Lab, n: int, outage: str) -> None:
@@ -120,16 +106,15 @@ def assert_equal_bricks(lab: Lab) -> None:
         assert not differing, json.dumps(differing, indent=1)
 
 
-def assert_same_tree_everywhere(lab: Lab, works: list[OfficeWork]) -> None:
+def assert_same_tree_everywhere(lab: Lab, expected: dict[str, str]) -> None:
     wait_for_ctdb(lab.spec)
     first, *others = (json.loads(run_smb_client(lab, "list", address)) for address in FLOATING_ADDRESSES)
-    for work in works:
-        work.assert_matches({path: content for path, (content, _permissions) in first.items()})
+    assert {path: content for path, (content, _permissions) in first.items()} == expected
     assert others == [first, first]
     for address in FLOATING_ADDRESSES:
         lines = lab.hub("nfs-ls", "-R", f"nfs://{address}/{SHARE}", timeout=300).stdout.splitlines()
         paths = {line.split(maxsplit=5)[-1].lstrip("/") for line in lines}
-        assert {path for path in paths if not path.startswith(".")} == first.keys(), address
+        assert {path for path in paths if not path.startswith(".")} == expected.keys(), address
 
 
 def assert_options_are_documented(lab: Lab) -> None:
@@ -167,15 +152,13 @@ def test_healthy_and_go_mean_equal_copies(office: Lab, seed: int) -> None:
     over_smb = OfficeWork("smb", seed)
     over_nfs = OfficeWork("nfs", seed)
     office.sh(1, f"cd /srv/gluster/{VOLUME}/{SHARE} && rm -rf smb nfs .recycle-*/*", timeout=300)
-    work_over_smb(office, FLOATING_ADDRESSES[0], over_smb, over_smb.first_changes())
-    work_over_nfs(FLOATING_ADDRESSES[0], over_nfs, over_nfs.first_changes())
+    work(office, FLOATING_ADDRESSES[0], over_smb.first_changes(), over_nfs.first_changes())
     for n, outage in zip(random.sample((1, 2, 3), 3), random.sample(OUTAGES, 3), strict=True):
         switch_off(office, n, outage)
         try:
-            work_over_smb(office, random.choice(FLOATING_ADDRESSES), over_smb, over_smb.changes())
-            work_over_nfs(random.choice(FLOATING_ADDRESSES), over_nfs, over_nfs.changes())
+            work(office, random.choice(FLOATING_ADDRESSES), over_smb.changes(), over_nfs.changes())
         finally:
             switch_on(office, n, outage)
         wait_for_all_clear(office, [f"node may-reboot node{n % 3 + 1}", STATUS])
-        assert_same_tree_everywhere(office, [over_smb, over_nfs])
+        assert_same_tree_everywhere(office, over_smb.checksums() | over_nfs.checksums())
     assert_options_are_documented(office)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from nasclustergui.cluster.disks.plans import plan_forget_disk
 from nasclustergui.cluster.setup.used_disks import plan_wipe_for_setup
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import BrickDiskSpec
@@ -15,5 +16,6 @@ def examples() -> Iterator[Plan]:
     yield plan_prepare_disks(survey, [BrickDiskSpec("sdb", "/bricks/sdb", thin=True)], "lab")
     wipe = plan_wipe_disk(survey, "sdc", "lab")
     yield wipe
+    yield plan_forget_disk("node1", "WD-WCC4E1234567", "lab")
     yield plan_wipe_for_setup(survey, "sdc", "lab")
     yield with_disk_preparation(wipe, (survey,), {survey.node: [BrickDiskSpec("sdb", "/bricks/sdb")]})

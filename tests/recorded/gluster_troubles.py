@@ -50,7 +50,7 @@ TROUBLES = {
     "directory attributes differ": state(replace(DATA, replica=1, differing_directories=("/team",))),
     "a file is corrupted": state(replace(DATA, scrub=ScrubFindings(1, 0, (DATA.bricks[0].name,)))),
     "the copies are being compared": state(healed()),
-    "the copies are not compared": state(healed(HealWatch.STOPPED)),
+    "the copies are not compared": state(healed(HealWatch.STOPPED), guards={"node1": NodeGuard(GUARD_VERSION, True)}),
     "replicas differ": state(verified(difference_count=2)),
     "internal attributes differ": state(verified(minor_count=1)),
     "a repair removed a file": state(

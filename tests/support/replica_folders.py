@@ -32,6 +32,7 @@ with (
         heal_index,
         main,
         model,
+        quota_daemon,
         read_ahead,
         recheck,
         records,
@@ -45,7 +46,6 @@ with (
         throttle,
         verdict,
         volumes,
-        watch,
     )
 
 __all__ = [
@@ -56,6 +56,7 @@ __all__ = [
     "heal_index",
     "main",
     "model",
+    "quota_daemon",
     "read_ahead",
     "recheck",
     "records",
@@ -67,7 +68,6 @@ __all__ = [
     "schedule",
     "throttle",
     "verdict",
-    "watch",
 ]
 VOLUME_ID = "ab" * 16
 

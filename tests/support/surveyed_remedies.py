@@ -38,6 +38,7 @@ from nasclustergui.subsystems.gluster.guard.plans import plan_install_guard
 from nasclustergui.subsystems.gluster.model import PeerState
 from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis
 from nasclustergui.subsystems.gluster.peers.plans import plan_repair_peer
+from nasclustergui.subsystems.gluster.replicas.plans import plan_start_comparisons
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry, SplitBrainKind
 from nasclustergui.subsystems.gluster.split_brain.plans import plan_resolve
 from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy, decide
@@ -47,6 +48,8 @@ from nasclustergui.subsystems.gluster.volumes.plans import plan_add_brick
 from nasclustergui.subsystems.k3s.hosts.model import HostSurvey
 from nasclustergui.subsystems.k3s.hosts.plans import plan_renew_certificates
 from nasclustergui.subsystems.k3s.subsystem import K3S
+from nasclustergui.subsystems.monitoring.desired import _smartd_needs
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.setup.model import SambaFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -194,10 +197,13 @@ def _set_up_smb(state: ClusterState, _subject: str) -> Plan:
 
 
 def _update_cluster(state: ClusterState, _subject: str) -> Plan:
-    facts = UpdateFacts()
+    corrections = []
     if pool := state.state_of(GLUSTER):
-        facts = UpdateFacts(corrections=(partial(plan_install_guard, pool),))
-    return plan_update_cluster(facts, CLUSTER)
+        corrections.append(partial(plan_install_guard, pool))
+        corrections += (partial(plan_start_comparisons, volume, pool) for volume in pool.volumes)
+    monitoring = state.state_of(MONITORING)
+    needs = _smartd_needs(monitoring) if monitoring else ()
+    return plan_update_cluster(UpdateFacts(tuple(corrections), tuple(needs)), CLUSTER)
 
 
 SURVEYED_PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {

@@ -1,8 +1,8 @@
 """Join a directory that self-heal has split into two names with one GFID.
 
-With quotas, a brick now and then refuses the move of a directory. If another brick is off, the move fails for the
-client but has happened on the third. Self-heal then creates both names everywhere, each brick has the files under one
-of them, and clients may see two empty directories. Only an empty directory is ever removed.
+Without `quota_daemon.py`, a brick now and then refuses to move a directory. If another brick is off, the move fails for
+the client but has happened on the third. Self-heal then creates both names everywhere, each brick has the files under
+one of them, and clients may see two empty directories. Only an empty directory is ever removed.
 """
 
 from __future__ import annotations

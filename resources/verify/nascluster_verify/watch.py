@@ -1,4 +1,7 @@
-"""Start the comparison of a set as soon as a heal has ended on one of this node's bricks."""
+"""Start the comparison of a set as soon as a heal has ended on one of this node's bricks.
+
+The same service keeps the quota daemon from causing heals.
+"""
 
 from __future__ import annotations
 
@@ -8,9 +11,10 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass
 
-from nascluster_node.glusterd import own_bricks, read_volumes
+from nascluster_node.glusterd import StoredVolume, own_bricks, read_volumes
 
 from nascluster_verify.heal_index import HealIndex
+from nascluster_verify.quota_daemon import prefer_own_bricks
 
 _POLL_SECONDS = 2
 _MAX_RETRY_SECONDS = 60
@@ -34,13 +38,13 @@ class HealWatch:
     def run(self) -> None:
         while True:
             self.advance()
+            with suppress(OSError, ValueError):
+                prefer_own_bricks(_own_replicated_volumes())
             time.sleep(_POLL_SECONDS)
 
     def advance(self) -> None:
         self._running = {name: process for name, process in self._running.items() if process.poll() is None}
-        for volume in read_volumes():
-            if not volume.is_started or int(volume.settings.get("replica_count", 1)) < 2:
-                continue
+        for volume in _own_replicated_volumes():
             local = own_bricks(volume)
             for number, bricks in enumerate(volume.brick_sets):
                 with suppress(OSError):  # A disk is missing or has failed, so there is nothing to compare.
@@ -62,3 +66,11 @@ class HealWatch:
         options = ["--record-error"] if is_healed and attempts.count > _PATIENT_ATTEMPTS else []
         argv = [sys.executable, "-ISBXutf8", sys.argv[0], "compare", set_name, *options]
         self._running[set_name] = subprocess.Popen(argv, stdin=subprocess.DEVNULL)
+
+
+def _own_replicated_volumes() -> list[StoredVolume]:
+    return [
+        volume
+        for volume in read_volumes()
+        if volume.is_started and int(volume.settings.get("replica_count", 1)) > 1 and own_bricks(volume)
+    ]

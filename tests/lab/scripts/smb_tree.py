@@ -1,7 +1,5 @@
 """Change a share as told on standard input, or print its tree. Both are JSON.
 
-The changes end at a rename that is refused as invalid, whose number is then printed.
-
 Usage: smb_tree.py change|list ADDRESS SHARE USER PASSWORD. It needs the system's Python.
 """
 
@@ -9,9 +7,7 @@ import hashlib
 import json
 import sys
 
-from samba import NTSTATUSError
 from samba.credentials import Credentials
-from samba.ntstatus import NT_STATUS_INVALID_PARAMETER
 from samba.samba3 import libsmb_samba_internal, param
 
 DIRECTORY_ATTRIBUTE = 0x10
@@ -64,11 +60,6 @@ CHANGES = {
 if verb == "list":
     print(json.dumps(dict(walk(""))))
 else:
-    for number, (name, *arguments) in enumerate(json.load(sys.stdin)):
-        try:
-            CHANGES[name](*arguments)
-        except NTSTATUSError as error:
-            if name != "rename" or error.args[0] != NT_STATUS_INVALID_PARAMETER:
-                sys.exit(f"{name} {arguments[0]}: {error}")
-            print(number)
-            break
+    for name, *arguments in json.load(sys.stdin):
+        print(name, arguments[0], file=sys.stderr)
+        CHANGES[name](*arguments)

@@ -180,7 +180,7 @@ def test_a_backup_node_needs_the_timers_of_its_job() -> None:
 
 
 def test_a_backup_runner_that_does_not_answer_is_not_compared() -> None:
-    failed = BackupNode("node1", error="timeout", has_runner_failed=True)
+    failed = BackupNode("node1", error="timeout", has_runner_failed=True, is_runner_current=True)
     state = replace(backup_jobs.state(backup_jobs.JOB), nodes=(failed,))
     with pytest.raises(NasError, match="node1: timeout"):
         list(read_node_needs(state, None, None, None))

@@ -27,5 +27,5 @@ def test_heal_summary(capsys: pytest.CaptureFixture[str]) -> None:
 
 def test_remove_brick_status(capsys: pytest.CaptureFixture[str]) -> None:
     task = replace(parse_rebalance(answer("rebalance-status-inprogress-2s")), kind=TaskKind.REMOVE_BRICK)
-    bricks_cli._print_status(replace(volume(), tasks=(task,)), Namespace(json=True))
+    bricks_cli._print_status(Mock(), replace(volume(), tasks=(task,)), Namespace(json=True))
     assert json.loads(capsys.readouterr().out)["nodes"][0]["seconds"] == task.node_progress[0].run_time_seconds

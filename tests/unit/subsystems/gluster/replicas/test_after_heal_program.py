@@ -233,3 +233,15 @@ def test_twins_that_both_have_files_are_left_to_the_administrator(bricks: Folder
     assert compare(bricks).differences
     assert Path(bricks.bricks[0], "d2/moved/new").exists()
     assert Path(bricks.bricks[2], "d2/moved/f1").exists()
+
+
+@pytest.mark.parametrize(("is_arbiter", "positions"), [(False, ["2"]), (True, ["0"])])
+def test_quota_daemon_is_told_to_read_from_its_own_brick(is_arbiter: bool, positions: list[str]) -> None:
+    volfile = "volume data-replicate-0\n    type cluster/replicate\n    option read-subvolume-index 0\nend-volume\n"
+    *others, own = node.brick_set_of(["/a", "/b", "/c"]).bricks
+    bricks = (*others, own._replace(is_arbiter=is_arbiter))
+    volume = node.quota_daemon.StoredVolume("data", {"replica_count": "3"}, bricks)
+    with patch.object(node.quota_daemon.glusterd, "own_uuid", return_value=own.peer):
+        edited = node.quota_daemon.with_read_positions(volfile, [volume])
+        assert node.quota_daemon.with_read_positions(edited, [volume]) == edited
+    assert [line.split()[-1] for line in edited.splitlines() if "read-subvolume" in line] == positions

@@ -193,7 +193,7 @@ def test_rebalance() -> None:
     spread = volume(VolumeType.DISTRIBUTE)
     plan = plans.plan_rebalance(spread, state(), "lab")
     assert checked_commands(plan) == ["volume set data cluster.lookup-optimize off", "volume rebalance data start"]
-    assert plan.steps[-1].precondition == "volume_started no_task no_rebalance_left_over"
+    assert plan.steps[-1].precondition == "volume_started no_task no_rebalance_left_over copies_compared"
     assert plan.risk is Risk.SAFE
     assert checked_commands(plans.plan_rebalance(spread, state(), "lab", fix_layout=True)) == [
         "volume rebalance data fix-layout start"
