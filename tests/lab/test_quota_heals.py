@@ -97,7 +97,7 @@ def test_move_that_one_brick_refuses_is_mended_and_then_prevented(cluster: Lab) 
         cluster.sh(n, "systemctl start nascluster-verify-watch")
     assert_whole_at_go()
 
-    assert move_without_a_brick(300)
+    assert move_without_a_brick(200)
     assert_whole_at_go()
     assert cluster.sh(1, "stat -c %a /var/lib/glusterd/quotad/quotad.vol").stdout == "600\n"
 

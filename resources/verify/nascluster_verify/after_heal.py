@@ -33,8 +33,10 @@ def compare_if_due(replicas: Replicas) -> None:
     stamps = [index.stamp for index in indexes]
     is_healed = all(index.is_empty for index in indexes)
     are_online = all(index.is_online for index in indexes)
-    if are_online and any(index.is_dozing for index in indexes):
-        heal.start_heal(replicas.brick_set)
+    is_dozing = are_online and any(index.is_dozing for index in indexes)
+    if is_dozing and stamps != report.woken_stamps and heal.start_heal(replicas.brick_set):
+        report.woken_stamps = stamps  # Once is enough, and the command takes glusterd's lock.
+        replicas.save_report()
     # A file's heal stays pending until its directory is refilled, which can take a round for each level.
     are_at_rest = all(
         index.is_settled or (report.refill_rounds and index.is_dozing) for index in indexes if index.stamp

@@ -44,6 +44,7 @@ def _mount_set(brick_set: BrickSet) -> Iterator[Path]:
         raise VerifyError(f"Cannot mount {brick_set.volume}: {error}") from error
 
 
-def start_heal(brick_set: BrickSet) -> None:
-    """Wake the self-heal daemons. If that fails, they find the entries at their next crawl."""
-    run_command("gluster", "--mode=script", "--timeout=30", "volume", "heal", brick_set.volume, check=False)
+def start_heal(brick_set: BrickSet) -> bool:
+    """Wake the self-heal daemons, and return whether that worked. If not, they find the entries at their next crawl."""
+    argv = ("gluster", "--mode=script", "--timeout=30", "volume", "heal", brick_set.volume)
+    return run_command(*argv, check=False).status == 0

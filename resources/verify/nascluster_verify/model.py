@@ -177,6 +177,7 @@ class Report:
         skipped: Paths that were changing or pending heal at every attempt.
         rules: Identifies the rules by which the differences were found. Those of other rules are compared again.
         compared_stamps: Those of the bricks' heal indexes at the last comparison after a heal.
+        woken_stamps: The same at the last time that the self-heal daemons were woken.
         comparing: The path that such a comparison has reached, if it has run for a while.
         refill_rounds: How many such comparisons in a row have had to refill directories.
     """
@@ -198,6 +199,7 @@ class Report:
     skipped: set[str] = field(default_factory=set)
     rules: str = ""
     compared_stamps: list[str] = field(default_factory=list)
+    woken_stamps: list[str] = field(default_factory=list)
     comparing: str = ""
     refill_rounds: int = 0
 

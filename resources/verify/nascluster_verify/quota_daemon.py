@@ -11,6 +11,8 @@ from __future__ import annotations
 import os
 import re
 import signal
+import socket
+import time
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -18,21 +20,34 @@ from nascluster_node import glusterd
 from nascluster_node.files import replace_file
 from nascluster_node.glusterd import StoredVolume
 
-PID_FILE = Path("/run/gluster/quotad/quotad.pid")
+SOCKET_FILE = Path("/run/gluster/quotad.socket")
+_START_SECONDS = 10  # A daemon that gets the signal while it starts takes that as a failure, and ends.
 _OPTION = "    option read-subvolume-index"
 
 
 def prefer_own_bricks(volumes: Iterable[StoredVolume]) -> None:
-    """Raises OSError or ValueError if the daemon has never run, or does not now."""
+    """Raises OSError if the daemon does not run."""
     volfile = glusterd.STORE / "quotad" / "quotad.vol"
     written = volfile.read_text("utf-8")
     edited = with_read_positions(written, volumes)
-    if edited == written or volfile.read_text("utf-8") != written:
+    if edited == written or abs(time.time() - SOCKET_FILE.stat().st_mtime) < _START_SECONDS:
+        return
+    pid = _listening_process()
+    if volfile.read_text("utf-8") != written:
         return
     replace_file(volfile, edited, mode=0o600)  # It has the volumes' internal passwords.
-    pid = int(PID_FILE.read_text("ascii"))
-    if b"gluster/quotad" in Path(f"/proc/{pid}/cmdline").read_bytes():
-        os.kill(pid, signal.SIGHUP)  # It fetches the volfile again, and keeps its connections.
+    os.kill(pid, signal.SIGHUP)  # It fetches the volfile again, and keeps its connections.
+
+
+def _listening_process() -> int:
+    """Return the ID of the daemon that serves the bricks. The PID file may name one that is starting."""
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(1)
+        connection.connect(str(SOCKET_FILE))
+        pid = connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED)  # The first field of struct ucred
+    if pid <= 1:
+        raise ProcessLookupError
+    return pid
 
 
 def with_read_positions(volfile: str, volumes: Iterable[StoredVolume]) -> str:

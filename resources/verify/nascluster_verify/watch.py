@@ -38,7 +38,7 @@ class HealWatch:
     def run(self) -> None:
         while True:
             self.advance()
-            with suppress(OSError, ValueError):
+            with suppress(OSError):
                 prefer_own_bricks(_own_replicated_volumes())
             time.sleep(_POLL_SECONDS)
 

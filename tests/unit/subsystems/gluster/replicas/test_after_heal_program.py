@@ -180,7 +180,8 @@ def test_stuck_heal_neither_covers_the_index_nor_keeps_a_directory_empty(bricks:
     with patch.object(node.heal_index.HealIndex, "_is_online", return_value=True):
         assert compare(bricks).sequence == 0
         os.utime(index, (time.time() - 20,) * 2)
-        assert compare(bricks).sequence == 0
+        compare(bricks)
+        assert not compare(bricks).compared_stamps
         node.after_heal.heal.start_heal.assert_called_once()
         os.utime(index, (time.time() - 400,) * 2)
         compare(bricks)
