@@ -1,4 +1,8 @@
-"""Random work in a folder of a share, and the tree that it must leave."""
+"""Random work in a folder of a share, and the tree that it must leave.
+
+A folder is only moved into an older one, so that it never ends up below a folder that it once contained. GlusterFS's
+other clients would not find it there, with or without an outage: see docs/design/gluster-facts.md.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +22,8 @@ class OfficeWork:
         self._top = folder
         self._random = Random(f"{folder}{seed}")
         self._numbers = itertools.count()
+        self._created: dict[str, int] = {}  # The order of creation, by present path
+        self._clock = itertools.count()
         self.tree: dict[str, str | None] = {}
 
     def first_changes(self) -> list[Change]:
@@ -77,11 +83,11 @@ class OfficeWork:
 
     def _move_folder(self) -> Iterator[Change]:
         folder = self._random.choice(self._folders())
-        yield self._apply("rename", folder, self._new_path("moved", outside=folder))
+        yield self._apply("rename", folder, self._new_path("moved", moved=folder))
 
     def _rename_folder(self) -> Iterator[Change]:
         folder = self._random.choice(self._folders())
-        yield self._apply("rename", folder, f"{folder.rpartition('/')[0]}/renamed{next(self._numbers)}")
+        yield self._apply("rename", folder, f"{_parent(folder)}/renamed{next(self._numbers)}")
 
     def _delete_folder(self, folder: str = "") -> Iterator[Change]:
         for path in reversed(self._subtree(folder or self._random.choice(self._folders()))):
@@ -96,8 +102,11 @@ class OfficeWork:
     def _swap_folders(self) -> Iterator[Change]:
         first = self._random.choice(self._folders())
         unrelated = [path for path in self._folders() if not (_contains(path, first) or _contains(first, path))]
-        if unrelated:
-            second = self._random.choice(unrelated)
+        partners = [
+            path for path in unrelated if self._may_hold(_parent(path), first) and self._may_hold(_parent(first), path)
+        ]
+        if partners:
+            second = self._random.choice(partners)
             for old, new in ((first, f"{self._top}/aside"), (second, first), (f"{self._top}/aside", second)):
                 yield self._apply("rename", old, new)
 
@@ -108,16 +117,24 @@ class OfficeWork:
 
     def _apply(self, name: str, path: str, *arguments: str) -> Change:
         if name == "rename":
-            self.tree.update({arguments[0] + old[len(path) :]: self.tree.pop(old) for old in self._subtree(path)})
+            moves = {old: arguments[0] + old[len(path) :] for old in self._subtree(path)}
+            self._created.update({new: self._created[old] for old, new in moves.items()})
+            self.tree.update({new: self.tree.pop(old) for old, new in moves.items()})
         elif name in ("delete", "rmdir"):
             del self.tree[path]
         else:
             self.tree[path] = arguments[0] if arguments else None
+            self._created[path] = next(self._clock)
         return (name, path, *arguments)
 
-    def _new_path(self, prefix: str, outside: str = "") -> str:
-        parents = [path for path in self._folders() if path.count("/") < MAX_DEPTH and not _contains(outside, path)]
+    def _new_path(self, prefix: str, moved: str = "") -> str:
+        parents = [path for path in self._folders() if path.count("/") < MAX_DEPTH]
+        if moved:
+            parents = [path for path in parents if self._may_hold(path, moved)]
         return f"{self._random.choice([self._top, *parents])}/{prefix}{next(self._numbers)}"
+
+    def _may_hold(self, parent: str, folder: str) -> bool:
+        return self._created[parent] < self._created[folder]
 
     def _subtree(self, folder: str) -> list[str]:
         return sorted(path for path in self.tree if _contains(folder, path))
@@ -127,6 +144,10 @@ class OfficeWork:
 
     def _files(self) -> list[str]:
         return sorted(path for path, text in self.tree.items() if text is not None)
+
+
+def _parent(path: str) -> str:
+    return path.rpartition("/")[0]
 
 
 def _contains(folder: str, path: str) -> bool:
