@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from nasclustergui.cluster.side_effects.scope import is_own_node
 from nasclustergui.core.errors import LockHeld, NasError
 from nasclustergui.core.events import Action
 from nasclustergui.core.i18n import _
@@ -70,14 +71,20 @@ class PlanToasts:
             text = text.format(title=job.side_effects.failed_checks[0].title)
             self._window.toasts.show(DisplayState.CRITICAL, text, (_("Show"), self._show_jobs), *undo)
             return
-        if job.side_effects.problems:
-            text = _("Done, with a new problem: {title}").format(title=job.side_effects.problems[0].title)
+        # A node that the plan has shut down is meant to be gone.
+        problems = [
+            problem
+            for problem in job.side_effects.problems
+            if not (problem.unreachable_node and is_own_node(plan, problem.unreachable_node))
+        ]
+        if problems:
+            text = _("Done, with a new problem: {title}").format(title=problems[0].title)
             self._window.toasts.show(DisplayState.WARNING, text, (_("Show"), self._show_jobs), *undo)
         follow_up = next(filter(None, (subsystem.next_action(plan) for subsystem in subsystems())), None)
         if follow_up is not None:
             text, action = follow_up
             self._window.toasts.show(DisplayState.OK, text, self._link(action), *undo)
-        elif job.result_text or not job.side_effects.problems:
+        elif job.result_text or not problems:
             text = job.result_text or _("Done: {title}").format(title=plan.title)
             self._window.toasts.show(DisplayState.OK, text, (_("Show"), self._show_jobs), *undo)
 

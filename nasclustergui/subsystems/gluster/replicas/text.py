@@ -118,9 +118,10 @@ def summary_text(volume: Volume) -> str:
 
 
 def aspects_text(difference: ReplicaDifference) -> str:
-    is_missing = not all(copy.exists for copy in difference.copies)
+    count = sum(not copy.exists for copy in difference.copies)
+    missing = ngettext("Missing on {n} brick", "Missing on {n} bricks", count).format(n=count)
     labels = {
-        "name": _("Missing on a brick") if is_missing else _("Type, GFID or link target"),
+        "name": missing if count else _("Type, GFID or link target"),
         "metadata": _metadata_names(difference) or _("Owner, mode or attributes"),
         "content": _("Content"),
     }

@@ -29,7 +29,7 @@ def plan_empty_recycle_bins(state: ShareState, name: str, cluster: str) -> Plan:
         unverified_reason=_("Users can delete further files at any time. The command fails if it cannot delete one."),
     )
     text = join_sentences(
-        _("This applies to all folders named .recycle-… at the top of the share, including the files already there."),
+        _("This applies to all folders named .recycle-… at the top of the share."),
         _("Folders of other owners that were moved into a bin are kept."),
     )
     return Plan(
