@@ -20,6 +20,7 @@ from nasclustergui.cluster.discovery.findings import (
     unscanned_nodes,
 )
 from nasclustergui.cluster.disks.alerts import unread_disk_problems
+from nasclustergui.cluster.full_shares import with_recycle_bins
 from nasclustergui.cluster.lost_drains import lost_drain_problems
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.object_status import derive_object_statuses
@@ -39,6 +40,7 @@ from nasclustergui.machines import health as nodes_health
 from nasclustergui.registry import configured_subsystems, subsystems
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.share.subsystem import SHARE
 
 MAINTENANCE_KEY_PREFIX = "maintenance/"
 
@@ -86,6 +88,8 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     for subsystem, subsystem_state in state.subsystem_states:
         problems.extend(_mark_stale(subsystem.problems(subsystem_state, state.offline_nodes), subsystem.id, state))
     problems = nodes_health.without_covered_disks(problems, state.nodes)
+    if shares := state.state_of(SHARE):
+        problems = with_recycle_bins(problems, shares.shares)
     if state.machine_details:
         from nasclustergui.cluster.nodes.machine.health import machine_problems
 
