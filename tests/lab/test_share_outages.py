@@ -26,6 +26,7 @@ from tests.lab.smb_cluster import SETUP, create_user, floating_addresses_on, run
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True, "snap": True}
 SUBPARTS = ("seeds_1_to_3", "seeds_4_to_6", "seeds_7_to_10")
+PART_TIME_LIMIT = 7200
 SEEDS = [pytest.param(seed, id=f"{SUBPARTS[min((seed - 1) // 3, 2)]}-{seed}") for seed in range(1, 11)]
 SHARE = "office"
 SCRIPTS = Path(__file__).parent / "scripts"
