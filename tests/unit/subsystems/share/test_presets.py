@@ -85,7 +85,8 @@ def test_open_files_of_all_users_belong_to_the_home_share() -> None:
 
 def test_limit_is_in_force_before_the_share_exists() -> None:
     plan = plan_create_share(OFFICE, ShareSpec("new", "files", "new", size_limit=GIB), "lab", QUOTAS)
-    assert [step.title.split()[0] for step in plan.steps] == ["Prepare", "Keep", "Enable", "Limit", "Store"]
+    verbs = [step.title.split()[0] for step in plan.steps]
+    assert verbs == ["Prepare", *["Install", "Enable"] * 3, "Keep", "Enable", "Limit", "Store"]
     assert "gluster/files/settings" in plan.locked_resources
 
 
