@@ -63,9 +63,8 @@ def wait_for_problems(lab: Lab, *keys: str) -> list[dict[str, Any]]:
 
     def has_them() -> bool:
         output = lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), "status", "--json", check=False).stdout
-        problems[:] = [
-            item for item in json.loads(output)["problems"] if not item["key"].endswith(("/heal", "/memory"))
-        ]
+        unrelated = ("/heal", "/memory", "/no-comparison")  # These nodes have none of the application's programs.
+        problems[:] = [item for item in json.loads(output)["problems"] if not item["key"].endswith(unrelated)]
         return sorted(item["key"] for item in problems) == sorted(keys)
 
     assert wait_until(has_them, TIMEOUT, pause=1), problems
