@@ -162,6 +162,9 @@ def test_node_that_has_lost_renames_and_deletions_recovers_by_itself(cluster: La
     cluster.poweroff(1)
     cluster.poweron(1)
 
+    assert wait_until(lambda: not marked_nodes(cluster), 180, pause=2)
+    assert "a repair has removed" in output_of(cluster, "status")
+    change(cluster, "gluster", "volume", "verify", "data", "acknowledge")
     await_recovery(cluster)
     listing = f"cd {BRICK} && find * | sort && cat renamed new/c new/deep/d"
     expected = "new new/c new/deep new/deep/d other renamed zeroed a old/c old/deep/d"

@@ -15,6 +15,7 @@ from nascluster_guard.system import gluster, log, logging_errors
 
 VERIFY_UNIT = "nascluster-verify.service"  # Its timer also starts it, but only every few minutes.
 FIRST_RETRY_DELAY = 10.0
+MAX_CHANGES = 4  # As many as `option_changes` can return
 
 
 def read_peers() -> dict[str, bool]:
@@ -54,7 +55,7 @@ class Recovery:
             return
         with logging_errors():
             positions = {brick.position for brick in suspects}
-            _change_options(volume.name, option_changes(read_volume(volume.name), own_uuid(), positions, connected))
+            _route_reads(volume.name, positions, connected)
         if can_compare:
             self._compare_if_due(volume.name)
 
@@ -66,7 +67,12 @@ class Recovery:
         run_command("systemctl", "start", "--no-block", VERIFY_UNIT)
 
 
-def _change_options(volume: str, changes: dict[str, str | None]) -> None:
-    for option, value in changes.items():
+def _route_reads(volume: str, positions: set[int], connected: set[str]) -> None:
+    """Decide anew after each change. Otherwise, another node's value could be saved as the administrator's."""
+    for _change in range(MAX_CHANGES):
+        changes = option_changes(read_volume(volume), own_uuid(), positions, connected)
+        if not changes:
+            return
+        option, value = next(iter(changes.items()))
         gluster("volume", *(("reset", volume, option) if value is None else ("set", volume, option, value)))
         log.info("Volume %s: %s is now %s", volume, option, value or "unset")
