@@ -27,7 +27,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True, "snap": True}
 SUBPARTS = ("seeds_1_to_3", "seeds_4_to_6", "seeds_7_to_10")
 PART_TIME_LIMIT = 7200
-SEEDS = [pytest.param(seed, id=f"{SUBPARTS[min((seed - 1) // 3, 2)]}-{seed}") for seed in range(1, 11)]
+SEEDS = (range(1, 4), range(4, 7), range(7, 11))
 SHARE = "office"
 SCRIPTS = Path(__file__).parent / "scripts"
 RECOVERY_SECONDS = 300
@@ -147,8 +147,14 @@ def wait_for_all_clear(lab: Lab, questions: list[str], seconds: float = RECOVERY
             pytest.fail(json.dumps(json.loads(output)["problems"], indent=1) if question == STATUS else output + errors)
 
 
-@pytest.mark.parametrize("seed", SEEDS)
-def test_healthy_and_go_mean_equal_copies(office: Lab, seed: int) -> None:
+@pytest.mark.parametrize("seeds", SEEDS, ids=SUBPARTS)
+def test_healthy_and_go_mean_equal_copies(office: Lab, seeds: range) -> None:
+    for seed in seeds:
+        work_through_outages(office, seed)
+    assert_options_are_documented(office)
+
+
+def work_through_outages(office: Lab, seed: int) -> None:
     random = Random(seed)
     over_smb = OfficeWork("smb", seed)
     over_nfs = OfficeWork("nfs", seed)
@@ -162,4 +168,3 @@ def test_healthy_and_go_mean_equal_copies(office: Lab, seed: int) -> None:
             switch_on(office, n, outage)
         wait_for_all_clear(office, [f"node may-reboot node{n % 3 + 1}", STATUS])
         assert_same_tree_everywhere(office, over_smb.checksums() | over_nfs.checksums())
-    assert_options_are_documented(office)

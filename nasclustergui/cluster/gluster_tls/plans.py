@@ -17,7 +17,8 @@ from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.local.authority import missing_authority_error
 from nasclustergui.session.certificate_steps import backup_reminder, create_authority
-from nasclustergui.subsystems.gluster.client_access import ALLOW_OPTION, allow_steps, peer_hosts
+from nasclustergui.subsystems.gluster.allow_lists import ALLOW_OPTION
+from nasclustergui.subsystems.gluster.client_access import allow_steps, peer_hosts
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState
 from nasclustergui.subsystems.gluster.plans.steps import pick_command_node
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER

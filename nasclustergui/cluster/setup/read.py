@@ -35,7 +35,7 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.bootstrap.model import EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
-from nasclustergui.subsystems.gluster.client_access import ALLOW_OPTION, managed_allow_list
+from nasclustergui.subsystems.gluster.allow_lists import ALLOW_OPTION, managed_allow_list
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION
 from nasclustergui.subsystems.gluster.tls.read import read_tls_survey
 from nasclustergui.subsystems.logs.collect.read import read_log_collection

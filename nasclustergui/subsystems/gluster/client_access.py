@@ -5,7 +5,7 @@ Only lists that are marked with `MANAGED_OPTION` are changed and inherited. Othe
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from ipaddress import IPv4Network
 
 from nasclustergui.core.access.changes import added_grants, gain_consequences
@@ -13,15 +13,19 @@ from nasclustergui.core.access.native_mounts import native_mount_grants
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.subsystems.gluster.allow_lists import (
+    ALLOW_OPTION,
+    NO_CLIENTS,
+    inherited_allow_list,
+    managed_allow_list,
+)
 from nasclustergui.subsystems.gluster.checks import VolumeExists
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, GlusterState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, pick_command_node
 from nasclustergui.subsystems.gluster.pool import gluster_change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is
 
-ALLOW_OPTION = "auth.allow"
 MAX_CLIENT_PATTERNS = 256  # glusterd stores the list as one line, and a brick logs each entry that it compares
-_NO_CLIENTS = ("127.0.0.1",)  # The list cannot be empty.
 
 
 def address_patterns(networks: Iterable[str]) -> Iterator[str]:
@@ -34,21 +38,6 @@ def address_patterns(networks: Iterable[str]) -> Iterator[str]:
         for subnet in network.subnets(new_prefix=32 - 8 * wildcards):
             octets = str(subnet.network_address).split(".")
             yield ".".join(octets[: 4 - wildcards] + ["*"] * wildcards)
-
-
-def managed_allow_list(options: Mapping[str, str]) -> tuple[str, ...]:
-    """Return the entries of auth.allow, or () if it is not managed, admits everybody or names subdirectories."""
-    value = options.get(ALLOW_OPTION, "*")
-    entries = tuple(value.split(","))
-    return entries if options.get(MANAGED_OPTION) == "on" and "*" not in entries and "(" not in value else ()
-
-
-def inherited_allow_list(state: GlusterState) -> tuple[str, ...]:
-    """Return the entries for a new volume: those that all managed volumes share, or () if there is no such volume."""
-    lists = [entries for volume in state.volumes if (entries := managed_allow_list(volume.options))]
-    if not lists:
-        return ()
-    return tuple(entry for entry in lists[0] if all(entry in other for other in lists)) or _NO_CLIENTS
 
 
 def allow_steps(volume: str, node: str, entries: Iterable[str], current: Sequence[str] = ()) -> Iterator[Step]:
@@ -89,7 +78,7 @@ def revoke_node_steps(state: GlusterState, hosts: Collection[str], admitted: Seq
             remaining = [entry for entry in entries if entry not in hosts]
             title = _("Remove {addresses} from the allowed clients of {volume}")
             title = title.format(addresses=summarize_names(revoked), volume=volume.name)
-            yield _allow_list_step(title, volume.name, pick_command_node(state), remaining or _NO_CLIENTS)
+            yield _allow_list_step(title, volume.name, pick_command_node(state), remaining or NO_CLIENTS)
 
 
 def peer_hosts(state: GlusterState) -> tuple[str, ...]:

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import PROBES
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.gluster.client_access import inherited_allow_list, managed_allow_list
+from nasclustergui.subsystems.gluster.allow_lists import inherited_allow_list, managed_allow_list
 from nasclustergui.subsystems.gluster.model import MANAGED_OPTION, Brick, GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access, has_current_data, volume_access
 

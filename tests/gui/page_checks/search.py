@@ -35,6 +35,7 @@ SEARCH_TITLES |= {f"{value}…": "Change client quorum…" for value in CLIENT_Q
 SEARCH_TITLES |= {f"{value}…": "Change server quorum…" for value in SERVER_QUORUMS}
 # Buttons that work on what a view shows or on what was typed into it
 VIEW_CONTROLS = {"gluster": {"Review plan…"}, "config": {"Change…"}, "docker": {"Save…"}, "k3s": {"Save…"}}
+VIEW_CONTROLS["monitoring"] = {"Create rule…"}  # Shown once a query has a result
 NOT_IN_RECORDINGS = {"Copy keys between etcd and Consul…"}
 ONLY_FOUND_WHEN_NEEDED = {"Unblock heals…"}  # No volume of the demo needs them.
 

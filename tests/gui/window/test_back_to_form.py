@@ -60,14 +60,15 @@ def build_from_examples(kind: type[QDialog], window: QWidget, jobs: IdleJobs) ->
         return None
 
 
-def entered_values(form: QDialog) -> list[object]:
-    return [
-        *(editor.text() for editor in form.findChildren(QLineEdit)),
-        *(editor.toPlainText() for editor in form.findChildren(QPlainTextEdit)),
-        *(editor.value() for editor in form.findChildren(QSpinBox)),
-        *(editor.currentIndex() for editor in form.findChildren(QComboBox)),
-        *(button.isChecked() for button in form.findChildren(QAbstractButton)),
-    ]
+def entered_values(form: QDialog) -> dict[QWidget, object]:
+    """By widget, since their order changes when a tall form gets a scroll area."""
+    return {
+        **{editor: editor.text() for editor in form.findChildren(QLineEdit)},
+        **{editor: editor.toPlainText() for editor in form.findChildren(QPlainTextEdit)},
+        **{editor: editor.value() for editor in form.findChildren(QSpinBox)},
+        **{editor: editor.currentIndex() for editor in form.findChildren(QComboBox)},
+        **{button: button.isChecked() for button in form.findChildren(QAbstractButton)},
+    }
 
 
 def open_install_form(workspace: Workspace) -> QDialog:

@@ -25,7 +25,8 @@ DISTRIBUTION_BY_MODULE = {
 @pytest.mark.extended
 def test_declared_libraries_are_the_imported_ones() -> None:
     graph = grimp.build_graph("nasclustergui", include_external_packages=True, cache_dir=None)
-    imported = {module.partition(".")[0] for module in graph.modules} - sys.stdlib_module_names - {"nasclustergui"}
+    own = {"nasclustergui", "nascluster_node"}  # The nodes' library is imported only for its types.
+    imported = {module.partition(".")[0] for module in graph.modules} - sys.stdlib_module_names - own
     assert {DISTRIBUTION_BY_MODULE.get(module, module) for module in imported} == set(DECLARED)
 
 

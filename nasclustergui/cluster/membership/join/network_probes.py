@@ -27,7 +27,7 @@ from nasclustergui.remote.node import Node
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.registration import read_users_and_roles
 from nasclustergui.subsystems.etcd.subsystem import ETCD
-from nasclustergui.subsystems.gluster.client_access import inherited_allow_list
+from nasclustergui.subsystems.gluster.allow_lists import inherited_allow_list
 
 _MACHINE_TASK = ""  # among tasks that are named after nodes, the one that runs on the joining machine
 _FIREWALLS_TASK = "all firewalls"

@@ -11,6 +11,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.gluster import commands, layout
+from nasclustergui.subsystems.gluster.allow_lists import ALLOW_OPTION, inherited_allow_list
 from nasclustergui.subsystems.gluster.attributes.plans import (
     new_set_consequence,
     new_set_steps,
@@ -22,13 +23,7 @@ from nasclustergui.subsystems.gluster.checks import (
     VolumeExists,
     VolumeNotStarted,
 )
-from nasclustergui.subsystems.gluster.client_access import (
-    ALLOW_OPTION,
-    admit_peers_steps,
-    allow_steps,
-    inheritance_consequences,
-    inherited_allow_list,
-)
+from nasclustergui.subsystems.gluster.client_access import admit_peers_steps, allow_steps, inheritance_consequences
 from nasclustergui.subsystems.gluster.geo_replication.brick_changes import new_brick_warnings
 from nasclustergui.subsystems.gluster.guard.trust import require_trusted_bricks
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
