@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
-from nasclustergui.subsystems.share.smb.updates import plan_remove_stock_homes, plan_update_share
+from nasclustergui.subsystems.share.smb.update_plans import plan_remove_stock_homes, plan_update_share
 from nasclustergui.subsystems.share.users import plans as users
 from nasclustergui.subsystems.share.users.import_plans import plan_import_users
 from nasclustergui.subsystems.share.users.model import AccountState

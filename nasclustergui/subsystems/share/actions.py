@@ -21,7 +21,7 @@ from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
-from nasclustergui.subsystems.share.smb.updates import plan_update_share
+from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
 

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.share.nfs.endpoints import ordinary_user_probes
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.smb.updates import plan_remove_stock_homes, plan_update_share
+from nasclustergui.subsystems.share.smb.update_plans import plan_remove_stock_homes, plan_update_share
 from nasclustergui.subsystems.share.tuning.profiles import STRICT_RENAME
 from nasclustergui.subsystems.share.volume_options import cache_corrections, cache_corrections_step
 

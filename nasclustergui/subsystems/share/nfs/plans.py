@@ -29,13 +29,13 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
-from nasclustergui.subsystems.share.smb.posix_locking import posix_locking_consequences, posix_locking_steps
 from nasclustergui.subsystems.share.smb.round_trips import (
     can_prepare,
     probe_account_id,
     probe_directory_step,
     unix_account_steps,
 )
+from nasclustergui.subsystems.share.smb.update_plans import posix_locking_consequences, posix_locking_steps
 from nasclustergui.subsystems.share.volume_options import (
     volume_options_consequence,
     volume_options_step,

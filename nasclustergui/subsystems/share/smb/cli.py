@@ -36,7 +36,7 @@ from nasclustergui.subsystems.share.smb.plans import (
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
-from nasclustergui.subsystems.share.smb.updates import plan_update_share
+from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
 
 

@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable
 
-from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Step
-from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.smb.parameters import has_application_defaults
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 
 POSIX_LOCKING = "posix locking"
 
@@ -30,20 +25,3 @@ def posix_locking_change(state: ShareState, share: SmbShare, exports: Iterable[N
         return {} if value is None or parse_smb_bool(value) else {POSIX_LOCKING: None}
     are_exports_unknown = state.nfs.config is None and any(server.error for server in state.nfs.servers)
     return {POSIX_LOCKING: "no"} if value is None and not are_exports_unknown else {}
-
-
-def posix_locking_steps(state: ShareState, changed: NfsExport, exports: Iterable[NfsExport]) -> Iterator[Step]:
-    """Adjust the shares that overlap a new or deleted export. `exports` are all that exist afterwards."""
-    exports = tuple(exports)
-    for share in state.shares:
-        if share.volume == changed.volume and share.overlaps(changed.directory):
-            for name, value in posix_locking_change(state, share, exports).items():
-                yield share_parameter_step(require_admin_node(state).name, share, name, value)
-
-
-def posix_locking_consequences(steps: Sequence[Step]) -> Iterator[Consequence]:
-    """Say what the steps for a new export mean for SMB clients."""
-    if steps:
-        title = _("In the SMB shares of these files, locked files no longer survive a reconnection")
-        text = _("Samba passes its locks on to the volume for NFS. Connected clients do so after they reconnect.")
-        yield Consequence(Severity.INFO, title, text)

@@ -1,4 +1,4 @@
-"""Find, report and correct the settings that a share needs today, but lacks."""
+"""Find and report the settings that a share needs today, but lacks."""
 
 from __future__ import annotations
 
@@ -6,13 +6,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Step
-from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareState, SmbShare, find_parameter
 from nasclustergui.subsystems.share.smb.bin_parameters import (
     BIN_FILTERS,
@@ -24,12 +20,9 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
     prepares_bins,
     with_global_command,
 )
-from nasclustergui.subsystems.share.smb.consequences import bin_layout_consequences, temporary_files_consequence
 from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
-from nasclustergui.subsystems.share.smb.posix_locking import POSIX_LOCKING, posix_locking_change
-from nasclustergui.subsystems.share.smb.recycle_bins import program_steps
-from nasclustergui.subsystems.share.smb.steps import share_parameter_step
-from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
+from nasclustergui.subsystems.share.smb.posix_locking import posix_locking_change
+from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes
 
 
 class ParameterUpdate(NamedTuple):
@@ -95,51 +88,3 @@ def update_problems(state: ShareState) -> Iterator[Problem]:
             advice=(_("Run “cluster upgrade” to remove it. To keep the section, change its comment."),),
             action=Action("share.smb", subject="homes", label=_("Show share")),
         )
-
-
-@rebuildable_from_fresh_state
-def plan_update_share(state: ShareState, name: str, cluster: str) -> Plan:
-    """Raises AlreadyInEffect, InvalidInput or NotFound."""
-    node = require_admin_node(state).name
-    share = state.require_share(name)
-    updates = {update.name: update.value for update in parameter_updates(state, share)}
-    if not updates:
-        raise AlreadyInEffect(_("The share already has these settings."))
-    steps: list[Step] = []
-    if ROOT_PREEXEC in updates:
-        steps += program_steps(member.name for member in require_all_members(state))
-    for parameter, value in updates.items():
-        step = share_parameter_step(node, share, parameter, value)
-        if parameter in (*BIN_FILTERS, ROOT_PREEXEC):  # Their values are too long for a title.
-            step = replace(step, title=_("Store {name} in Samba's registry").format(name=parameter))
-        steps.append(step)
-    changed = {parameter: value for parameter, value in updates.items() if value is not None}
-    consequences = list(bin_layout_consequences(share, replace(share, parameters={**share.parameters, **changed})))
-    if BIN_FILTERS.keys() & updates.keys():
-        consequences.append(temporary_files_consequence())
-    if POSIX_LOCKING in changed:
-        consequences.append(Consequence(Severity.INFO, _("Programs on a mount of the volume no longer see SMB locks")))
-    consequences.append(Consequence(Severity.INFO, _("SMB clients get the new settings when they reconnect")))
-    title = _("Update the settings of share {name}").format(name=share.name)
-    return Plan(
-        title=title,
-        cluster=cluster,
-        steps=tuple(steps),
-        consequences=tuple(consequences),
-        undo_text=_("Undo “{title}” in the audit log.").format(title=title),
-        locked_resources=("share/smb",),
-        icon="pencil",
-        rollback_on_failure=True,
-    )
-
-
-def plan_remove_stock_homes(state: ShareState, cluster: str) -> Plan:
-    title = _("Users can no longer connect to their home directories on the nodes")
-    text = _("The users that this application creates have none. Shares of home directories are not affected.")
-    return Plan(
-        title=_("Comment out Debian's unchanged [homes] section"),
-        cluster=cluster,
-        steps=tuple(map(stock_homes_step, nodes_with_stock_homes(state))),
-        consequences=(Consequence(Severity.INFO, title, text),),
-        locked_resources=("share/smb",),
-    )

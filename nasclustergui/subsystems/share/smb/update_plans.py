@@ -1,0 +1,90 @@
+"""Plan to give shares the settings that they need today, also when an export comes or goes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.errors import AlreadyInEffect
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Plan, Step
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.smb.bin_parameters import (
+    BIN_FILTERS,
+    ROOT_PREEXEC,
+)
+from nasclustergui.subsystems.share.smb.consequences import bin_layout_consequences, temporary_files_consequence
+from nasclustergui.subsystems.share.smb.posix_locking import POSIX_LOCKING, posix_locking_change
+from nasclustergui.subsystems.share.smb.recycle_bins import program_steps
+from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
+from nasclustergui.subsystems.share.smb.updates import parameter_updates
+
+
+@rebuildable_from_fresh_state
+def plan_update_share(state: ShareState, name: str, cluster: str) -> Plan:
+    """Raises AlreadyInEffect, InvalidInput or NotFound."""
+    node = require_admin_node(state).name
+    share = state.require_share(name)
+    updates = {update.name: update.value for update in parameter_updates(state, share)}
+    if not updates:
+        raise AlreadyInEffect(_("The share already has these settings."))
+    steps: list[Step] = []
+    if ROOT_PREEXEC in updates:
+        steps += program_steps(member.name for member in require_all_members(state))
+    for parameter, value in updates.items():
+        step = share_parameter_step(node, share, parameter, value)
+        if parameter in (*BIN_FILTERS, ROOT_PREEXEC):  # Their values are too long for a title.
+            step = replace(step, title=_("Store {name} in Samba's registry").format(name=parameter))
+        steps.append(step)
+    changed = {parameter: value for parameter, value in updates.items() if value is not None}
+    consequences = list(bin_layout_consequences(share, replace(share, parameters={**share.parameters, **changed})))
+    if BIN_FILTERS.keys() & updates.keys():
+        consequences.append(temporary_files_consequence())
+    if POSIX_LOCKING in changed:
+        consequences.append(Consequence(Severity.INFO, _("Programs on a mount of the volume no longer see SMB locks")))
+    consequences.append(Consequence(Severity.INFO, _("SMB clients get the new settings when they reconnect")))
+    title = _("Update the settings of share {name}").format(name=share.name)
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=tuple(steps),
+        consequences=tuple(consequences),
+        undo_text=_("Undo “{title}” in the audit log.").format(title=title),
+        locked_resources=("share/smb",),
+        icon="pencil",
+        rollback_on_failure=True,
+    )
+
+
+def plan_remove_stock_homes(state: ShareState, cluster: str) -> Plan:
+    title = _("Users can no longer connect to their home directories on the nodes")
+    text = _("The users that this application creates have none. Shares of home directories are not affected.")
+    return Plan(
+        title=_("Comment out Debian's unchanged [homes] section"),
+        cluster=cluster,
+        steps=tuple(map(stock_homes_step, nodes_with_stock_homes(state))),
+        consequences=(Consequence(Severity.INFO, title, text),),
+        locked_resources=("share/smb",),
+    )
+
+
+def posix_locking_steps(state: ShareState, changed: NfsExport, exports: Iterable[NfsExport]) -> Iterator[Step]:
+    """Adjust the shares that overlap a new or deleted export. `exports` are all that exist afterwards."""
+    exports = tuple(exports)
+    for share in state.shares:
+        if share.volume == changed.volume and share.overlaps(changed.directory):
+            for name, value in posix_locking_change(state, share, exports).items():
+                yield share_parameter_step(require_admin_node(state).name, share, name, value)
+
+
+def posix_locking_consequences(steps: Sequence[Step]) -> Iterator[Consequence]:
+    """Say what the steps for a new export mean for SMB clients."""
+    if steps:
+        title = _("In the SMB shares of these files, locked files no longer survive a reconnection")
+        text = _("Samba passes its locks on to the volume for NFS. Connected clients do so after they reconnect.")
+        yield Consequence(Severity.INFO, title, text)
