@@ -20,7 +20,6 @@ from nasclustergui.cluster.discovery.findings import (
     unscanned_nodes,
 )
 from nasclustergui.cluster.disks.alerts import unread_disk_problems
-from nasclustergui.cluster.full_shares import with_recycle_bins
 from nasclustergui.cluster.lost_drains import lost_drain_problems
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.object_status import derive_object_statuses
@@ -88,7 +87,9 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
     for subsystem, subsystem_state in state.subsystem_states:
         problems.extend(_mark_stale(subsystem.problems(subsystem_state, state.offline_nodes), subsystem.id, state))
     problems = nodes_health.without_covered_disks(problems, state.nodes)
-    if shares := state.state_of(SHARE):
+    if (shares := state.state_of(SHARE)) and any(problem.key.endswith("/size/full") for problem in problems):
+        from nasclustergui.cluster.full_shares import with_recycle_bins
+
         problems = with_recycle_bins(problems, shares.shares)
     if state.machine_details:
         from nasclustergui.cluster.nodes.machine.health import machine_problems

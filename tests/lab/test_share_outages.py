@@ -25,7 +25,7 @@ from tests.lab.smb_cluster import SETUP, create_user, floating_addresses_on, run
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True, "snap": True}
-SUBPARTS = ("seeds_1_to_3", "seeds_4_to_6", "seeds_7_to_10")
+SUBPARTS = ("seeds_4_to_6", "seeds_7_to_10")
 PART_TIME_LIMIT = 7200
 SEEDS = (range(1, 4), range(4, 7), range(7, 11))
 SHARE = "office"
@@ -147,7 +147,7 @@ def wait_for_all_clear(lab: Lab, questions: list[str], seconds: float = RECOVERY
             pytest.fail(json.dumps(json.loads(output)["problems"], indent=1) if question == STATUS else output + errors)
 
 
-@pytest.mark.parametrize("seeds", SEEDS, ids=SUBPARTS)
+@pytest.mark.parametrize("seeds", SEEDS, ids=("seeds_1_to_3", *SUBPARTS))
 def test_healthy_and_go_mean_equal_copies(office: Lab, seeds: range) -> None:
     for seed in seeds:
         work_through_outages(office, seed)

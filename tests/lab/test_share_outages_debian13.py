@@ -8,5 +8,5 @@ from tests.lab.test_share_outages import office, test_healthy_and_go_mean_equal_
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {**test_share_outages.LAB, "os": NodeOS.DEBIAN13}
-SUBPARTS = ("seeds_1_to_3", "seeds_4_to_6", "seeds_7_to_10")
+SUBPARTS = ("seeds_4_to_6", "seeds_7_to_10")
 PART_TIME_LIMIT = 7200

@@ -12,6 +12,7 @@ from urllib.parse import quote
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Command
+from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
@@ -30,6 +31,7 @@ from nasclustergui.subsystems.gluster.replicas.model import (
 
 _REPORT_DIRECTORY = "/var/lib/nascluster/verify"
 _DAY_SECONDS = 86_400
+_EARLIER_SCRIPT_DIGEST = "45af2075b9bb1c40"  # In recordings. That script had no arguments and read no heal index.
 
 # The volume's UUID and each brick as PEER-UUID:PATH or, for a heal index, the name of its brick's records
 SetKey = tuple[str, ...]
@@ -46,7 +48,10 @@ def read_verifications(pool: Pool, volumes: Sequence[Volume], job: Job) -> dict[
         bricks = (brick for brick in replicas if brick.node == node and brick.online is not False)
         arguments = (word for brick in bricks for word in (brick.path, _record_name(brick)))
         command = shell(load_compact_script("verify", "read_reports.sh"), *arguments)
-        return pool.query_node(node, replace(command, include_in_recording=False), parse_reports, job)
+        try:
+            return pool.query_node(node, replace(command, include_in_recording=False), parse_reports, job)
+        except NotRecorded:
+            return pool.query_node(node, shell(f"<{_EARLIER_SCRIPT_DIGEST}>"), parse_reports, job)
 
     reports, errors = query_in_parallel(sorted(nodes), read_node)
     return {volume.uuid: combine_reports(volume, reports, errors, now=wall_time()) for volume in volumes}

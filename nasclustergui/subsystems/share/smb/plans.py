@@ -51,7 +51,6 @@ from nasclustergui.subsystems.share.smb.parameters import (
     share_spec,
     size_limit,
 )
-from nasclustergui.subsystems.share.smb.posix_locking import POSIX_LOCKING, posix_locking_change
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps, program_steps
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
@@ -62,6 +61,7 @@ from nasclustergui.subsystems.share.smb.steps import (
     global_parameter_step,
     registry_step,
 )
+from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, posix_locking_change
 from nasclustergui.subsystems.share.smb.validation import (
     refuse_internal_directory,
     validate_changes,

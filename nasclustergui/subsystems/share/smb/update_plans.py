@@ -18,11 +18,10 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
     ROOT_PREEXEC,
 )
 from nasclustergui.subsystems.share.smb.consequences import bin_layout_consequences, temporary_files_consequence
-from nasclustergui.subsystems.share.smb.posix_locking import POSIX_LOCKING, posix_locking_change
 from nasclustergui.subsystems.share.smb.recycle_bins import program_steps
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
-from nasclustergui.subsystems.share.smb.updates import parameter_updates
+from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates, posix_locking_change
 
 
 @rebuildable_from_fresh_state

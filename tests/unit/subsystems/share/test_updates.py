@@ -9,9 +9,8 @@ import pytest
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
-from nasclustergui.subsystems.share.smb.posix_locking import POSIX_LOCKING
 from nasclustergui.subsystems.share.smb.stock_homes import nodes_with_stock_homes, stock_homes_step
-from nasclustergui.subsystems.share.smb.updates import parameter_updates
+from nasclustergui.subsystems.share.smb.updates import POSIX_LOCKING, parameter_updates
 from tests.support.nfs import BUILDS, SERVING, with_servers
 from tests.support.platforms import needs_linux
 from tests.support.shares import NODES, OFFICE, STOCK_HOMES, share
