@@ -439,6 +439,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     window.opener.workspace.run_action("alerts.show")
     there = (*AMTOOL, "alert", "query", "-o", "json")
     window.wait(lambda: '"sends"' in cluster.exec(1, *there, "--silenced").stdout, "Alertmanager to know it")
+    window.wait(alerts.unsilence_button.isEnabled, "the window to know it")
     window.click(alerts.unsilence_button)
     run_shown_plan(window)
     window.wait(lambda: alerts.silence_button.isVisible(), "it to call again")
