@@ -1,4 +1,4 @@
-"""The nodes' comparison after a heal, on plain folders. `lab/quota_heals` runs it with GlusterFS's self-heal."""
+"""The nodes' comparison after a heal, on plain folders. `lab/quota_moves` runs it with GlusterFS's self-heal."""
 
 import json
 import os
