@@ -2,7 +2,7 @@
 
 Since GlusterFS 9, self-heal moves an outdated directory into a hidden one. If the directory was deleted, the quota
 translator never answers that rename, and the daemon hangs. Without the hidden directory, a directory that was moved
-comes back empty. The nodes' comparison after each heal mends that, while nothing can mend the hang.
+comes back empty. The nodes' comparison after each heal repairs that, while nothing can repair the hang.
 """
 
 from __future__ import annotations
