@@ -42,7 +42,9 @@ def running_daemons(names):
 def cache_options(words):
     options = {}
     for index, word in enumerate(words[:-1]):
-        name, value = word.rsplit("=", 1) if "=" in word else (word, words[index + 1])
+        is_value_next = "=" not in word and not words[index + 1].startswith("--")
+        option = f"{word}={words[index + 1]}" if is_value_next else word
+        name, _equals, value = option.rpartition("=")
         if name == "--direct-io-mode" or (name.startswith("--") and name.endswith("-timeout")):
             options[name[2:]] = value
     return options

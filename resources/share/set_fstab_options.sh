@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Set options of a GlusterFS mount in /etc/fstab. Arguments: the mount point, and NAME=VALUE pairs separated by commas.
-# mount.glusterfs passes on only one xlator-option, so a different one is not replaced.
+# Before GlusterFS 11, mount.glusterfs passes on only one xlator-option, so a different one is not replaced.
 set -e
 # shellcheck disable=SC2016 # These are the variables of awk.
 replace_file --backup .before-remount /etc/fstab awk -v path="$1" -v wanted="$2" '

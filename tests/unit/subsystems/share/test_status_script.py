@@ -60,6 +60,11 @@ def test_missing_tool_does_not_affect_the_others(tmp_path: Path) -> None:
     assert results["present"]["stdout"] == "yes\n"
 
 
+def test_translator_option_as_glusterfs_11_passes_it_from_fstab(tmp_path: Path) -> None:
+    words = ["glusterfs", "--xlator-option", "*-md-cache.md-cache-timeout=0", "--process-name", "fuse", "/mnt"]
+    assert evaluate(tmp_path, f"cache_options({words})") == {"xlator-option=*-md-cache.md-cache-timeout": "0"}
+
+
 def test_cache_options_of_a_mount(tmp_path: Path) -> None:
     expected = {"entry-timeout": "0", "direct-io-mode": "enable", "xlator-option=*-md-cache.md-cache-timeout": "0"}
     options = [f"--{name}={value}" for name, value in expected.items()]
