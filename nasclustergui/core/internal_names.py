@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
+from typing import TYPE_CHECKING
 
-from nasclustergui.core.node_library import library_source
+from nasclustergui.core.node_library import load_library_module
 
-_NAMES: dict[str, Any] = {"__name__": "nascluster_node.names"}
-exec(compile(library_source("names"), "nascluster_node.names", "exec"), _NAMES)
+__all__ = ["CLUSTER_LOCK", "INTERNAL_NAMES", "PROBES", "SNAPSHOTS", "is_internal_name"]
 
-CLUSTER_LOCK: str = _NAMES["CLUSTER_LOCK"]
-PROBES: str = _NAMES["PROBES"]
-SNAPSHOTS: str = _NAMES["SNAPSHOTS"]
-INTERNAL_NAMES: tuple[str, ...] = _NAMES["INTERNAL_NAMES"]
-is_internal_name: Callable[[str], bool] = _NAMES["is_internal_name"]
+if TYPE_CHECKING:
+    from nascluster_node.names import CLUSTER_LOCK, INTERNAL_NAMES, PROBES, SNAPSHOTS, is_internal_name
+else:
+    load_library_module("names", globals())

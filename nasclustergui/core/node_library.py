@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from functools import cache
+from typing import Any
 
 from nasclustergui.core.resources import resource_text
 
@@ -14,6 +15,11 @@ _IMPORT = re.compile(rf"^ *from {PACKAGE}(?:\.(?P<module>\w+) import | import (?
 
 def library_source(module: str) -> str:
     return resource_text("node", PACKAGE, f"{module}.py")
+
+
+def load_library_module(module: str, namespace: dict[str, Any]) -> None:
+    """Run one of the library's modules in an application module's `globals()`, so that both use the same code."""
+    exec(compile(library_source(module), f"{PACKAGE}.{module}", "exec"), namespace)
 
 
 def imported_modules(sources: Iterable[str]) -> tuple[str, ...]:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from nasclustergui.core.node_library import library_source
+from nasclustergui.core.node_library import load_library_module
 
 __all__ = ["UpsFault", "find_ups_faults"]
 
 if TYPE_CHECKING:
     from nascluster_node.ups import UpsFault, find_ups_faults
 else:
-    exec(compile(library_source("ups"), "nascluster_node.ups", "exec"))
+    load_library_module("ups", globals())

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from nasclustergui.core.node_library import library_source
+from nasclustergui.core.node_library import load_library_module
 from nasclustergui.core.stored import stored_as
 
 __all__ = [
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
         parse_smart,
     )
 else:
-    exec(compile(library_source("smart"), "nascluster_node.smart", "exec"))
+    load_library_module("smart", globals())
 
 stored_as(unavailable_reason="silence", uncertain_counters="doubted", logged_errors="logged", smartctl_message="said")(
     SmartData
