@@ -35,8 +35,12 @@ def run_revised_script(node: Node, command: Command, job: Job, *, earlier_digest
     except NotRecorded:
         if not earlier_digests:
             raise
-    argv = (*command.argv[:2], f"<{earlier_digests[0]}>", *command.argv[3:])
-    return run_revised_script(node, replace(command, argv=argv), job, earlier_digests=earlier_digests[1:])
+    return run_revised_script(node, as_recorded(command, earlier_digests[0]), job, earlier_digests=earlier_digests[1:])
+
+
+def as_recorded(command: Command, digest: str) -> Command:
+    """Return the command under which a recording has the result of the earlier script with that digest."""
+    return replace(command, argv=(*command.argv[:2], f"<{digest}>", *command.argv[3:]))
 
 
 def unexpected_output_error(node: str, result: Result, hint: str = "") -> UnexpectedOutput:

@@ -1,4 +1,5 @@
-# Prints lines of JSON: the summary of each brick's report and replaced copies, each error, and each heal index.
+# Prints lines of JSON: the summary of each brick's report and replaced copies, each error, each directory that
+# a client cannot open, and each heal index.
 # The arguments are pairs of a brick's path and the name of its records.
 records=/var/lib/nascluster/verify
 for file in "$records"/*.report "$records"/*.error "$records"/*.replaced; do
@@ -6,6 +7,7 @@ for file in "$records"/*.report "$records"/*.error "$records"/*.replaced; do
     IFS= read -r line <"$file" || [ ! -s "$file" ] || exit
     printf '%s\n' "$line"
 done
+cat /run/nascluster-verify-watch/hidden-directories 2>/dev/null || true
 watch=missing
 [ ! -e /etc/systemd/system/nascluster-verify-watch.service ] || watch=stopped
 [ ! -d /run/nascluster-verify-watch ] || watch=running

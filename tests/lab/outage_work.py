@@ -1,7 +1,7 @@
 """Random work in a folder of a share, and the tree that it must leave.
 
 A folder is only moved into an older one, so that it never ends up below a folder that it once contained. GlusterFS's
-other clients would not find it there, with or without an outage: see docs/design/gluster-facts.md.
+other clients could not open it there, and the status would rightly never become Healthy.
 """
 
 from __future__ import annotations

@@ -61,7 +61,7 @@ def test_moved_directories_are_complete_before_a_go(cluster: Lab) -> None:
     assert len({cluster.sh(n, usage).stdout for n in (1, 2, 3)}) == 1
 
 
-def test_move_that_one_brick_refuses_is_mended_and_then_prevented(cluster: Lab) -> None:
+def test_move_that_one_brick_refuses_is_repaired_and_then_prevented(cluster: Lab) -> None:
     def move_without_a_brick(count: int) -> bool:
         """Return whether all moves succeed."""
         cluster.sh(2, "kill -KILL $(cat /run/gluster/vols/split/*-split.pid)")

@@ -154,6 +154,31 @@ def test_healthy_and_go_mean_equal_copies(office: Lab, seeds: range) -> None:
     assert_options_are_documented(office)
 
 
+def test_folder_that_a_node_cannot_open_is_reported_until_it_can(office: Lab) -> None:
+    def affected_nodes() -> set[str]:
+        problems = json.loads(cli(office, office.profile_path, *STATUS.split())[1])["problems"]
+        prefix = f"gluster/{VOLUME}/hidden-directories/"
+        return {problem["key"].removeprefix(prefix) for problem in problems if problem["key"].startswith(prefix)}
+
+    def nodes_that_fail() -> set[str]:
+        """List the folder through the mount of node2 and the NFS server of node3."""
+        over_nfs = office.hub("nfs-ls", "-R", f"nfs://{office.address(3)}/{SHARE}/loop", check=False).stdout
+        listings = {"node2": office.exec(2, "ls", "-R", top, check=False).stdout, "node3": over_nfs}
+        return {node for node, listing in listings.items() if "letter" not in listing}
+
+    top = f"/srv/gluster/{VOLUME}/{SHARE}/loop"
+    office.sh(1, f"mkdir -p {top}/outer/inner && touch {top}/outer/letter")
+    assert wait_until(lambda: not nodes_that_fail(), 120, pause=2)
+    office.sh(1, f"cd {top} && mv outer/inner . && mv outer inner/")
+    assert wait_until(lambda: nodes_that_fail() == affected_nodes() == {"node2", "node3"}, 60, pause=2)
+    switch_off(office, 2, "shutdown")
+    switch_on(office, 2, "shutdown")
+    assert wait_until(lambda: nodes_that_fail() == affected_nodes() == {"node3"}, RECOVERY_SECONDS, pause=2)
+    office.sh(1, f"cd {top} && mv inner/outer .")
+    wait_for_all_clear(office, [STATUS])
+    assert not nodes_that_fail()
+
+
 def work_through_outages(office: Lab, seed: int) -> None:
     random = Random(seed)
     over_smb = OfficeWork("smb", seed)

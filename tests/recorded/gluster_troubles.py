@@ -14,7 +14,12 @@ from nasclustergui.subsystems.gluster.model import (
     ScrubFindings,
     StoppedSchedule,
 )
-from nasclustergui.subsystems.gluster.replicas.model import HealWatch, ReplacedSummary, ReplicaVerification
+from nasclustergui.subsystems.gluster.replicas.model import (
+    HealWatch,
+    HiddenDirectory,
+    ReplacedSummary,
+    ReplicaVerification,
+)
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPoolMode, ThinStorage
 from nasclustergui.subsystems.gluster.tls.model import NodeTls
 from tests.recorded.pools import peer, state, volume, with_bricks
@@ -55,6 +60,9 @@ TROUBLES = {
     "internal attributes differ": state(verified(minor_count=1)),
     "a repair removed a file": state(
         replace(DATA, verification=ReplicaVerification(replaced=(ReplacedSummary("node1:/b", 1, 1, 1, ("/a",)),)))
+    ),
+    "a node cannot open a moved folder": state(
+        replace(DATA, verification=ReplicaVerification(hidden_directories=(HiddenDirectory("node2", "/team/b/a"),)))
     ),
     "a verification is interrupted": state(verified(error="Connection refused")),
     "a verification is overdue": state(replace(DATA, verification=ReplicaVerification(is_overdue=True))),

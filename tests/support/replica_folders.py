@@ -22,7 +22,7 @@ with (
     patch.object(sys, "path", [str(bundled_path("verify")), str(bundled_path("node")), *sys.path]),
     patch.object(sys, "dont_write_bytecode", True),
 ):
-    from nascluster_node.glusterd import StoredBrick
+    from nascluster_node.glusterd import StoredBrick, StoredVolume
     from nascluster_verify import (
         after_heal,
         agent,
@@ -30,6 +30,7 @@ with (
         directories,
         heal,
         heal_index,
+        hidden_directories,
         main,
         model,
         quota_daemon,
@@ -49,11 +50,14 @@ with (
     )
 
 __all__ = [
+    "StoredBrick",
+    "StoredVolume",
     "after_heal",
     "channel",
     "directories",
     "heal",
     "heal_index",
+    "hidden_directories",
     "main",
     "model",
     "quota_daemon",

@@ -91,7 +91,7 @@ CONSUL_HEARTBEAT = NodeProgram(
 BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
-    version=6,
+    version=7,
     own_files=lambda: {
         **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py", "restart_glusterd_only.sh"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),
@@ -107,7 +107,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=5,
+    version=6,
     own_files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),

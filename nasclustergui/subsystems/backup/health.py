@@ -90,7 +90,7 @@ def labelled_problems(state: BackupState, status: JobStatus) -> Iterator[tuple[s
         yield _("Overdue"), problem("overdue", _("Backup job {name} is overdue"), last_backup, _("Run the job again."))
     if status.repository.retention_paused:
         title = _("Backup job {name} found unusually many changes")
-        text = _("Retention is paused, so that the earlier backups are kept.")
+        text = _("Retention is paused, so that the earlier backups are kept. Moved folders count as changes too.")
         advice = _("Check the files for ransomware or accidental deletion. Then restore them, or resume retention.")
         yield _("Retention paused"), problem("unusual", title, text, advice)
     if not fault and not status.repository.lacks_good_backup and status.is_overdue(RunKind.DRILL):

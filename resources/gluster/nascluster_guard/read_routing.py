@@ -27,6 +27,19 @@ def is_routed(volume: StoredVolume) -> bool:
     return any(_value_of(volume, option) != _NONE for option in options)
 
 
+def _saved_values(volume: StoredVolume) -> dict[str, str | None]:
+    saved = volume.settings.get(SAVED_OPTION, _NONE)
+    values = [] if saved == _NONE else saved.split(",")
+    return {READ_OPTIONS[index]: None if value == _DEFAULT else value for index, value in enumerate(values)}
+
+
+def overtaken_changes(before: StoredVolume, after: StoredVolume) -> dict[str, str | None]:
+    """Return what undoes a change that took effect only after another node had restored the options."""
+    if _saved_values(after):
+        return {}
+    return {option: value for option, value in _saved_values(before).items() if _value_of(after, option) != value}
+
+
 def option_changes(
     volume: StoredVolume, uuid: str, own_positions: Collection[int], connected: Collection[str]
 ) -> dict[str, str | None]:
@@ -45,8 +58,7 @@ def option_changes(
         wanted[READ_OPTIONS[0]] = str(min(trusted - offline or trusted))
         wanted[READ_OPTIONS[1]] = "off"
     elif saved != _NONE:
-        for index, value in enumerate(saved.split(",")):
-            wanted[READ_OPTIONS[index]] = None if value == _DEFAULT else value
+        wanted.update(_saved_values(volume))
         wanted[SAVED_OPTION] = _NONE
     wanted[SUSPECT_PREFIX + uuid] = published[uuid] or _NONE
     return {option: value for option, value in wanted.items() if _value_of(volume, option) != value}

@@ -10,7 +10,7 @@ from nascluster_node.glusterd import StoredVolume, own_bricks, own_uuid, read_vo
 from nascluster_guard.heal_daemon import HealDaemonWatch
 from nascluster_guard.marks import clear_if_refilled, mark_file
 from nascluster_guard.processes import process_of
-from nascluster_guard.read_routing import is_routed, option_changes
+from nascluster_guard.read_routing import is_routed, option_changes, overtaken_changes
 from nascluster_guard.system import gluster, log, logging_errors
 
 VERIFY_UNIT = "nascluster-verify.service"  # Its timer also starts it, but only every few minutes.
@@ -70,9 +70,15 @@ class Recovery:
 def _route_reads(volume: str, positions: set[int], connected: set[str]) -> None:
     """Decide anew after each change. Otherwise, another node's value could be saved as the administrator's."""
     for _change in range(MAX_CHANGES):
-        changes = option_changes(read_volume(volume), own_uuid(), positions, connected)
+        before = read_volume(volume)
+        changes = option_changes(before, own_uuid(), positions, connected)
         if not changes:
             return
-        option, value = next(iter(changes.items()))
-        gluster("volume", *(("reset", volume, option) if value is None else ("set", volume, option, value)))
-        log.info("Volume %s: %s is now %s", volume, option, value or "unset")
+        _change_option(volume, *next(iter(changes.items())))
+        for option, value in overtaken_changes(before, read_volume(volume)).items():
+            _change_option(volume, option, value)
+
+
+def _change_option(volume: str, option: str, value: str | None) -> None:
+    gluster("volume", *(("reset", volume, option) if value is None else ("set", volume, option, value)))
+    log.info("Volume %s: %s is now %s", volume, option, value or "unset")

@@ -45,7 +45,7 @@ class Candidate:
         copies = self._replicas.describe(self.path)
         is_dispersed = self._replicas.brick_set.is_dispersed
         is_unreadable = any(copy.kind == UNREADABLE for copy in copies)
-        self.is_healing = is_pending_heal(copies) and not is_unreadable  # No heal can mend that.
+        self.is_healing = is_pending_heal(copies) and not is_unreadable  # No heal can repair that.
         entries = [(copy.identity, copy.metadata, copy.size if is_dispersed else 0) for copy in copies]
         if len(set(entries)) > 1 or is_unreadable:
             return entries

@@ -1,6 +1,6 @@
 """Start the comparison of a set as soon as a heal has ended on one of this node's bricks.
 
-The same service keeps the quota daemon from causing heals.
+The same service keeps the quota daemon from causing heals, and reports directories that a client cannot open.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from nascluster_node.glusterd import StoredVolume, own_bricks, read_volumes
 
 from nascluster_verify.heal_index import HealIndex
+from nascluster_verify.hidden_directories import HiddenDirectoryWatch
 from nascluster_verify.quota_daemon import prefer_own_bricks
 
 _POLL_SECONDS = 2
@@ -36,8 +37,11 @@ class HealWatch:
         self._running: dict[str, subprocess.Popen[bytes]] = {}
 
     def run(self) -> None:
+        hidden_directories = HiddenDirectoryWatch()
         while True:
             self.advance()
+            with suppress(OSError):
+                hidden_directories.advance(read_volumes())
             with suppress(OSError):
                 prefer_own_bricks(_own_replicated_volumes())
             time.sleep(_POLL_SECONDS)

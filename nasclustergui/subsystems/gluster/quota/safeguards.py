@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Step, in_parallel
+from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.postconditions import option_is
 from nasclustergui.subsystems.gluster.quota.blocked_heals import ANONYMOUS_INODE, can_quota_block_heals
 from nasclustergui.subsystems.gluster.quota.checks import QuotaDaemonsRun
 from nasclustergui.subsystems.gluster.quota.read import COUNT_LISTENING_SOCKETS, LISTENING_SOCKET_PATTERN
-from nasclustergui.subsystems.gluster.replicas.program import install_steps as install_verification_steps
+from nasclustergui.subsystems.gluster.replicas.program import parallel_install_steps
 
 _DAEMON_START_TIMEOUT = 45.0  # seconds
 _DAEMON_REPAIR_TIMEOUT = 300.0
@@ -55,9 +55,7 @@ def unblock_heals_steps(volume: Volume, state: GlusterState, node: str = "") -> 
     """Yield the steps that turn anonymous inodes off, and install the comparison that makes this safe."""
     if can_quota_block_heals(volume, state):
         reachable = (brick for brick in volume.bricks if brick.node and brick.host_uuid not in state.disconnected_uuids)
-        nodes = dict.fromkeys(brick.node for brick in reachable)
-        installation = [step for name in nodes for step in install_verification_steps(name)]
-        yield from in_parallel(_("Install the replica verification"), installation)
+        yield from parallel_install_steps(brick.node for brick in reachable)
         step = gluster_step(
             _("Keep quotas from blocking the heals of {volume}").format(volume=volume.name),
             node or pick_command_node(state),

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Resolution, Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
 from nasclustergui.subsystems.gluster.brick_health import volume_problem
 from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.replicas.after_heal import comparison_problems, uncompared_sets
 
 
@@ -18,6 +19,7 @@ def verification_problems(volume: Volume) -> Iterator[Problem]:
     action = Action("gluster.verify", volume.name, _("Show verification"))
     yield from _difference_problems(volume, action)
     yield from _removal_problems(volume)
+    yield from _hidden_directory_problems(volume)
     yield from comparison_problems(volume)
     if verification.read_error:
         title = _("Volume {volume}: the result of the verification is unknown")
@@ -78,6 +80,32 @@ def _difference_problems(volume: Volume, action: Action) -> Iterator[Problem]:
         advice = [_("Compare the values, and repair the entries when it suits you.")]
         yield volume_problem(
             volume, "minor-differences", Severity.WARN, title, text, tuple(advice), action, n=format_count(count)
+        )
+
+
+def _hidden_directory_problems(volume: Volume) -> Iterator[Problem]:
+    by_node = group_by_key((item.node, printable(item.path)) for item in volume.verification.hidden_directories)
+    for node, paths in by_node.items():
+        title = ngettext(
+            "Volume {volume}: clients of {node} cannot open a moved folder",
+            "Volume {volume}: clients of {node} cannot open some moved folders",
+            len(paths),
+        )
+        text = _(
+            "The files are intact: {paths}. If a folder is moved into one that it used to contain, "
+            "GlusterFS on another node can take that for a loop."
+        )
+        advice = _("Reboot {node}, or move the folder elsewhere through the node that moved it.")
+        yield volume_problem(
+            volume,
+            f"hidden-directories/{node}",
+            Severity.WARN,
+            title,
+            text.format(paths=summarize_names(paths)),
+            (advice.format(node=node),),
+            Action("node.reboot", node, _("Reboot…")),
+            resolution=Resolution.MANUAL,
+            node=node,
         )
 
 

@@ -163,6 +163,14 @@ class HealIndex:
 
 
 @dataclass(frozen=True)
+class HiddenDirectory:
+    """A directory that the bricks have, but that a mount or the NFS server on `node` has failed to open."""
+
+    node: str = ""
+    path: str = ""
+
+
+@dataclass(frozen=True)
 class ReplicaVerification:
     """The reports of a volume in the order of its sets. There are none until they have been read."""
 
@@ -171,6 +179,7 @@ class ReplicaVerification:
     read_error: str = ""
     replaced: tuple[ReplacedSummary, ...] = ()
     heal_indexes: tuple[HealIndex, ...] = ()
+    hidden_directories: tuple[HiddenDirectory, ...] = ()
 
     @property
     def difference_count(self) -> int:

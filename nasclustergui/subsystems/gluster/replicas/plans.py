@@ -10,7 +10,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count
@@ -205,7 +205,8 @@ def _repair_step(volume: Volume, items: Sequence[ReplicaDifference], paths: Sequ
     return replace(
         _set_step(volume, index, title.format(n=format_count(len(items)), number=index + 1), command),
         risk=Risk.DESTRUCTIVE if source else Risk.CAUTION,
-        unverified_reason=_("The command itself compares the copies afterwards, and fails unless they are equal."),
+        undo_text=_("Restore the files from the list of replaced copies."),
+        unverified_reason=_("The application relies on the repair, which fails if the copies still differ."),
     )
 
 
@@ -267,14 +268,13 @@ def plan_start_comparisons(volume: Volume, state: GlusterState, cluster: str) ->
     nodes = [node for node in nodes_without_watch(volume, volume.bricks) if node in guarded]
     if not nodes:
         raise AlreadyInEffect(_("The nodes compare the copies after each heal."))
-    steps = [step for node in nodes for step in program.install_steps(node)]
+    steps = program.parallel_install_steps(nodes)
     title = _("Compare the copies of {volume} after each heal")
     return _plan(title, volume, cluster, steps, (), undo_text=_("Nothing to undo"))
 
 
 def _install_steps(volume: Volume) -> list[Step]:
-    nodes = dict.fromkeys(brick.node for brick in volume.bricks)
-    return list(in_parallel("install", [step for node in nodes for step in program.install_steps(node)]))
+    return list(program.parallel_install_steps(brick.node for brick in volume.bricks))
 
 
 def _set_step(volume: Volume, index: int, title: str, command: Command) -> Step:

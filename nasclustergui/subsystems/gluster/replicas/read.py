@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
@@ -16,12 +16,13 @@ from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import load_compact_script
-from nasclustergui.machines.scripts import shell
+from nasclustergui.machines.scripts import as_recorded, shell
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume
 from nasclustergui.subsystems.gluster.pool import Pool, checked_script_output, query_in_parallel
 from nasclustergui.subsystems.gluster.replicas.model import (
     HealIndex,
+    HiddenDirectory,
     ReplacedSummary,
     ReplicaFindings,
     ReplicaVerification,
@@ -31,11 +32,14 @@ from nasclustergui.subsystems.gluster.replicas.model import (
 
 _REPORT_DIRECTORY = "/var/lib/nascluster/verify"
 _DAY_SECONDS = 86_400
-_EARLIER_SCRIPT_DIGEST = "45af2075b9bb1c40"  # In recordings. That script had no arguments and read no heal index.
+# The earlier scripts in recordings. The first had no arguments.
+_FIRST_SCRIPT_DIGEST = "45af2075b9bb1c40"
+_SECOND_SCRIPT_DIGEST = "575bd797577f2c77"
 
-# The volume's UUID and each brick as PEER-UUID:PATH or, for a heal index, the name of its brick's records
+# The volume's UUID and each brick that the record is about, as PEER-UUID:PATH.
+# For a heal index, it is the name of its brick's records.
 SetKey = tuple[str, ...]
-NodeRecord = SetReport | ReplacedSummary | HealIndex
+NodeRecord = SetReport | ReplacedSummary | HealIndex | HiddenDirectory
 NodeReports = Sequence[tuple[SetKey, NodeRecord]]
 
 
@@ -47,11 +51,12 @@ def read_verifications(pool: Pool, volumes: Sequence[Volume], job: Job) -> dict[
     def read_node(node: str) -> NodeReports:
         bricks = (brick for brick in replicas if brick.node == node and brick.online is not False)
         arguments = (word for brick in bricks for word in (brick.path, _record_name(brick)))
-        command = shell(load_compact_script("verify", "read_reports.sh"), *arguments)
-        try:
-            return pool.query_node(node, replace(command, include_in_recording=False), parse_reports, job)
-        except NotRecorded:
-            return pool.query_node(node, shell(f"<{_EARLIER_SCRIPT_DIGEST}>"), parse_reports, job)
+        script = load_compact_script("verify", "read_reports.sh")
+        command = replace(shell(script, *arguments), include_in_recording=False)
+        for version in (command, as_recorded(command, _SECOND_SCRIPT_DIGEST)):
+            with suppress(NotRecorded):
+                return pool.query_node(node, version, parse_reports, job)
+        return pool.query_node(node, as_recorded(shell(script), _FIRST_SCRIPT_DIGEST), parse_reports, job)
 
     reports, errors = query_in_parallel(sorted(nodes), read_node)
     return {volume.uuid: combine_reports(volume, reports, errors, now=wall_time()) for volume in volumes}
@@ -87,14 +92,23 @@ def combine_reports(
         for key, record in reports.get(brick.node, ())
         if isinstance(record, HealIndex) and key == (_record_name(brick),)
     )
+    hidden = dict.fromkeys(
+        record
+        for records in reports.values()
+        for key, record in records
+        if isinstance(record, HiddenDirectory) and key == (volume.uuid,)
+    )
+    verification = ReplicaVerification(
+        read_error=read_error, replaced=replaced, heal_indexes=heal_indexes, hidden_directories=tuple(hidden)
+    )
     if not is_complete and not any(report.difference_count for report in sets):
-        return ReplicaVerification(read_error=read_error, replaced=replaced, heal_indexes=heal_indexes)
+        return verification
     schedule = VerifySchedule.from_options(volume.options)
     expected_after = now - (schedule.period.days + 1) * _DAY_SECONDS if schedule else 0
     is_overdue = any(0 < report.requested < expected_after for report in sets)
     if schedule and any(report.requested > now + _DAY_SECONDS for report in sets):
         is_overdue = True  # A clock was ahead, and an earlier version of the program waits for that time.
-    return ReplicaVerification(tuple(sets), is_overdue, read_error, replaced, heal_indexes)
+    return replace(verification, sets=tuple(sets), is_overdue=is_overdue)
 
 
 def _records_about(volume: Volume, bricks: Sequence[Brick], reports: Mapping[str, NodeReports]) -> list[NodeRecord]:
@@ -135,6 +149,8 @@ def parse_reports(response: GlusterResponse) -> NodeReports:
 def _parse_summary(record: Mapping[str, Any], node: str) -> tuple[SetKey, NodeRecord]:
     if "heal_index" in record:
         return (record["heal_index"],), from_json_data(HealIndex, record)
+    if "gfid" in record:
+        return (record["volume_id"],), replace(from_json_data(HiddenDirectory, record), node=node)
     if "brick" in record:
         return (record["volume_id"], record["brick"]), from_json_data(ReplacedSummary, record)
     return (record["volume_id"], *record["bricks"]), replace(from_json_data(SetReport, record), node=node)

@@ -74,6 +74,15 @@ def test_reads_follow_the_trusted_replicas_and_the_options_are_restored() -> Non
     assert not read_routing.option_changes(restored, "c", (), PEERS)
 
 
+def test_change_that_arrives_after_the_restoration_is_undone() -> None:
+    before = routed(stored_volume({INDEX: "0"}), "a", 0)
+    restored = routed(before, "a")
+    late = stored_volume({**restored.settings, "cluster.choose-local": "off"})
+    assert read_routing.overtaken_changes(before, late) == {"cluster.choose-local": None}
+    assert read_routing.overtaken_changes(before, restored) == {}
+    assert read_routing.overtaken_changes(before, before) == {}
+
+
 def test_arbiter_is_never_preferred() -> None:
     assert INDEX not in routed(routed(stored_volume({"arbiter_count": "1"}), "a", 0), "b", 1).settings
 
