@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import format_decimal, format_size
+from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.background_tasks import WaitFor
 from nasclustergui.subsystems.gluster.bricks import removal
 from nasclustergui.subsystems.gluster.bricks.read import node_status_text, read_removal, require_complete
@@ -17,6 +18,7 @@ from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.follow import MAX_MISSING_POLLS, QueryErrorLog
 from nasclustergui.subsystems.gluster.model import Task, TaskState, VolumeStatus
 from nasclustergui.subsystems.gluster.pool import Pool, TaskWaiter
+from nasclustergui.subsystems.gluster.rebalance.not_moved import have_all_failures_vanished
 
 POLL_INTERVAL = 3.0  # seconds; each poll takes the volume's lock, which blocks other gluster commands
 OFFLINE_TIMEOUT = 900.0  # seconds to wait for an offline node before giving up; a reboot takes minutes
@@ -24,7 +26,8 @@ OFFLINE_TIMEOUT = 900.0  # seconds to wait for an offline node before giving up;
 
 def follow_removal(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the bricks are drained. Raises NasError if files were left behind or the removal failed or ended."""
-    RemovalFollower(pool, step.driver_args["volume"], step.driver_args["bricks"].splitlines(), job).run()
+    follower = RemovalFollower(pool, step.driver_args["volume"], step.driver_args["bricks"].splitlines(), job)
+    follower.run(node=step.node, passes=int(step.driver_args.get("passes", 1)))
 
 
 class RemovalFollower:
@@ -40,7 +43,31 @@ class RemovalFollower:
         self._last_logged: dict[str, tuple[TaskState, int]] = {}  # node → last logged state and failure count
         self._paused_since: float | None = None
 
-    def run(self) -> None:
+    def run(self, *, node: str = "", passes: int = 1) -> None:
+        """Follow the removal. While only vanished entries have failed, `node` starts it again, for up to `passes`."""
+        task = self._follow_pass()
+        for _repetition in range(passes - 1):
+            if not self._needs_another_pass(task):
+                break
+            self._restart(node)
+            task = self._follow_pass()
+        require_complete(self._pool, self._volume, self._bricks, task, self._job)
+        self._job.write_output("", removal.migration_summary(*task.node_progress))
+
+    def _needs_another_pass(self, task: Task) -> bool:
+        has_failures = task.state is TaskState.COMPLETED and task.files_not_migrated > 0
+        return has_failures and have_all_failures_vanished(self._pool, self._volume, task.node_progress, self._job)
+
+    def _restart(self, node: str) -> None:
+        text = _("Clients have renamed or deleted entries meanwhile, so the migration is repeated for what is left.")
+        self._job.write_output("", text)
+        for action in ("stop", "start"):
+            command = commands.volume_remove_brick(self._volume, self._bricks, action)
+            self._pool.client.run_change(node, command, self._job)
+        self._last_logged.clear()
+
+    def _follow_pass(self) -> Task:
+        """Return the task once it has completed or failed."""
         meter = self._create_meter()
         error_log = QueryErrorLog(self._job)
         polls_without_task = 0
@@ -50,8 +77,8 @@ class RemovalFollower:
                 polls_without_task = 0
                 self._log_changes(task)
                 self._report_progress(task, meter.add(self._clock(), task))
-                if self._has_completed(task):
-                    return
+                if self._has_ended(task):
+                    return task
             elif error_log.last_query_succeeded:
                 polls_without_task += 1
                 if polls_without_task >= MAX_MISSING_POLLS:
@@ -88,18 +115,14 @@ class RemovalFollower:
         if len(task.node_progress) > 1:
             self._job.activity_text += "; " + "; ".join(node_status_text(node) for node in task.node_progress)
 
-    def _has_completed(self, task: Task) -> bool:
+    def _has_ended(self, task: Task) -> bool:
         if task.state is TaskState.NOT_STARTED:
             self._wait_for_nodes()
             return False
         self._paused_since = None
         if task.state is TaskState.STOPPED:
             raise _stopped_error(self._volume)
-        if task.state not in (TaskState.FAILED, TaskState.COMPLETED):
-            return False
-        require_complete(self._pool, self._volume, self._bricks, task, self._job)
-        self._job.write_output("", removal.migration_summary(*task.node_progress))
-        return True
+        return task.state in (TaskState.FAILED, TaskState.COMPLETED)
 
     def _wait_for_nodes(self) -> None:
         """Handle a removal that is paused because its nodes are offline. GlusterFS resumes it when they return."""

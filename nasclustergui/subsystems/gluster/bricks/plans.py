@@ -9,7 +9,7 @@ from enum import StrEnum
 from nasclustergui.core.check_args import to_args
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.undo import UNDO_ONLY_WHILE_RUNNING
@@ -38,6 +38,8 @@ from nasclustergui.subsystems.gluster.postconditions import lacks_bricks, no_rem
 from nasclustergui.subsystems.gluster.quorum_rules import Access, brick_set_access
 from nasclustergui.subsystems.gluster.rebalance.lookup_optimize import safeguard_consequences, safeguard_steps
 from nasclustergui.subsystems.gluster.replicas.checks import CopiesCompared
+
+MAX_PASSES = 3  # GlusterFS refuses the commit if a client has renamed or deleted a directory during the migration.
 
 
 class RemovalAction(StrEnum):
@@ -235,6 +237,8 @@ def removal_step(
     prompt = CLI_PROMPTS.get(action, "")
     # "undo" says that the undo command only stops a migration in progress.
     args = {**to_args(same_bricks(volume)), **to_args(same_removal), "undo": UNDO_ONLY_WHILE_RUNNING}
+    if action is RemovalAction.START:
+        args["passes"] = str(MAX_PASSES)
     step = gluster_step(
         title,
         node,
@@ -390,6 +394,11 @@ def _removal_consequences(
         text = _("Up to about {n} files, {size}. They remain readable and writable; brick and network load is higher.")
         text = text.format(n=format_count(max(round(files), 0)), size=format_size(space.needed_bytes))
     summary = _("All files are migrated from {bricks} to the other sets").format(bricks=", ".join(bricks))
+    repetition = _(
+        "If clients rename or delete entries meanwhile, the removal is stopped and started again, "
+        "for up to {passes} passes."
+    )
+    text = join_sentences(text, repetition.format(passes=MAX_PASSES))
     return (
         *sort_by_severity((*consequences, Consequence(Severity.BUSY, summary, text))),
         *_final_consequences(volume, space),

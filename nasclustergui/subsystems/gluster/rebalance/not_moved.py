@@ -14,6 +14,7 @@ from nasclustergui.subsystems.gluster.rebalance.model import NotMovedFile, NotMo
 from nasclustergui.subsystems.gluster.rebalance.read import read_not_moved
 
 MAX_NAMED_FILES = 5
+_VANISHED_PHRASES = ("renamed or removed", "No such file or directory", "Stale file handle")
 # Phrases of the log, what they mean, and the remedy. The first match counts.
 _CAUSES = (
     (
@@ -38,7 +39,7 @@ _CAUSES = (
         N_("Resolve any split-brain, and check the disks of the bricks."),
     ),
     (
-        ("renamed or removed", "No such file or directory", "Stale file handle", "Device or resource busy"),
+        (*_VANISHED_PHRASES, "Device or resource busy"),
         N_("changed during the migration"),
         N_("Try again when clients change fewer files."),
     ),
@@ -48,19 +49,36 @@ _CAUSES = (
 def explain_not_moved(
     pool: Pool, volume: str, progress: Sequence[NodeProgress], job: Job, *, includes_skipped: bool
 ) -> str:
-    """Return sentences about the files that these nodes have counted as failed. Raises Cancelled.
-
-    The logs of the other nodes are not read, since they may be from an earlier run.
-    """
-    uuids = {node.host_uuid for node in progress if node.failures or (includes_skipped and node.skipped)}
+    """Return sentences about the files that these nodes have counted as failed. Raises Cancelled."""
+    affected = [node for node in progress if node.failures or (includes_skipped and node.skipped)]
     try:
-        found = pool.read_volume(volume, job)
+        listed = _read_logs(pool, volume, affected, job)
     except NasError:
         return describe_not_moved(NotMovedList(), volume)
-    nodes = {brick.node for brick in found.bricks if brick.node and brick.host_uuid in uuids}
-    listed = read_not_moved(pool, found, job, nodes)
     files = tuple(file for file in listed.files if includes_skipped or file.status is NotMovedStatus.FAILED)
     return describe_not_moved(NotMovedList(files, listed.node_errors), volume)
+
+
+def have_all_failures_vanished(pool: Pool, volume: str, progress: Sequence[NodeProgress], job: Job) -> bool:
+    """Return whether the logs name only entries that clients renamed or deleted meanwhile. Raises Cancelled.
+
+    GlusterFS counts each of those as a failure of a removal, and logs most of them.
+    """
+    if any(node.skipped for node in progress):
+        return False
+    try:
+        files = _read_logs(pool, volume, [node for node in progress if node.failures], job).files
+    except NasError:
+        return False
+    return bool(files) and all(any(phrase in file.reason for phrase in _VANISHED_PHRASES) for file in files)
+
+
+def _read_logs(pool: Pool, volume: str, affected: Sequence[NodeProgress], job: Job) -> NotMovedList:
+    """The logs of the other nodes are not read, since they may be from an earlier run. Raises NasError."""
+    found = pool.read_volume(volume, job)
+    uuids = {node.host_uuid for node in affected}
+    nodes = {brick.node for brick in found.bricks if brick.node and brick.host_uuid in uuids}
+    return read_not_moved(pool, found, job, nodes)
 
 
 def describe_not_moved(listed: NotMovedList, volume: str) -> str:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Callable, Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 
@@ -32,6 +33,8 @@ from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
 from nasclustergui.subsystems.gluster.drivers import task_waiters_by_name
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.subsystems.gluster.rebalance import not_moved
+from nasclustergui.subsystems.gluster.rebalance.model import NotMovedFile, NotMovedList, NotMovedStatus
 from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, ok, recorded, refused
 from tests.recorded.pools import state, volume, with_bricks
 from tests.support.gluster_checks import precondition_difference
@@ -118,6 +121,35 @@ def test_unsuccessful_end_prevents_commit(replies: Sequence[Reply], said: str) -
     with pytest.raises(NasError, match=said) as error:
         follow_removal_with(*replies)
     assert error.value.hint
+
+
+@pytest.mark.parametrize(
+    ("reason", "statuses", "restarts", "is_complete"),
+    [
+        ("renamed or removed", [FAILURES, RUNNING, COMPLETED], 1, True),
+        ("renamed or removed", [FAILURES] * 3, 2, False),
+        ("renamed or removed", [SKIPPED], 0, False),
+        ("renamed or removed", [FAILED], 0, False),
+        ("No space left on device", [FAILURES], 0, False),
+    ],
+)
+def test_only_vanished_entries_cause_another_pass(
+    reason: str, statuses: list[Reply], restarts: int, is_complete: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def reply(_node: str, words: tuple[str, ...]) -> Reply:
+        if "status" in words:
+            return next(replies)
+        actions.extend({"stop", "start"}.intersection(words))
+        return ok("")
+
+    replies = iter(statuses)
+    actions: list[str] = []
+    listed = NotMovedList((NotMovedFile("node4", "/team/old", NotMovedStatus.FAILED, reason),))
+    monkeypatch.setattr(not_moved, "read_not_moved", lambda *_arguments: listed)
+    step = replace(STEP, driver_args={**STEP.driver_args, "passes": "3"})
+    with nullcontext() if is_complete else pytest.raises(NasError, match="not committed"):
+        module.follow_removal(pool_of(reply), step, Job("Remove bricks"))
+    assert actions == ["stop", "start"] * restarts
 
 
 def test_commit_by_someone_else_is_recognised() -> None:
