@@ -82,6 +82,19 @@ def test_every_brick_gets_every_attribute(cluster: Lab, kind: str) -> None:
     cluster.sh(1, f"umount /mnt/{kind} && gluster --mode=script volume stop {kind}")
 
 
+def test_removal_outlasts_the_deletion_of_directories(cluster: Lab) -> None:
+    kept, leaving = (f"node1:/bricks/d{n}/busy" for n in (1, 2))
+    create_filled(cluster, "busy", f"{kept} {leaving}")
+    cluster.sh(1, "mkdir /mnt/busy/doomed && cd /mnt/busy/doomed && mkdir $(seq 500)")
+    wait = "until grep -qs ' /doomed/' /var/log/glusterfs/busy-rebalance.log; do sleep 0.02; done"
+    cluster.exec(1, "systemd-run", "timeout", "300", "sh", "-c", f"{wait}; rmdir /mnt/busy/doomed/*")
+    change(cluster, "remove-brick", "busy", leaving)
+    assert "renamed or removed" in cluster.sh(1, "cat /var/log/glusterfs/busy-rebalance.log").stdout
+    assert leaving not in cluster.sh(1, "gluster volume info busy").stdout
+    assert len(cluster.sh(1, "ls /mnt/busy/a/file*").stdout.split()) == 8
+    cluster.sh(1, "umount /mnt/busy && gluster --mode=script volume stop busy")
+
+
 def test_conflict_stops_a_removal_and_emptied_brick_is_no_source(cluster: Lab) -> None:
     bricks = [f"node1:/bricks/d{n}/plain" for n in (1, 2, 3)]
     create_filled(cluster, "plain", " ".join(bricks))
