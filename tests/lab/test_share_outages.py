@@ -162,12 +162,12 @@ def test_folder_that_a_node_cannot_open_is_reported_until_it_can(office: Lab) ->
 
     def nodes_that_fail() -> set[str]:
         """List the folder through the mount of node2 and the NFS server of node3."""
-        over_nfs = office.hub("nfs-ls", "-R", f"nfs://{office.address(3)}/{SHARE}/loop", check=False).stdout
+        over_nfs = office.hub("nfs-ls", "-R", f"nfs://{office.address(3)}/{SHARE}", check=False).stdout
         listings = {"node2": office.exec(2, "ls", "-R", top, check=False).stdout, "node3": over_nfs}
-        return {node for node, listing in listings.items() if "letter" not in listing}
+        return {node for node, listing in listings.items() if "contract" not in listing}
 
     top = f"/srv/gluster/{VOLUME}/{SHARE}/loop"
-    office.sh(1, f"mkdir -p {top}/outer/inner && touch {top}/outer/letter")
+    office.sh(1, f"mkdir -p {top}/outer/inner && touch {top}/outer/contract")
     assert wait_until(lambda: not nodes_that_fail(), 120, pause=2)
     office.sh(1, f"cd {top} && mv outer/inner . && mv outer inner/")
     assert wait_until(lambda: nodes_that_fail() == affected_nodes() == {"node2", "node3"}, 60, pause=2)
@@ -183,7 +183,7 @@ def work_through_outages(office: Lab, seed: int) -> None:
     random = Random(seed)
     over_smb = OfficeWork("smb", seed)
     over_nfs = OfficeWork("nfs", seed)
-    office.sh(1, f"cd /srv/gluster/{VOLUME}/{SHARE} && rm -rf smb nfs .recycle-*/*", timeout=300)
+    office.sh(1, f"cd /srv/gluster/{VOLUME}/{SHARE} && rm -rf smb nfs loop .recycle-*/*", timeout=300)
     work(office, FLOATING_ADDRESSES[0], over_smb.first_changes(), over_nfs.first_changes())
     for n, outage in zip(random.sample((1, 2, 3), 3), random.sample(OUTAGES, 3), strict=True):
         switch_off(office, n, outage)
