@@ -23,7 +23,8 @@ RECORD_FILE = Path("/run/nascluster-verify-watch/hidden-directories")
 _DISCOVERY_SECONDS = 10
 _MAX_READ_BYTES = 1 << 20
 _MAX_RECORDS = 20
-_CYCLE = re.compile(rb"detected cyclic loop formation during inode linkage[^\n]*?gfid[ =]*([0-9a-f-]{36})")
+# It leaves out "The message … repeated", which comes up to two minutes late, when the directory may have moved on.
+_CYCLE = re.compile(rb"(?m)^\[.*detected cyclic loop formation during inode linkage.*?gfid[ =]*([0-9a-f-]{36})")
 
 
 class Client(NamedTuple):

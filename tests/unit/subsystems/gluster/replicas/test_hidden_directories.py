@@ -85,6 +85,8 @@ def test_report_ends_with_the_client(node: FakeNode) -> None:
 def test_report_ends_with_a_move_and_returns_after_a_rotation(node: FakeNode) -> None:
     assert node.problems()
     node.place("b/elsewhere")
+    with node.log.open("a") as log:
+        log.write(f'The message "{REFUSAL.partition("] ")[2].rstrip()}" repeated 3 times between [...] and [...]\n')
     assert node.problems() == []
     node.log.write_text(REFUSAL)
     assert "/b/elsewhere" in node.problems()[0].text
