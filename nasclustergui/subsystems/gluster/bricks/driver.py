@@ -55,7 +55,8 @@ class RemovalFollower:
         self._job.write_output("", removal.migration_summary(*task.node_progress))
 
     def _needs_another_pass(self, task: Task) -> bool:
-        has_failures = task.state is TaskState.COMPLETED and task.files_not_migrated > 0
+        """A directory that is deleted while its layout is being written can even end the pass as failed."""
+        has_failures = task.files_not_migrated > 0
         return has_failures and have_all_failures_vanished(self._pool, self._volume, task.node_progress, self._job)
 
     def _restart(self, node: str) -> None:

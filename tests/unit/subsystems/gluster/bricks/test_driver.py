@@ -46,6 +46,7 @@ PAIR = recorded("remove-brick-pair-status")
 FAILURES = replace(COMPLETED, stdout=COMPLETED.stdout.replace("<failures>0<", "<failures>3<"))
 SKIPPED = replace(COMPLETED, stdout=COMPLETED.stdout.replace("<skipped>0<", "<skipped>1<"))
 FAILED = replace(COMPLETED, stdout=COMPLETED.stdout.replace("<status>3<", "<status>4<"))
+ABORTED = replace(FAILURES, stdout=FAILURES.stdout.replace("<status>3<", "<status>4<"))
 GONE = recorded("remove-brick-status-after-stop")
 TASKS = recorded("remove-brick-volume-status-tasks-completed")
 NO_TASKS = ok("<volStatus><volumes><volume><volName>dist</volName><tasks/></volume></volumes></volStatus>")
@@ -127,6 +128,7 @@ def test_unsuccessful_end_prevents_commit(replies: Sequence[Reply], said: str) -
     ("reason", "statuses", "restarts", "is_complete"),
     [
         ("renamed or removed", [FAILURES, RUNNING, COMPLETED], 1, True),
+        ("renamed or removed", [ABORTED, COMPLETED], 1, True),
         ("renamed or removed", [FAILURES] * 3, 2, False),
         ("renamed or removed", [SKIPPED], 0, False),
         ("renamed or removed", [FAILED], 0, False),
