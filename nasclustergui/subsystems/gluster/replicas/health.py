@@ -65,8 +65,8 @@ def _difference_problems(volume: Volume, action: Action) -> Iterator[Problem]:
             Severity.CRITICAL,
             title,
             text,
-            tuple(advice),
-            action,
+            advice=tuple(advice),
+            action=action,
             resolution=Resolution.UNCERTAIN if may_be_repaired else Resolution.MANUAL,
             n=format_count(count),
         )
@@ -79,7 +79,14 @@ def _difference_problems(volume: Volume, action: Action) -> Iterator[Problem]:
         text = _("Clients are not affected: only root can see these attributes.")
         advice = [_("Compare the values, and repair the entries when it suits you.")]
         yield volume_problem(
-            volume, "minor-differences", Severity.WARN, title, text, tuple(advice), action, n=format_count(count)
+            volume,
+            "minor-differences",
+            Severity.WARN,
+            title,
+            text,
+            advice=tuple(advice),
+            action=action,
+            n=format_count(count),
         )
 
 
@@ -102,8 +109,8 @@ def _hidden_directory_problems(volume: Volume) -> Iterator[Problem]:
             Severity.WARN,
             title,
             text.format(paths=summarize_names(paths)),
-            (advice.format(node=node),),
-            Action("node.reboot", node, _("Reboot…")),
+            advice=(advice.format(node=node),),
+            action=Action("node.reboot", node, _("Reboot…")),
             resolution=Resolution.MANUAL,
             node=node,
         )
@@ -122,4 +129,6 @@ def _removal_problems(volume: Volume) -> Iterator[Problem]:
         text = text.format(paths=", ".join([*examples, "…"] if count > len(examples) else examples))
         advice = _("Check the list of replaced copies. Put back what is still needed, and acknowledge the rest.")
         action = Action("gluster.replaced", volume.name, _("Show replaced copies"))
-        yield volume_problem(volume, "removed", Severity.WARN, title, text, (advice,), action, n=format_count(count))
+        yield volume_problem(
+            volume, "removed", Severity.WARN, title, text, advice=(advice,), action=action, n=format_count(count)
+        )
