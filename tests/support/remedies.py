@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 from nasclustergui.cluster.maintenance.model import MaintenanceFacts, MaintenanceRecord, MaintenanceWork
-from nasclustergui.cluster.maintenance.plans import plan_resume_maintenance
+from nasclustergui.cluster.maintenance.plans import plan_maintenance, plan_resume_maintenance
 from nasclustergui.cluster.membership.leave.model import DrainFacts
 from nasclustergui.cluster.membership.leave.plans import plan_drain, plan_undrain
 from nasclustergui.cluster.membership.lifecycle_steps import merge_drain_renewal_steps
@@ -47,6 +47,10 @@ def _drain_facts(state: ClusterState, node: str) -> DrainFacts:
     etcd = _of(state, "etcd")
     renewal = merge_drain_renewal_steps(state.subsystem_states, node)
     return DrainFacts(node, etcd, DrainKeyState(etcd.drains[node], 1), lifecycle_steps=renewal)
+
+
+def _reboot(state: ClusterState, node: str) -> Plan:
+    return plan_maintenance(MaintenanceFacts(state, {node: "boot"}), (node,), MaintenanceWork(reboot=True))
 
 
 def _resume_maintenance(state: ClusterState, node: str) -> Plan:
@@ -99,6 +103,7 @@ PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "drbd.resolve": lambda state, name: plan_resolve_split_brain(_of(state, "drbd"), name, "node1", CLUSTER),
     "gluster.rebalancing": _rebalance,
     "node.drain": lambda state, node: plan_drain(_drain_facts(state, node), "", "anna", CLUSTER),
+    "node.reboot": _reboot,
     "node.resume_maintenance": _resume_maintenance,
     "node.undrain": lambda state, node: plan_undrain(_drain_facts(state, node), CLUSTER),
     "s3.setup": _set_up_s3,
