@@ -91,6 +91,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> Comm
     cluster = commands.add_parser("cluster", help=_("shut down, start, back up or restore the whole cluster"))
     if argv is None or "cluster" in argv:
         import_module("nasclustergui.cluster.parser").add_commands(cluster)
+    failover = commands.add_parser("failover-volume", help=_("manage failover volumes for fast shares (preview)"))
+    if argv is None or "failover-volume" in argv:
+        import_module("nasclustergui.subsystems.share.failover.arguments").add_commands(failover)
     restore = commands.add_parser("restore", help=_("browse snapshots and backups, and restore files from them"))
     if argv is None or "restore" in argv:
         import_module("nasclustergui.cluster.restore.parser").add_commands(restore)
@@ -137,7 +140,10 @@ def _command_sections() -> dict[str, tuple[str, ...]]:
     return {
         _("status and history"): ("status", "alerts", "timeline", "probe", "drift", "discovery", "audit", "incident"),
         _("nodes and cluster"): ("node", "cluster", "setup", "add-service"),
-        _("storage, shares and backups"): ("gluster", "ceph", "drbd", "share", "usage", "access", "backup", "restore"),
+        _("storage, shares and backups"): (
+            *("gluster", "ceph", "drbd", "failover-volume"),
+            *("share", "usage", "access", "backup", "restore"),
+        ),
         _("applications"): ("balancer", "docker", "k3s", "scaling"),
         _("key-value stores"): ("etcd", "consul", "services", "store", "certificates"),
         _("metrics and logs"): ("monitoring", "logs"),

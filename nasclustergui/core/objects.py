@@ -98,6 +98,10 @@ def volume_path(volume: str) -> str:
     return resource_path("gluster", "volume", volume)
 
 
+def failover_volume_path(volume: str) -> str:
+    return resource_path("share", "failover", volume)
+
+
 def smb_share_path(share: str) -> str:
     return resource_path("share", "smb", share)
 

@@ -5,11 +5,13 @@ Usage: samba_status.py status|sessions SECONDS
 
 import os
 import sys
+import time
 
 from samba_tools import read_lines, run, run_all
 
 LISTENERS = "ss -Hltn sport = :445"
 ENABLED_UNITS = "/etc/systemd/system/multi-user.target.wants"
+VOLUME_DEFINITIONS = "/etc/nascluster-volumes"
 JSON_ESCAPES = {code: f"\\u{code:04x}" for code in range(32)} | str.maketrans({"\n": "\\n", '"': '\\"', "\\": "\\\\"})
 
 
@@ -65,6 +67,20 @@ def mount_units():
     return [unit for unit in units if unit.startswith("nascluster-mount@") and unit.endswith(".service")]
 
 
+def failover_volumes():
+    """Return the files of the volumes' agents unparsed, with the clock by which they date their status."""
+    names = [name for name in os.listdir(VOLUME_DEFINITIONS) if name.endswith(".json") and not name.startswith(".")]
+    volumes = {
+        name[: -len(".json")]: {
+            "definition": "".join(read_lines(f"{VOLUME_DEFINITIONS}/{name}")),
+            "status": "".join(read_lines(f"/run/nascluster-volumes/{name}")),
+        }
+        for name in names
+    }
+    mounts = [line for line in read_lines("/proc/mounts") if " /srv/failover/" in line]
+    return {"volumes": volumes, "mounts": mounts, "uptime": int(time.monotonic())}
+
+
 def status():
     names = process_names()
     daemons = running_daemons(names)
@@ -74,6 +90,8 @@ def status():
         "fstab": [line for line in read_lines("/etc/fstab") if line.split()[2:3] == ["glusterfs"]],
         "mount_units": mount_units(),
     }
+    if os.path.isdir(VOLUME_DEFINITIONS):
+        data["failover"] = failover_volumes()
     if "ctdbd" in daemons:
         data["fuse_clients"] = fuse_clients(names)
         data["ctdb"] = run_all(

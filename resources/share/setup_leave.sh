@@ -2,6 +2,11 @@
 # Stops serving shares on a node that leaves. The argument is the backup from before the setup, which may be missing.
 set -e
 systemctl disable --now ctdb smbd
+# Without CTDB, each agent unmounts its failover volume before it ends.
+for file in /etc/nascluster-volumes/*.json; do
+  [ ! -e "$file" ] || { systemctl disable --now "nascluster-volume@$(basename "$file" .json)" && rm "$file"; }
+done
+rm -f /etc/ceph/ceph.client.nascluster-volumes.keyring
 for file in /etc/ctdb/nodes /etc/ctdb/public_addresses; do
   [ ! -e $file ] || mv $file $file.removed
 done

@@ -111,6 +111,8 @@ def _add_up(up: argparse.ArgumentParser) -> None:
     up.add_argument("--ceph-installed", action="store_true", help="keep Ceph's programs on nodes that do not run it")
     up.add_argument("--shares", action="store_true", help="run Samba and CTDB on a volume, and install NFS-Ganesha")
     up.add_argument("--shares-installed", action="store_true", help="provide the same programs, not configured")
+    up.add_argument("--rbd-stand-in", action="store_true", help="emulate the kernel's RBD client for failover volumes")
+    up.add_argument("--failover-volume", action="store_true", help="add Ceph and the failover volume “fast”")
     up.add_argument("--shell", default=fields["shell"], help="root's login shell")
     up.add_argument("--no-agent", dest="agent", action="store_false", help="omit the lab's own heartbeat service")
     up.add_argument("--guests", type=int, default=0, metavar="N", help="add N QEMU guests with DRBD, LVM and rbd")

@@ -51,6 +51,8 @@ class Spec:
         ceph_installed: Keep Ceph's programs on the nodes that do not run it.
         shares: Run Samba and CTDB on the joined nodes, with a volume, a share and a user. NFS-Ganesha is installed.
         shares_installed: Provide the same programs and volume, but configure nothing.
+        rbd_stand_in: Install a stand-in for the kernel's RBD client, which failover volumes need.
+        failover_volume: Add the failover volume "fast". This implies Debian 13, Ceph on all nodes and the stand-in.
         shell: root's login shell, which every SSH command starts.
         os: What the nodes boot, a value of `roots.NodeOS`.
         bare: Boot freshly installed Debian 13 machines with a package repository, and without services or brick disks.
@@ -90,6 +92,8 @@ class Spec:
     ceph_installed: bool = False
     shares: bool = False
     shares_installed: bool = False
+    rbd_stand_in: bool = False
+    failover_volume: bool = False
     shell: str = "/bin/bash"
     os: str = field(default_factory=default_os)
     bare: bool = False
@@ -102,6 +106,12 @@ class Spec:
 
     def __post_init__(self) -> None:
         parse_os(self.os)
+        if self.failover_volume:
+            if self.nodes < 3 or not (self.shares or self.shares_installed):
+                raise LabError("--failover-volume requires three nodes, and --shares or --shares-installed")
+            system = NodeOS.DEBIAN13 if self.os == NodeOS.HOST else self.os
+            for name, value in {"os": system, "ceph": self.nodes, "rbd_stand_in": True}.items():
+                object.__setattr__(self, name, value)
         if self.bare:
             if self.balancers or self.docker or self.prometheus or self.ceph or self.etcd_auth:
                 raise LabError("--bare cannot be combined with options that set up a service")
@@ -131,7 +141,7 @@ class Spec:
         _check_range("consul-servers", self.consul_servers, 1, MAX_NODES)
         if (self.k3s or self.consul) and self.system is not NodeOS.HOST:
             raise LabError("--k3s and --consul require nodes that boot the host's system")
-        if (self.shares or self.shares_installed) and (not self.disks or not self.peer):
+        if (self.shares or (self.shares_installed and self.gluster)) and (not self.disks or not self.peer):
             raise LabError("--shares requires a GlusterFS pool with disks")
         if self.swarm and not self.docker:
             raise LabError("--swarm requires --docker")

@@ -11,6 +11,7 @@ from nasclustergui.ui.pages.flow import Flow
 
 INSTALL_ACTION = "service.install"
 SMB_SETUP_ACTION = "share.setup"
+FAILOVER_VOLUME_ACTION = "share.create-failover-volume"
 
 
 class AddServiceFlow(Flow):
@@ -28,6 +29,11 @@ class AddServiceFlow(Flow):
             from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
 
             self._open_plan_dialog(SmbSetupDialog(self._session.profile, self._reader, self._window))
+            return True
+        if verb == FAILOVER_VOLUME_ACTION:
+            from nasclustergui.subsystems.share.failover.dialogs import CreateFailoverVolumeDialog
+
+            self._open_plan_dialog(CreateFailoverVolumeDialog(self._session.profile, self._reader, self._window))
             return True
         if verb != INSTALL_ACTION:
             return False

@@ -165,6 +165,17 @@ OFFERS = (
         requires=("ceph",),
     ),
     ServiceOffer(
+        id="failover",
+        title=N_("Failover volume (preview)"),
+        icon="database",
+        purpose=N_("Holds shares that are fast with small files and large folders. It is stored in Ceph."),
+        keywords=N_("fast shares btrfs rbd speed"),
+        subsystem_id="share",
+        is_found=lambda state: state.failover_volumes,
+        action_id="share.create-failover-volume",
+        requires=("osds",),
+    ),
+    ServiceOffer(
         id="cephfs",
         title="CephFS",
         icon="folder-tree",

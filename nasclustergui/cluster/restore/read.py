@@ -71,7 +71,7 @@ ConfigurationReader = Callable[[], dict[str, str]]
 def share_locations(state: ShareState) -> list[RestoreLocation]:
     """Return the shares and exports that are on a volume."""
     shares = [
-        RestoreLocation(LocationKind.SHARE, share.name, share.volume, fixed_directory(share.directory))
+        RestoreLocation(LocationKind.SHARE, share.name, share.gluster_volume, fixed_directory(share.directory))
         for share in state.shares
     ]
     exports = [

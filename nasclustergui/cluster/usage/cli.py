@@ -23,6 +23,8 @@ from nasclustergui.subsystems.gluster.usage.history import find_last_report, sca
 from nasclustergui.subsystems.gluster.usage.model import UsageReport, normalize_directory
 from nasclustergui.subsystems.gluster.usage.snapshots import estimate_snapshot_space
 from nasclustergui.subsystems.share.cli.state import read_configured_state
+from nasclustergui.subsystems.share.storage.interface import StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named, storage_of
 from nasclustergui.subsystems.share.subsystem import SHARE
 from nasclustergui.ui.tables.columns import build_text_rows
 
@@ -47,9 +49,12 @@ def _find_target(session: Session, state: GlusterState, name: str) -> tuple[Volu
     """Return the volume and the directory that the name of a volume or a share stands for."""
     if state.volume(name) or SHARE.not_configured_error(session.profile):
         return require_volume(state, name), ""
-    shares = [share for share in read_configured_state(session).shares if share.volume]
+    share_state = read_configured_state(session)
+    require_feature(storage_named(share_state, name), StorageFeature.USAGE)
+    shares = [share for share in share_state.shares if share.volume]
     for share in shares:
         if share.name.lower() == name.removeprefix("share/").lower():
+            require_feature(storage_of(share_state, share), StorageFeature.USAGE)
             return require_volume(state, share.volume), share.directory
     names = [*(volume.name for volume in state.volumes), *(share.name for share in shares)]
     hint = _("Available: {names}.").format(names=", ".join(names))

@@ -17,6 +17,9 @@ _ANNOUNCE = "/usr/local/lib/nascluster-announce"
 _DNS = "/usr/local/lib/nascluster-dns"
 _IMPORT = "/usr/local/lib/nascluster-import"
 _NFS_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
+_FAILOVER = "/usr/local/lib/nascluster-volume"
+FAILOVER_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-volumes.script"
+_FAILOVER_DROP_IN = f"{UNITS_DIR}/ctdb.service.d/nascluster-volumes.conf"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
 _FOLLOW = "/usr/local/lib/nascluster-follow"
@@ -198,6 +201,24 @@ NFS_EVENTS = NodeProgram(
     packages=(),
     removal_command="share teardown",
 )
+FAILOVER_AGENT = NodeProgram(
+    name="volume",
+    title=N_("Agent for failover volumes"),
+    version=1,
+    own_files=lambda: {
+        **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py"),
+        **_copies(UNITS_DIR, "failover", "nascluster-volume@.service"),
+        _FAILOVER_DROP_IN: resource_text("failover", "ctdb.conf"),
+        FAILOVER_EVENTS: resource_text("failover", "events.sh"),
+    },
+    main_file=f"{_FAILOVER}/nascluster-volume",
+    paths=(_FAILOVER, FAILOVER_EVENTS, _FAILOVER_DROP_IN),
+    units=("nascluster-volume@*",),
+    services=("nascluster-volume@*.service",),
+    packages=("python3", "python3-rados", "python3-rbd", "ceph-common", "btrfs-progs"),
+    in_use_test="ls /etc/nascluster-volumes/*.json",
+    removal_command="failover-volume delete",
+)
 FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
@@ -361,6 +382,7 @@ NODE_PROGRAMS = (
     ANNOUNCEMENTS,
     DNS_RENEWAL,
     NFS_EVENTS,
+    FAILOVER_AGENT,
     FILE_IMPORT,
     BACKUP_RUNNER,
     BACKEND_SYNC_AGENT,

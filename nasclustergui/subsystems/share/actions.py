@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.access.closing import has_common_group
 from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import domain_actions
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
@@ -22,6 +23,8 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
+from nasclustergui.subsystems.share.storage.interface import StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
 
@@ -32,11 +35,47 @@ def row_actions() -> dict[str, list[RowAction]]:
     return {
         "smb": _share_actions(),
         "nfs": _export_actions(),
+        "failover": _failover_actions(),
         "sessions": [RowAction("remove", _("Close session…"), "unplug", plan_close_session)],
         "files": [RowAction("remove", _("Close file…"), "lock-open", plan_close_file)],
         "users": [*_user_actions(), *domain_actions()],
         "nodes": _node_actions(),
     }
+
+
+def _needs(feature: StorageFeature) -> Callable[[ShareState, SmbShare], str]:
+    return lambda state, share: storage_of(state, share).missing_feature_reason(feature)
+
+
+def _import_obstacle(state: ShareState, share: SmbShare) -> str:
+    return unavailable_in_recordings(state, share) or _needs(StorageFeature.IMPORT)(state, share)
+
+
+def _failover_actions() -> list[RowAction]:
+    changing = partial(RowAction, unavailable_reason=unavailable_in_recordings)
+    return [
+        changing(
+            "create",
+            _("Create failover volume…"),
+            "plus",
+            command="share.create-failover-volume",
+            needs_no_selection=True,
+            menu_group="create",
+            keywords="new fast btrfs rbd",
+        ),
+        RowAction("move", _("Move…"), "arrow-left-right", _dialog("failover.dialogs:MoveFailoverVolumeDialog")),
+        changing(
+            "grow", _("Grow…"), "maximize", _dialog("failover.dialogs:GrowFailoverVolumeDialog"), keywords="resize"
+        ),
+        changing(
+            "remove",
+            _("Delete…"),
+            "trash-2",
+            _dialog("failover.dialogs:DeleteFailoverVolumeDialog"),
+            button_kind="danger",
+            menu_group="delete",
+        ),
+    ]
 
 
 def _share_actions() -> list[RowAction]:
@@ -48,6 +87,7 @@ def _share_actions() -> list[RowAction]:
             _("Restore files…"),
             "history",
             applies_to=lambda share: share.volume,
+            unavailable_reason=_needs(StorageFeature.BACKUPS),
             has_button=True,
             works_when_blocked=True,
         ),
@@ -56,6 +96,7 @@ def _share_actions() -> list[RowAction]:
             _("What fills it"),
             "folder-tree",
             applies_to=lambda share: share.volume,
+            unavailable_reason=_needs(StorageFeature.USAGE),
             works_when_blocked=True,
             keywords="disk usage space largest",
         ),
@@ -80,7 +121,7 @@ def _share_actions() -> list[RowAction]:
             "download",
             _dialog("file_import.dialogs.import_files:ImportFilesDialog"),
             applies_to=lambda share: share.volume,
-            unavailable_reason=unavailable_in_recordings,
+            unavailable_reason=_import_obstacle,
             keywords="migrate move copy old nas rsync usb",
         ),
         RowAction(
@@ -136,7 +177,7 @@ def _share_actions() -> list[RowAction]:
             has_button=False,
             keywords="chmod world readable",
         ),
-        *_speed_actions(applies_to=lambda share: share.volume),
+        *_speed_actions(applies_to=lambda share: share.gluster_volume),
         RowAction(
             "server",
             _("SMB server settings…"),

@@ -7,6 +7,8 @@ from collections.abc import Collection, Iterator
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.domain.faults import name_service_fault
+from nasclustergui.subsystems.share.failover.faults import agent_fault
+from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.model import (
     CtdbFlag,
     PublicAddress,
@@ -80,6 +82,13 @@ def takeover_candidates(state: ShareState, address: PublicAddress) -> frozenset[
     )
 
 
+def possible_holders(state: ShareState, volume: FailoverVolume) -> frozenset[str]:
+    """Return the nodes that serve the volume, or could after a failover."""
+    address = next((entry for entry in state.public_addresses if entry.address == volume.address), None)
+    candidates = takeover_candidates(state, address) if address else frozenset()
+    return frozenset({*(node for node in candidates if node != volume.address_node), volume.holder} - {""})
+
+
 def takeover_fault(state: ShareState, address: PublicAddress, node: ShareNode) -> str:
     """Return why the address's SMB clients would fail on this node although they work now, or ""."""
     if node.rejected_setting:
@@ -87,6 +96,9 @@ def takeover_fault(state: ShareState, address: PublicAddress, node: ShareNode) -
     if not node.listens_on(address.address):
         return _("Samba does not listen on {address}.").format(address=address.address)
     holder = state.node(address.node)
+    for volume in state.volumes_at(address.address) if holder is not node else ():
+        if reason := agent_fault(volume, node.name):
+            return reason
     if holder is None or holder is node:
         return ""
     if holder.smbd_running and not node.smbd_running:
@@ -120,7 +132,7 @@ def _share_faults(state: ShareState) -> Iterator[tuple[str, str, str]]:
 def _share_fault(node: ShareNode, share: SmbShare) -> str:
     if node.name not in share.nodes:
         return _("There is no share named {name}.").format(name=share.name)
-    if lacks_mount(node, share):
+    if lacks_mount(node, share) and not share.is_on_failover_volume:
         return _("Volume {volume} is not mounted.").format(volume=share.volume)
     return share_failure_reason(node, share)
 
@@ -163,13 +175,13 @@ def _directory_fault(node: ShareNode, share: SmbShare) -> str:
         return ""
     if directory.is_hung:
         return _("{path} does not respond.").format(path=share.path)
-    if directory.is_on_local_disk and share.is_cluster_wide:
+    if directory.is_on_local_disk and share.is_cluster_wide and not share.is_on_failover_volume:
         return _("{path} is on the node's own disk.").format(path=share.path)
     return f"{share.path}: {directory.error}." if directory.error else ""
 
 
 def is_volume_stopped(state: ShareState, share: SmbShare) -> bool:
-    volume = state.volumes.get(share.volume)
+    volume = state.volumes.get(share.gluster_volume)
     return volume is not None and not volume.is_started
 
 
@@ -181,20 +193,35 @@ def serving_nodes(state: ShareState, share: SmbShare) -> list[str]:
     if is_volume_stopped(state, share) or is_share_disabled(share):
         return []
     nodes = (node for node in healthy_nodes(state) if node.smbd_running and node.name in share.nodes)
-    return [node.name for node in nodes if not lacks_mount(node, share) and not share_failure_reason(node, share)]
+    names = [node.name for node in nodes if not lacks_mount(node, share) and not share_failure_reason(node, share)]
+    if share.is_on_failover_volume:
+        return [name for name in names if name == state.require_failover_volume(share.volume).holder]
+    return names
+
+
+def available_nodes(state: ShareState, share: SmbShare) -> list[str]:
+    """Return the nodes that serve the share, and those that would if they got its failover volume."""
+    serving = serving_nodes(state, share)
+    if serving and share.is_on_failover_volume:
+        holders = possible_holders(state, state.require_failover_volume(share.volume))
+        return [name for name in share.nodes if name in holders]
+    return serving
 
 
 def is_share_full(state: ShareState, share: SmbShare) -> bool:
     """Return whether a writable share has no space left, also because of a quota."""
-    directories = (node.directory(share.path) for node in state.nodes if node.name in share.nodes and not node.error)
     is_writable = not parse_smb_bool(share.parameter_value("read only", "yes"))
+    if share.is_on_failover_volume:
+        space = state.require_failover_volume(share.volume).space
+        return is_writable and space is not None and not space.available
+    directories = (node.directory(share.path) for node in state.nodes if node.name in share.nodes and not node.error)
     is_at_limit = any(usage.share == share.name and 0 < usage.total <= usage.used for usage in state.usage)
     return is_writable and (is_at_limit or any(directory and directory.is_full for directory in directories))
 
 
 def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[str] = ()) -> Status:
     """Return the share's status, or what it would be without the `failed_nodes`."""
-    serving = [name for name in serving_nodes(state, share) if name not in failed_nodes]
+    serving = [name for name in available_nodes(state, share) if name not in failed_nodes]
     if is_share_disabled(share):
         return DisplayState.STOPPED, _("Disabled")
     if not serving or nobody_admitted_reason(state, share):

@@ -103,7 +103,7 @@ def volume_repair_actions(state: ShareState) -> dict[str, Action]:
     label = _("Tune for a workload…")
     actions: dict[str, Action] = {}
     for share in state.shares:
-        if share.volume and not is_share_disabled(share):
+        if share.gluster_volume and not is_share_disabled(share):
             actions.setdefault(share.volume, Action("share.smb.tune", subject=share.name, label=label))
     for export in state.nfs.exports:
         actions.setdefault(export.volume, Action("share.nfs.tune", subject=export.path, label=label))

@@ -11,6 +11,7 @@ from nasclustergui.machines.packages import install_step, lacks_apt, read_packag
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.desired import NeedCause, NodeNeed
 from nasclustergui.subsystems.share.domain.dns_renewal import read_dns_renewal_needs
+from nasclustergui.subsystems.share.failover.desired import failover_needs
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
 from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
@@ -18,6 +19,7 @@ from nasclustergui.subsystems.share.setup.socket_directory import read_socket_di
 
 
 def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:
+    yield from failover_needs(state)
     yield from _read_bindings_needs(state, cluster, job)
     yield from read_dns_renewal_needs(state, cluster.nodes, job)
     yield from read_socket_directory_needs(state, cluster.nodes, job)

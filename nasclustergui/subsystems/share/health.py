@@ -11,6 +11,7 @@ from nasclustergui.subsystems.share.announcements.health import announcement_pro
 from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.domain.health import membership_problems, name_service_problems
+from nasclustergui.subsystems.share.failover.health import failover_problems
 from nasclustergui.subsystems.share.file_import.health import import_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
@@ -30,6 +31,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *membership_problems(state),
         *name_service_problems(state),
         *share_problems(state),
+        *failover_problems(state),
         *cache_problems(state),
         *unsafe_parameter_problems(state),
         *program_problems(state),

@@ -6,7 +6,9 @@ from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm
-from nasclustergui.subsystems.share.availability import serving_nodes, takeover_candidates, takeover_fault
+from nasclustergui.subsystems.share.availability import available_nodes, takeover_candidates, takeover_fault
+from nasclustergui.subsystems.share.failover.model import AgentPhase
+from nasclustergui.subsystems.share.failover.status import is_being_mounted
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_effects
@@ -17,6 +19,7 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffe
     yield from _unknown_effects(state, scenario)
     yield from _share_effects(state, scenario)
     yield from _address_effects(state, scenario)
+    yield from _failover_effects(state, scenario)
     yield from _takeover_effects(state, scenario)
     yield from _session_effects(state, scenario)
     yield from nfs_impact(state.nfs, scenario)
@@ -24,7 +27,7 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffe
 
 
 def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str]]:
-    node_sets = {frozenset(serving_nodes(state, share)) for share in state.shares if share.is_cluster_wide}
+    node_sets = {frozenset(available_nodes(state, share)) for share in state.shares if share.is_cluster_wide}
     node_sets.update(takeover_candidates(state, address) for address in state.public_addresses)
     node_sets.update(frozenset(state.nfs.serving_nodes(export)) for export in state.nfs.exports)
     return (nodes for nodes in node_sets if 0 < len(nodes) <= losses)
@@ -51,7 +54,7 @@ def _unknown_effects(state: ShareState, scenario: FailureScenario) -> Iterator[F
 def _share_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
     names: dict[tuple[frozenset[str], bool], list[str]] = {}
     for share in state.shares:
-        serving = frozenset(serving_nodes(state, share))
+        serving = frozenset(available_nodes(state, share))
         if serving & scenario.failed_nodes and not share.is_local_homes:
             names.setdefault((serving - scenario.offline_nodes, share.is_cluster_wide), []).append(share.name)
     for (survivors, is_cluster_wide), shares in names.items():
@@ -76,6 +79,17 @@ def _address_effects(state: ShareState, scenario: FailureScenario) -> Iterator[F
         elif address.node in scenario.failed_nodes:
             title = _("{address} would move to another node").format(address=address.address)
             yield FailureEffect(Harm.DEGRADED, title, surviving_nodes=survivors)
+
+
+def _failover_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    for volume in state.failover_volumes.values():
+        names = {"volume": volume.name, "node": volume.address_node}
+        releasing = {node for node, agent in volume.agents.items() if agent.phase is AgentPhase.RELEASING}
+        if scenario.failed_nodes and (releasing or is_being_mounted(volume)):
+            yield FailureEffect(Harm.UNKNOWN, _("Failover volume {volume} is moving").format(**names), temporary=True)
+        elif volume.holder in scenario.failed_nodes:
+            text = _("A reboot or a drain loses nothing. A crash can lose the last files that were not flushed.")
+            yield FailureEffect(Harm.DEGRADED, _("Failover volume {volume} would leave {node}").format(**names), text)
 
 
 def _takeover_effects(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffect]:

@@ -13,9 +13,12 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystem.lifecycle import concatenate_steps
+from nasclustergui.subsystems.share.failover.faults import agent_fault
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.failover.steps import with_volume_handover
 from nasclustergui.subsystems.share.file_import.lifecycle import read_import_leave_steps
 from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
+from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, MountOrigin, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
 from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
@@ -84,7 +87,8 @@ def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
     title = _("The SMB and NFS clients of {node} reconnect to other nodes").format(node=node)
     text = _("CTDB enables the node again when it restarts.")
     lost_locks = lost_lock_consequences(state.sessions_on(node))
-    return LifecycleSteps((step,), (*lost_locks, Consequence(Severity.INFO, title, text)))
+    steps = tuple(with_volume_handover(state, state.addresses_on(node), step, sorted(others)))
+    return LifecycleSteps(steps, (*lost_locks, Consequence(Severity.INFO, title, text)))
 
 
 def _is_enabled(node: str) -> Postcondition:
@@ -102,8 +106,14 @@ def pending_recovery(
     if was_healthy and (not _is_healthy(state, node) or (state.ctdb and state.ctdb.in_recovery)):
         yield "CTDB"
     yield from pending_exports(state.nfs, node)
+    for volume in state.failover_volumes.values():
+        earlier_volume = before.failover_volumes.get(volume.name) if before else None
+        was_sound = earlier_volume is None or (earlier_volume.holder and not agent_fault(earlier_volume, node))
+        if was_sound and current.is_clustered and (not volume.holder or agent_fault(volume, node)):
+            yield failover_mount_point(volume.name)
     if before and (earlier := before.node(node)):
-        unmounted = {mount.path for mount in current.mounts if not mount.is_mounted}
+        own_mounts = (mount for mount in current.mounts if mount.origin is not MountOrigin.FAILOVER)
+        unmounted = {mount.path for mount in own_mounts if not mount.is_mounted}
         yield from (mount.path for mount in earlier.mounts if mount.is_mounted and mount.path in unmounted)
 
 

@@ -20,6 +20,7 @@ from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
 from nasclustergui.subsystems.share.benchmark.commands import measured_phase
 from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
+from nasclustergui.subsystems.share.failover.tuning import is_tuning, report_tuning
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
@@ -32,7 +33,9 @@ from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
 
 
 class ShareManager(Manager[ShareState]):
-    check_table = CheckTable("nasclustergui.subsystems.share", "checks", "benchmark.checks", "permissions.checks")
+    check_table = CheckTable(
+        "nasclustergui.subsystems.share", "checks", "benchmark.checks", "permissions.checks", "failover.checks"
+    )
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
@@ -94,7 +97,10 @@ class ShareManager(Manager[ShareState]):
         result = self.nodes[node].run(command, job)
         if error := domain_error(node, command, result):
             raise error
-        return check_result(node, command, result)
+        check_result(node, command, result)
+        if is_tuning(command):
+            report_tuning(node, result, job)
+        return result
 
     def wait_for_task(self, step: Step, job: Job) -> None:
         from nasclustergui.subsystems.share.file_import.driver import wait_for_import
@@ -107,6 +113,7 @@ class ShareManager(Manager[ShareState]):
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
         from nasclustergui.subsystems.share.domain.model import DomainFacts
         from nasclustergui.subsystems.share.domain.read import read_domain_facts
+        from nasclustergui.subsystems.share.failover.read import FailoverFacts, read_failover_facts
         from nasclustergui.subsystems.share.file_import.model import ImportFacts
         from nasclustergui.subsystems.share.file_import.read import read_import_facts
 
@@ -115,6 +122,7 @@ class ShareManager(Manager[ShareState]):
                 self.nodes, replanner.read_cached(ShareState, self.read_fresh), old.realm, replanner.job
             ),
             ShareState: lambda _old, replanner: replanner.read_cached(ShareState, self.read_fresh),
+            FailoverFacts: lambda _old, replanner: read_failover_facts(self.cluster, replanner.job),
             ImportFacts: lambda _old, replanner: read_import_facts(self.nodes, replanner.job),
             AnnouncerFacts: lambda _old, replanner: read_announcer_facts(self.cluster, replanner.job),
         }

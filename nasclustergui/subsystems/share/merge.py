@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from nasclustergui.subsystems.share.model import (
     Ctdb,
     CtdbFlag,
+    MountOrigin,
     PublicAddress,
     ShareNode,
     ShareState,
@@ -82,6 +83,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str
         announcer_fault=config.announcer_fault,
         own_announcers=config.own_announcers,
         failed_imports=config.failed_imports,
+        volume_agents=status.volume_agents,
         journal_filter=config.journal_filter,
         lacks_domain_name_service=config.lacks_domain_name_service,
     )
@@ -137,8 +139,7 @@ def _merge_shares(reports: Sequence[NodeReport], state: ShareState) -> tuple[Smb
             if known.parameters != share.parameters:
                 known = replace(known, differing_nodes=(*known.differing_nodes, report.name))
             if not known.volume:
-                volume, directory = _location(share, node)
-                known = replace(known, volume=volume, directory=directory)
+                known = _located(known, share, node)
             merged[share.name.lower()] = replace(known, nodes=(*known.nodes, report.name))
     return tuple(replace(merged[name], is_on_local_disk=_is_local(merged[name], state)) for name in sorted(merged))
 
@@ -150,11 +151,17 @@ def _is_local(share: SmbShare, state: ShareState) -> bool:
     return {directory.is_on_local_disk for directory in directories if not directory.error} == {True}
 
 
-def _location(share: SmbShare, node: ShareNode) -> tuple[str, str]:
-    """Return the share's volume and its directory there, or two empty strings."""
+def _located(known: SmbShare, share: SmbShare, node: ShareNode) -> SmbShare:
+    """Add the volume and the directory that the node's own definition of the share leads to, if any."""
     if share.uses_libgfapi:
-        return share.parameter_value("glusterfs:volume", share.name), share.path.strip("/")
+        volume = share.parameter_value("glusterfs:volume", share.name)
+        return replace(known, volume=volume, directory=share.path.strip("/"))
     if mount := node.mount_of(share.path):
         inside = posixpath.join("/", mount.directory, posixpath.relpath(share.path, mount.path))
-        return mount.volume, posixpath.normpath(inside).strip("/")
-    return "", ""
+        return replace(
+            known,
+            volume=mount.volume,
+            directory=posixpath.normpath(inside).strip("/"),
+            is_on_failover_volume=mount.origin is MountOrigin.FAILOVER,
+        )
+    return known

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
+from statistics import mode
 
 from nasclustergui.core.errors import NotFound
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
+from nasclustergui.subsystems.share.failover.model import FailoverVolume, VolumeAgent
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.permissions.model import Acl, AclEntry
 
@@ -27,16 +30,17 @@ def parse_smb_bool(value: str) -> bool:
 
 
 class MountOrigin(StrEnum):
-    """What configures a mount. SERVICE is the application's own unit."""
+    """What configures a mount. SERVICE is the application's own unit, and FAILOVER a failover volume's agent."""
 
     SERVICE = "service"
     FSTAB = "fstab"
+    FAILOVER = "failover"
     OTHER = "other"
 
 
 @dataclass(frozen=True)
 class VolumeMount:
-    """A GlusterFS volume, or its `directory`, that is mounted at `path`, or is configured to be."""
+    """A volume, or its `directory`, that is mounted at `path`, or is configured to be."""
 
     volume: str
     path: str
@@ -322,6 +326,7 @@ class ShareNode:
     lacks_domain_name_service: bool = False
     long_mount_caches: Mapping[str, str] = field(default_factory=dict)
     failed_imports: tuple[FailedImport, ...] = ()
+    volume_agents: tuple[VolumeAgent, ...] = ()
 
     @property
     def refuses_logins(self) -> bool:
@@ -425,7 +430,7 @@ class SmbShare:
         parameters: Its own parameters, by their canonical names.
         nodes: The nodes that define it.
         in_registry: Whether it is in Samba's registry rather than in a file. Only these shares can be changed.
-        volume: The GlusterFS volume that it is on, or "".
+        volume: The GlusterFS volume or failover volume that it is on, or "".
         directory: Its directory in that volume, without a leading slash.
         inherited_parameters: Those from `[global]`, or from a section of its name in smb.conf.
         differing_nodes: The nodes that define it differently from the first one.
@@ -449,6 +454,11 @@ class SmbShare:
     lacks_strict_rename: bool = False
     share_acl: tuple[AclEntry, ...] | None = None
     folder_acl: Acl | None = None
+    is_on_failover_volume: bool = False
+
+    @property
+    def gluster_volume(self) -> str:
+        return "" if self.is_on_failover_volume else self.volume
 
     def parameter_value(self, parameter: str, default: str = "") -> str:
         """Return the share's own or inherited value."""
@@ -617,12 +627,59 @@ class ShareState:
 
     @property
     def volumes(self) -> dict[str, PoolVolume]:
-        """The volumes of the pool, and any others that are mounted."""
+        """The GlusterFS volumes of the pool, and any others that are mounted."""
         nodes = [node for node in self.nodes if not node.error]
-        mounted = {
-            mount.volume: PoolVolume(mount.volume) for node in nodes for mount in node.mounts if mount.is_mounted
-        }
+        mounts = (mount for node in nodes for mount in node.mounts if mount.origin is not MountOrigin.FAILOVER)
+        mounted = {mount.volume: PoolVolume(mount.volume) for mount in mounts if mount.is_mounted}
         return mounted | {volume.name: volume for node in nodes for volume in node.volumes}
+
+    @cached_property
+    def failover_volumes(self) -> dict[str, FailoverVolume]:
+        """The volumes that any node defines, as most nodes define them."""
+        agents: dict[str, dict[str, VolumeAgent]] = {}
+        for node in self.nodes:
+            for agent in node.volume_agents:
+                agents.setdefault(agent.definition.name, {})[node.name] = agent
+        address_nodes = {entry.address: entry.node for entry in self.public_addresses}
+        volumes = {}
+        for name, by_node in sorted(agents.items()):
+            definition = mode(agent.definition for agent in by_node.values())
+            volumes[name] = FailoverVolume(definition, by_node, address_nodes.get(definition.address, ""))
+        return volumes
+
+    def require_failover_volume(self, name: str) -> FailoverVolume:
+        if volume := self.failover_volumes.get(name):
+            return volume
+        raise NotFound(_("There is no failover volume named {name}.").format(name=name), field="name")
+
+    def without_failover_volume(self, name: str) -> ShareState:
+        def reduced(node: ShareNode) -> ShareNode:
+            kept = (agent for agent in node.volume_agents if agent.definition.name != name)
+            return replace(node, volume_agents=tuple(kept))
+
+        return replace(self, nodes=tuple(map(reduced, self.nodes)))
+
+    def volumes_at(self, address: str) -> list[FailoverVolume]:
+        """Return the failover volumes that follow a floating address."""
+        return [volume for volume in self.failover_volumes.values() if volume.address == address]
+
+    def shares_on(self, volume: FailoverVolume) -> list[SmbShare]:
+        return [share for share in self.shares if share.is_on_failover_volume and share.volume == volume.name]
+
+    @property
+    def general_addresses(self) -> list[str]:
+        """The floating addresses for the server's own name: all but those of failover volumes, if there are any."""
+        addresses = [entry.address for entry in self.public_addresses]
+        return [address for address in addresses if not self.volumes_at(address)] or addresses
+
+    @property
+    def has_lock_in_ceph(self) -> bool:
+        """Whether CTDB's cluster lock is in the pool of the failover volumes."""
+        return self.ctdb is not None and FAILOVER_POOL in self.ctdb.cluster_lock.split()
+
+    @property
+    def uses_ceph(self) -> bool:
+        return bool(self.failover_volumes) or self.has_lock_in_ceph
 
     @property
     def cluster_lock_volume(self) -> str:

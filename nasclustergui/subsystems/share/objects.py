@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import members_and_nodes
 from nasclustergui.core.objects import (
     ClusterObject,
+    failover_volume_path,
     nfs_export_path,
     node_path,
     node_paths,
@@ -19,10 +20,12 @@ from nasclustergui.core.objects import (
 from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.share.availability import serving_nodes, share_failure_reason, share_status
+from nasclustergui.subsystems.share.failover.overview import volume_objects
 from nasclustergui.subsystems.share.guards import accounts_read_error, config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.users.columns import account_status
 from nasclustergui.subsystems.share.users.model import ClusterAccount, shares_referencing_account, smb_groups, smb_users
 
@@ -41,6 +44,7 @@ def account_category(account: ClusterAccount) -> str:
 def cluster_objects(state: ShareState) -> Iterator[ClusterObject]:
     accounts = [*smb_users(state), *smb_groups(state)]
     yield from _shares(state, accounts)
+    yield from volume_objects(state)
     yield from _exports(state)
     yield from _accounts(state, accounts)
 
@@ -52,7 +56,7 @@ def _shares(state: ShareState, accounts: list[ClusterAccount]) -> Iterator[Clust
             named_accounts.setdefault(name, []).append(account_path(account.samba_name))
     is_stale = config_read_error(state) is not None
     for share in state.shares:
-        volume = [volume_path(share.volume)] if share.volume else []
+        volume = [storage_of(state, share).object_path()] if share.volume else []
         yield ClusterObject(
             path=smb_share_path(share.name),
             name=share.name,
@@ -117,6 +121,12 @@ def problem_objects(state: ShareState, problem: Problem) -> Iterator[str]:
             yield from (smb_share_path(share.name) for share in on_volume if not serving_nodes(state, share))
         case ["volumes", volume, *_]:
             yield from (smb_share_path(share.name) for share in state.shares if share.volume == volume)
+        case ["failover", volume, kind, *_]:
+            yield failover_volume_path(volume)
+            shares = state.shares_on(state.require_failover_volume(volume)) if kind in ("unavailable", "space") else ()
+            yield from (smb_share_path(share.name) for share in shares)
+        case ["failover-pool", *_]:
+            yield from map(failover_volume_path, state.failover_volumes)
         case ["nfs", "export", _]:
             yield nfs_export_path(problem.subject)
         case ["nfs", *_]:

@@ -9,10 +9,12 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.objects import smb_share_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH
-from nasclustergui.subsystem import NodeComponent, OverviewTile
+from nasclustergui.subsystem import Capacity, NodeComponent, OverviewTile
 from nasclustergui.subsystems.share.availability import displayed_node_status, serving_nodes, share_status
+from nasclustergui.subsystems.share.failover.overview import volume_capacities
 from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
+from nasclustergui.subsystems.share.size_limits.usage import limit_capacities
 from nasclustergui.subsystems.share.texts import session_count_text
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -42,6 +44,11 @@ def overview_tiles(state: ShareState | None, error: NasError | None) -> tuple[Ov
         stale=error is not None,
     )
     return (tile,) if state.shares else ()
+
+
+def capacities(state: ShareState) -> Iterator[Capacity]:
+    yield from volume_capacities(state)
+    yield from limit_capacities(state)
 
 
 def health_summary(state: ShareState) -> str:

@@ -14,6 +14,7 @@ from nasclustergui.machines.shutdown_hooks import shutdown_hook_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.power import PowerStage, PowerTask
 from nasclustergui.subsystems.share.checks import CtdbHasStarted
+from nasclustergui.subsystems.share.failover.model import agent_unit
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
 from nasclustergui.subsystems.share.nfs.config import GRACE_SECONDS
 
@@ -55,7 +56,7 @@ def power_tasks(profile: Profile) -> Iterator[PowerTask]:
         "shares",
         PowerStage.CLIENT_ACCESS,
         "SMB/NFS",
-        units=_UNITS,
+        units=(*_UNITS, agent_unit("*")),  # An agent ends once it has unmounted its volume.
         processes=("ctdbd", "ganesha.nfsd"),
     )
 

@@ -20,6 +20,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import run_revised_script, unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.share.failover.model import VolumeAgent
 from nasclustergui.subsystems.share.merge import NodeReport, build_state
 from nasclustergui.subsystems.share.model import Ctdb, ShareState, SmbSession
 from nasclustergui.subsystems.share.parse.config import NodeConfig, parse_config
@@ -36,7 +37,7 @@ POLL_TIMEOUT = 5.0
 READ_TIMEOUT = 15.0
 _SCRIPT_ALLOWANCE = 8.0
 _STATUS_PARTS = ("status", "sessions")
-_EARLIER_STATUS_DIGESTS = ("a2e0cf4061c6326f", "520eb7ef0d5cb500")
+_EARLIER_STATUS_DIGESTS = ("a2e0cf4061c6326f", "520eb7ef0d5cb500", "c0e1ee1a4b94342c")
 _EARLIER_CONFIG_DIGESTS = ("6b15d4e8566039e7",)
 
 
@@ -155,4 +156,6 @@ class SambaReader:
 
 
 def _failed_report(previous: NodeReport, error: NasError) -> NodeReport:
-    return replace(previous, status=NodeStatus(mounts=previous.status.mounts), error=error.message_with_hint)
+    agents = tuple(VolumeAgent(agent.definition, size=agent.size) for agent in previous.status.volume_agents)
+    status = NodeStatus(mounts=previous.status.mounts, volume_agents=agents)
+    return replace(previous, status=status, error=error.message_with_hint)

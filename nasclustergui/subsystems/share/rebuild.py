@@ -21,7 +21,9 @@ from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.rebuild import RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
 from nasclustergui.subsystems.share.domain.settings import copy_obstacle
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.failover.steps import failover_member_steps
+from nasclustergui.subsystems.share.model import MountOrigin, ShareState
 from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps
@@ -116,7 +118,12 @@ def restore_steps(facts: SmbSetupFacts, target: RebuildTarget, config: MemberCon
     title = _("{node} gets the Samba and CTDB configuration of {source}").format(node=machine.name, source=source.name)
     text = _("Settings that only the lost system had are not restored. Clients reconnect when floating addresses move.")
     return RebuildSteps(
-        packages=(*SAMBA.packages, *machine.vfs_packages, *domain.packages),
+        packages=(
+            *SAMBA.packages,
+            *machine.vfs_packages,
+            *domain.packages,
+            *(FAILOVER_PACKAGES if state.uses_ceph else ()),
+        ),
         services=(ServiceNodes(SAMBA, (machine.name, *(peer.name for peer in peers))),),
         steps=(
             *domain.after_installation,
@@ -126,6 +133,7 @@ def restore_steps(facts: SmbSetupFacts, target: RebuildTarget, config: MemberCon
             *member_announcer_steps(state, machine.name, machine.firewall),
             *(step for path in own_mounts for step in _fstab_steps(machine.name, path, config.fstab_lines[path])),
             *nfs.steps,
+            *failover_member_steps(state, machine.name),
             steps.back_up_step(machine),
             steps.convert_step(machine, config.smb_conf.content.lstrip(b"\n"), keep_existing=False),
             *copy_steps(machine.name, config.files, source=source.name),
@@ -171,7 +179,8 @@ def _unmanaged_mount_points(state: ShareState, source: SmbNodeFacts) -> list[str
     assert node is not None
     assert state.ctdb is not None
     paths = (*state.ctdb.cluster_lock.split(), *(share.path for share in state.shares))
-    needed = {mount.path for path in paths if (mount := node.mount_of(path))}
+    mounts = filter(None, map(node.mount_of, paths))
+    needed = {mount.path for mount in mounts if mount.origin is not MountOrigin.FAILOVER}
     return sorted(needed - set(map(mount_point, source.enabled_mount_names)))
 
 
@@ -185,7 +194,7 @@ def _unsupported_reason(state: ShareState, unknown_mounts: Sequence[str]) -> str
     if any(server.unmanaged_exports for server in state.nfs.servers):
         return _("The other nodes have NFS exports that the application has not set up.")
     paths = [*unknown_mounts, *(share.path for share in state.shares if share.is_cluster_wide and not share.volume)]
-    if state.ctdb and not state.cluster_lock_volume:
+    if state.ctdb and not (state.cluster_lock_volume or state.has_lock_in_ceph):
         paths.append(state.ctdb.cluster_lock)
     if path := next(filter(None, paths), ""):
         return _("{path} is not on a GlusterFS volume that /etc/fstab or the application mounts.").format(path=path)

@@ -21,6 +21,7 @@ def tab_titles() -> dict[str, str]:
     return {
         "smb": _("SMB shares"),
         "nfs": _("NFS exports"),
+        "failover": _("Failover volumes"),
         "sessions": pgettext("SMB", "Sessions"),
         "files": _("Open files"),
         "users": _("Users and groups"),
@@ -46,6 +47,12 @@ def search_items(state: ShareState) -> Iterator[SearchItem]:
             keywords=share.path,
         )
         yield from object_action_items(actions["smb"], "share.smb", share, share.name, category)
+    for volume in state.failover_volumes.values():
+        category = _("Failover volume")
+        yield SearchItem(
+            volume.name, open_row_action_id("share.failover", volume.name), icon="database", category=category
+        )
+        yield from object_action_items(actions["failover"], "share.failover", volume, volume.name, category)
     for export in state.nfs.exports:
         yield SearchItem(
             export.path, open_row_action_id("share.nfs", export.path), icon="folder", category=_("NFS export")

@@ -10,8 +10,10 @@ from nasclustergui.console.terminal import print_line
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.object_status import member_path
+from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns, node_json
+from nasclustergui.subsystems.share.failover.columns import volume_columns, volume_json
 from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows, export_table
@@ -25,6 +27,7 @@ def state_json(state: ShareState) -> dict[str, Any]:
     return {
         "smb": None if config_read_error(state) else [share_json(state, share) for share in state.shares],
         "nfs": nfs_json(state),
+        "failover_volumes": [volume_json(state, volume) for volume in state.failover_volumes.values()],
         "nodes": [node_json(state, name) for name in node_names(state)],
     }
 
@@ -37,6 +40,10 @@ def print_status_tables(state: ShareState | None, error: NasError | None, health
     name_column, *other_columns = node_columns(state)
     nodes = build_text_rows([name_column._replace(title=_("Share node")), *other_columns], node_names(state))
     print_table(health.add_to_table(nodes, [member_path(SAMBA_PATH, name) for name in node_names(state)]))
+    if volumes := list(state.failover_volumes.values()):
+        print_line()
+        paths = [failover_volume_path(volume.name) for volume in volumes]
+        print_table(health.add_to_table(build_text_rows(volume_columns(state), volumes), paths))
     if state.shares:
         print_line()
         print_table(share_table(state, state.shares, health))

@@ -49,7 +49,7 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("overview")
     online_nodes = lazy_hook("overview")
-    capacities = lazy_hook("size_limits.usage")
+    capacities = lazy_hook("overview")
     charts = lazy_hook("size_limits.usage")
     overview_tiles = lazy_hook("overview")
     health_summary = lazy_hook("overview")

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.subsystems.share.availability import displayed_node_status, node_names, takeover_candidates
+from nasclustergui.subsystems.share.failover.overview import volume_rows
 from nasclustergui.subsystems.share.model import PublicAddress, ShareState
 from nasclustergui.subsystems.share.nfs.topology import nfs_row
 from nasclustergui.subsystems.share.texts import session_count_text, share_count_text
@@ -20,6 +21,7 @@ def topology_rows(state: ShareState, scenario: FailureScenario) -> Iterator[Topo
         yield _address_row(state, scenario)
     if state.clustered_nodes or any(node.smbd_running for node in state.nodes):
         yield _with_online_count(_samba_row(state), scenario)
+    yield from volume_rows(state, scenario)
     if state.nfs.config:
         yield _with_online_count(nfs_row(state), scenario)
 

@@ -29,7 +29,7 @@ def plan_consequence(state: ShareState, plan: Plan) -> Consequence | None:
 def _describe_users(state: ShareState, volume: str) -> Iterator[str]:
     if volume == state.cluster_lock_volume:
         yield _("The volume holds CTDB's cluster lock, so the shares and exports of all volumes stop.")
-    if shares := [share for share in state.shares if share.volume == volume]:
+    if shares := [share for share in state.shares if share.gluster_volume == volume]:
         yield _("SMB shares: {names}.").format(names=summarize_names((share.name for share in shares), _MAX_NAMES))
         if users := {f"{session.user} ({session.client})" for share in shares for session in state.sessions_of(share)}:
             yield _("Connected users: {names}.").format(names=summarize_names(sorted(users), _MAX_NAMES))

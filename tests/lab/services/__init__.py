@@ -11,6 +11,7 @@ from tests.lab.services.ceph import Ceph
 from tests.lab.services.consul import Consul
 from tests.lab.services.docker import Docker
 from tests.lab.services.etcd import Etcd
+from tests.lab.services.failover_volume import FailoverVolume
 from tests.lab.services.gluster import Gluster
 from tests.lab.services.k3s import K3s
 from tests.lab.services.prometheus import Prometheus
@@ -34,6 +35,7 @@ SERVICES: tuple[Service, ...] = (
     K3s(),
     Prometheus(),
     Ceph(),
+    FailoverVolume(),
 )
 
 BASE_PACKAGES = ("systemd", "dbus", "iproute2", "xfsprogs", "util-linux", "mount", "procps", "hostname")

@@ -77,7 +77,8 @@ class Shares(Service):
         return not spec.shares or ctdb_is_healthy(spec)
 
     def form_cluster(self, spec: Spec) -> None:
-        create_volume(spec)
+        if spec.gluster:
+            create_volume(spec)
         if not spec.shares:
             return
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "group", "samba")

@@ -21,6 +21,8 @@ from nasclustergui.subsystems.share.smb.round_trips import (
     probe_share_parameters,
     volume_root,
 )
+from nasclustergui.subsystems.share.storage.interface import StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named
 
 TEST_DIRECTORY = "benchmark"  # In the directory of the round trips
 TEST_SHARE = probe_share_name("benchmark.tmp")  # The name of a volume cannot contain a dot.
@@ -57,6 +59,7 @@ def share_volume(state: ShareState, name: str) -> str:
     found = state.find_share(name) or export
     if found is None:
         raise NotFound(_("There is no share named {name}.").format(name=printable(name)))
+    require_feature(storage_named(state, found.volume), StorageFeature.TUNING)
     if found.volume not in state.volumes:
         raise InvalidInput(_("{name} is not on a GlusterFS volume.").format(name=found.name))
     return found.volume

@@ -23,7 +23,7 @@ def _add_share_commands(commands: CommandGroup) -> None:
     share = {"name": _("the share's name")}
     commands.add_command("list", _("list the SMB shares"), "smb.cli:list_shares")
     commands.add_command("show", _("show an SMB share and how to connect to it"), "smb.cli:show", share)
-    location = share | {"volume": _("the GlusterFS volume")}
+    location = share | {"volume": _("the GlusterFS volume or failover volume")}
     create = commands.add_command("create", _("create an SMB share"), "smb.cli:create", location, runs_plan=True)
     text = _("the directory in the volume, or / for all of it (default: the share's name)")
     create.add_argument("--directory", metavar="PATH", help=text)
@@ -90,6 +90,7 @@ def _add_share_settings(parser: ArgumentParser) -> None:
         "--common-group": _("let users change each other's files (default for a new share)"),
         "--macos": _("offer Apple's SMB extensions (default for a new share, unless another one lacks them)"),
         "--require-encryption": _("refuse clients that do not encrypt"),
+        "--flush-writes": _("flush every write, so that a crash loses none; this is much slower"),
         "--audit": _("log who deletes or renames files or changes their permissions"),
     }.items():
         parser.add_argument(flag, action=BooleanOptionalAction, help=text)

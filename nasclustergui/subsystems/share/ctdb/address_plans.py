@@ -50,6 +50,9 @@ def plan_change_floating_addresses(
         if not all(address in node.floating and address in node.loaded for node in nodes)
     ]
     removed = [address for address in _parse(remove) if address in floating_addresses(nodes)]
+    for volume in (volume for address in removed for volume in state.volumes_at(address)):
+        text = _("Failover volume {volume} needs {address}.").format(volume=volume.name, address=volume.address)
+        raise InvalidInput(text, field="addresses")
     final = {*floating_addresses(nodes), *added}.difference(removed)
     nfs_steps = list(_probe_export_steps(state.nfs, final))
     if not added and not removed and not nfs_steps:

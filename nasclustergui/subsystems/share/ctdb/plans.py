@@ -10,6 +10,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.availability import takeover_candidates
 from nasclustergui.subsystems.share.checks import CtdbNodeEnabled, HoldsAddress
+from nasclustergui.subsystems.share.failover.steps import with_volume_handover
 from nasclustergui.subsystems.share.model import DRIVER, RESUME_COMMANDS, CtdbFlag, CtdbMember, ShareState
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
@@ -35,13 +36,14 @@ def plan_move_address(state: ShareState, address: str, node: str, cluster: str) 
     step = Step(
         title, node, Command(("ctdb", "moveip", address, str(target.number)), timeout=90.0), DRIVER, risk=Risk.CAUTION
     )
+    move = step.with_postconditions(HoldsAddress(**names).as_postcondition(is_held_text, timeout=60.0))
     sessions = state.sessions_on(current.node)
     files = (file for session in sessions for file in session.files)
     text = join_sentences(connected_clients_text(sessions), unsaved_files_text(files)) if sessions else ""
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(step.with_postconditions(HoldsAddress(**names).as_postcondition(is_held_text, timeout=60.0)),),
+        steps=tuple(with_volume_handover(state, [address], move, [node])),
         consequences=(
             Consequence(Severity.WARN, _("Clients that use {address} must reconnect").format(**names), text),
             *lost_lock_consequences(sessions),

@@ -36,6 +36,8 @@ from nasclustergui.subsystems.share.smb.round_trips import (
     unix_account_steps,
 )
 from nasclustergui.subsystems.share.smb.update_plans import posix_locking_consequences, posix_locking_steps
+from nasclustergui.subsystems.share.storage.interface import StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named
 from nasclustergui.subsystems.share.volume_options import (
     volume_options_consequence,
     volume_options_step,
@@ -50,6 +52,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
     if existing := config.find_export(export.name):
         error = AlreadyInEffect if existing == replace(export, id=existing.id) else NameTaken
         raise error(_("Export {name} already exists.").format(name=export.name), field="name")
+    require_feature(storage_named(state, export.volume), StorageFeature.NFS, field="volume")
     if export.volume not in state.volumes or not state.volumes[export.volume].is_started:
         text = _("There is no started volume named “{volume}”.").format(volume=export.volume)
         raise InvalidInput(text, field="volume")

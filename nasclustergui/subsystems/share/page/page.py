@@ -12,6 +12,7 @@ from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.ctdb.view import ShareNodesTable
+from nasclustergui.subsystems.share.failover.view import FailoverVolumesTable
 from nasclustergui.subsystems.share.guards import sessions_read_error
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
@@ -44,7 +45,10 @@ class SharesPage(ServicePage):
         self._reader = reader or BackgroundReader()
         self._state: ShareState | None = None
         self._error: NasError | None = None
-        table_classes = (SharesTable, ExportsTable, SessionsTable, OpenFilesTable, UsersTable, ShareNodesTable)
+        table_classes = (
+            *(SharesTable, ExportsTable, FailoverVolumesTable),
+            *(SessionsTable, OpenFilesTable, UsersTable, ShareNodesTable),
+        )
         self.tables: dict[str, ActionTable] = {table.tab: table(self._reader, profile) for table in table_classes}
         self.connect_sections(*self.tables.values())
         tabs = [Tab(tab, title, self.tables[tab]) for tab, title in tab_titles().items()]

@@ -8,6 +8,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from nasclustergui.core.command import Result
+from nasclustergui.subsystems.share.failover.model import VolumeAgent, failover_mount_point
+from nasclustergui.subsystems.share.failover.parse import parse_agents
 from nasclustergui.subsystems.share.model import (
     Ctdb,
     CtdbFlag,
@@ -38,6 +40,7 @@ class NodeStatus:
     failed_checks: tuple[FailedCheck, ...] = ()
     bound_addresses: tuple[str, ...] = ()
     long_mount_caches: Mapping[str, str] = field(default_factory=dict)
+    volume_agents: tuple[VolumeAgent, ...] = ()
 
     @property
     def is_active_member(self) -> bool:
@@ -46,7 +49,9 @@ class NodeStatus:
 
 
 def parse_status(data: Mapping[str, Any]) -> NodeStatus:
-    status = NodeStatus(tuple(data["daemons"]), _merge_mounts(data))
+    agents = tuple(parse_agents(data.get("failover", {})))
+    mounts = (*_merge_mounts(data), *map(_failover_mount, agents))
+    status = NodeStatus(tuple(data["daemons"]), mounts, volume_agents=agents)
     if "ctdb" not in data:
         return replace(status, bound_addresses=_parse_bound_addresses(data.get("listeners", "")))
     status = replace(status, long_mount_caches=dict(_long_caches(data.get("fuse_clients", {}))))
@@ -65,6 +70,11 @@ def parse_status(data: Mapping[str, Any]) -> NodeStatus:
         failed_checks=checks,
         bound_addresses=_parse_bound_addresses(results["listeners"].stdout) if "listeners" in results else (),
     )
+
+
+def _failover_mount(agent: VolumeAgent) -> VolumeMount:
+    name = agent.definition.name
+    return VolumeMount(name, failover_mount_point(name), is_mounted=agent.is_serving, origin=MountOrigin.FAILOVER)
 
 
 def _merge_mounts(data: Mapping[str, Any]) -> tuple[VolumeMount, ...]:

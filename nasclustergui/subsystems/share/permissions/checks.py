@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.remote.node import Nodes
-from nasclustergui.subsystems.share.permissions.model import Acl, ShareStorage
+from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage
 from nasclustergui.subsystems.share.permissions.read import read_acls
 from nasclustergui.subsystems.share.permissions.texts import acl_text
 
@@ -26,7 +26,7 @@ def _as_json(kind: type) -> TextFormat:
 
 @dataclass(frozen=True)
 class FolderHasAcl(Check[Nodes], postcondition="folder-acl"):
-    storage: Annotated[ShareStorage, _as_json(ShareStorage)]
+    storage: Annotated[AclStorage, _as_json(AclStorage)]
     path: str
     acl: Annotated[Acl, _as_json(Acl)]
 

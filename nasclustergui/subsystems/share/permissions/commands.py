@@ -8,7 +8,7 @@ from typing import Literal
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
 from nasclustergui.core.node_library import bundled_script
-from nasclustergui.subsystems.share.permissions.model import Acl, ShareStorage
+from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage
 
 BINDINGS_PACKAGE = "python3-samba"
 BINDINGS_MISSING_STATUS = 3
@@ -18,7 +18,7 @@ _RECURSIVE_ACTIONS = frozenset({"propagate", "close"})
 
 
 def acl_command(
-    action: Literal["read", "set", "propagate", "close"], storage: ShareStorage, path: str, *acls: Acl
+    action: Literal["read", "set", "propagate", "close"], storage: AclStorage, path: str, *acls: Acl
 ) -> Command:
     script = bundled_script("share", "permissions", "acl.py")
     return Command(

@@ -109,7 +109,7 @@ class Acl:
 
 
 @dataclass(frozen=True)
-class ShareStorage:
+class AclStorage:
     """Where a share's files are, and the parameters that decide how Samba stores their ACLs."""
 
     path: str

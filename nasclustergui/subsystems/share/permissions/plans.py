@@ -24,8 +24,8 @@ from nasclustergui.subsystems.share.permissions.model import (
     NO_PROPAGATE,
     Acl,
     AclKind,
+    AclStorage,
     Permissions,
-    ShareStorage,
 )
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
 from nasclustergui.subsystems.share.permissions.texts import acl_text
@@ -95,7 +95,7 @@ def _require_inheritable(share: SmbShare, folder: Permissions, acl: Acl) -> None
         raise InvalidInput(_("No entry allows access to all subfolders and files, so nobody could open them."))
 
 
-def _set_step(node: str, storage: ShareStorage, folder: Permissions, acl: Acl) -> Step:
+def _set_step(node: str, storage: AclStorage, folder: Permissions, acl: Acl) -> Step:
     location = printable(folder.location)
     old, new = (acl_text(version, folder.names).encode(errors="replace") for version in (folder.acl, acl))
     is_set = FolderHasAcl(storage, folder.path, acl)
@@ -114,7 +114,7 @@ def _set_step(node: str, storage: ShareStorage, folder: Permissions, acl: Acl) -
     )
 
 
-def _propagation_step(node: str, storage: ShareStorage, folder: Permissions, acl: Acl) -> Step:
+def _propagation_step(node: str, storage: AclStorage, folder: Permissions, acl: Acl) -> Step:
     return Step(
         title=_("Replace the permissions of all subfolders and files"),
         node=node,

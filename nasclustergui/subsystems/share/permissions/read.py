@@ -29,12 +29,12 @@ from nasclustergui.subsystems.share.permissions.effective_access import effectiv
 from nasclustergui.subsystems.share.permissions.model import (
     SPECIAL_NAMES,
     AclKind,
+    AclStorage,
     BindingsMissing,
     DomainAccountStatus,
     EffectiveAccess,
     Permissions,
     ShareLogin,
-    ShareStorage,
 )
 from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 from nasclustergui.subsystems.share.permissions.storage import normalize_path, share_storage, storage_nodes
@@ -57,7 +57,7 @@ def read_permissions(nodes: Nodes, state: ShareState, share_name: str, path: str
         return replace(found, share=share.name, names=_read_names(node, trustees, job))
 
 
-def read_acls(node: Node, storage: ShareStorage, path: str, job: Job) -> Permissions:
+def read_acls(node: Node, storage: AclStorage, path: str, job: Job) -> Permissions:
     """Read the permissions, without the names of the share and the trustees."""
     command = acl_command("read", storage, path)
     known = {"share": "", "path": path, "node": node.name}

@@ -6,7 +6,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import is_internal_name
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.permissions.model import AclKind, ShareStorage
+from nasclustergui.subsystems.share.permissions.model import AclKind, AclStorage
 
 _OTHER_ACL_MODULES = ("acl_tdb", "nfs4acl_xattr", "xattr_tdb", "fake_acls", "fake_perms")
 # Samba derives the inheritable entries of a folder without a stored ACL from the masks and modes.
@@ -37,16 +37,16 @@ def _reaches(node: ShareNode, path: str) -> bool:
     return not (node.error or node.config_error or is_hung) and node.is_on_mounted_volume(path)
 
 
-def share_storage(node: ShareNode, share: SmbShare) -> ShareStorage:
+def share_storage(node: ShareNode, share: SmbShare) -> AclStorage:
     for module in share.vfs_modules:
         if module in _OTHER_ACL_MODULES:
             raise InvalidInput(_("The ACLs of Samba's module {name} are not supported.").format(name=module))
     mount = node.mount_of(share.path)
     assert mount is not None
     if "acl_xattr" not in share.vfs_modules:
-        return ShareStorage(share.path, mount.path, AclKind.POSIX)
+        return AclStorage(share.path, mount.path, AclKind.POSIX)
     options = {name: value for name, value in share.parameters.items() if name.startswith(_ACL_PARAMETERS)}
-    return ShareStorage(share.path, mount.path, AclKind.WINDOWS, options)
+    return AclStorage(share.path, mount.path, AclKind.WINDOWS, options)
 
 
 def normalize_path(text: str, *, is_whole_volume: bool = True) -> str:

@@ -37,6 +37,9 @@ def plan_remove_smb(state: ShareState, facts: SmbSetupFacts) -> Plan:
     if state.domain:
         text = _("The cluster is a member of the domain {domain}.").format(domain=state.domain)
         raise InvalidInput(text, hint=_("Leave the domain first."))
+    if state.failover_volumes:
+        text = _("These failover volumes need CTDB: {volumes}.").format(volumes=summarize_names(state.failover_volumes))
+        raise InvalidInput(text, hint=_("Delete the failover volumes first."))
     if state.nfs.exports:
         text = _("These NFS exports need the floating addresses: {paths}.")
         paths = summarize_names([export.path for export in state.nfs.exports])

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Interface
 
+from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.internal_names import CLUSTER_LOCK
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
@@ -16,7 +17,7 @@ _CTDB_CONF = """\
     location = syslog
     log level = NOTICE
 [cluster]
-    cluster lock = {lock_directory}/lock
+    cluster lock = {lock}
     leader timeout = 3
 [legacy]
     realtime scheduling = {realtime}
@@ -32,18 +33,22 @@ CTDB_SAMBA_SKIP_SHARE_CHECK=yes
 """
 _DROP_IN = """\
 [Unit]
-Wants={mount_unit}
-After={mount_unit}
-StartLimitIntervalSec=0
+{ordering}StartLimitIntervalSec=0
 
 [Service]
-# On the node's own disk, the cluster lock would exclude nobody.
-ExecStartPre=/bin/mountpoint -q {mount_point}
-# For its socket. The unit of Debian's CTDB 4.25 does not create it.
+{check}# For its socket. The unit of Debian's CTDB 4.25 does not create it.
 RuntimeDirectory=ctdb
 Restart=on-failure
 RestartSec=3
 """
+_MOUNT_ORDERING = "Wants={unit}\nAfter={unit}\n"
+_MOUNT_CHECK = """\
+# On the node's own disk, the cluster lock would exclude nobody.
+ExecStartPre=/bin/mountpoint -q {mount_point}
+"""
+_CEPH_LOCK = (
+    f"!/usr/libexec/ctdb/ctdb_mutex_ceph_rados_helper ceph client.{FAILOVER_CEPH_USER} {FAILOVER_POOL} ctdb-lock"
+)
 
 
 def lock_directory(volume: str) -> str:
@@ -56,11 +61,16 @@ def render_nodes_file(lines: Sequence[str]) -> str:
 
 def ctdb_files(spec: SmbClusterSpec, node: SmbNodeFacts, node_lines: Sequence[str]) -> dict[str, str]:
     """Return the contents of the node's files by path. CTDB cannot start before the last one exists."""
+    if spec.has_lock_in_ceph:
+        lock = _CEPH_LOCK
+        drop_in = _DROP_IN.format(ordering="", check="")
+    else:
+        lock = f"{lock_directory(spec.volume)}/lock"
+        ordering = _MOUNT_ORDERING.format(unit=mount_unit(spec.volume))
+        drop_in = _DROP_IN.format(ordering=ordering, check=_MOUNT_CHECK.format(mount_point=mount_point(spec.volume)))
     return {
-        DROP_IN_FILE: _DROP_IN.format(mount_unit=mount_unit(spec.volume), mount_point=mount_point(spec.volume)),
-        "/etc/ctdb/ctdb.conf": _CTDB_CONF.format(
-            lock_directory=lock_directory(spec.volume), realtime=str(node.allows_realtime).lower()
-        ),
+        DROP_IN_FILE: drop_in,
+        "/etc/ctdb/ctdb.conf": _CTDB_CONF.format(lock=lock, realtime=str(node.allows_realtime).lower()),
         "/etc/ctdb/ctdb.tunables": _TUNABLES,
         "/etc/ctdb/events/legacy/50.samba.options": _SAMBA_OPTIONS,
         "/etc/ctdb/public_addresses": "".join(_public_address_lines(spec, node)),

@@ -30,6 +30,10 @@ def setup_consequences(
         title = _("Floating addresses may move to {nodes}").format(nodes=summarize_names(node.name for node in joining))
         yield Consequence(Severity.INFO, title, _("Their clients reconnect."))
         return
+    if spec.has_lock_in_ceph:
+        text = _("It holds CTDB's cluster lock, without which Samba does not start.")
+        yield Consequence(Severity.INFO, _("All shares depend on Ceph"), text)
+        return
     if len(joining) < 2 or not facts.volumes[spec.volume].tolerates_failure:
         text = _("Fail-over needs two or more nodes, and a replica 3, arbiter or dispersed volume.")
         yield Consequence(Severity.WARN, _("The failure of one node can stop all shares"), text)

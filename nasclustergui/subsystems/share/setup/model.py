@@ -7,10 +7,12 @@ from dataclasses import dataclass, field
 from ipaddress import IPv4Address, IPv4Interface
 from pathlib import PurePosixPath
 
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts
 from nasclustergui.subsystems.share.domain.model import DomainLookup
+from nasclustergui.subsystems.share.failover.facts import HolderFacts
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 
@@ -29,6 +31,7 @@ class SmbClusterSpec:
         volume: The GlusterFS volume that holds the cluster lock.
         addresses: The floating addresses, with or without their prefix length.
         name: The NetBIOS name that all nodes share.
+        has_lock_in_ceph: Whether the pool of the failover volumes holds the cluster lock instead.
     """
 
     volume: str = ""
@@ -36,6 +39,7 @@ class SmbClusterSpec:
     nodes: tuple[str, ...] = ()
     name: str = ""
     workgroup: str = ""
+    has_lock_in_ceph: bool = False
 
 
 @dataclass(frozen=True)
@@ -112,6 +116,7 @@ class SmbNodeFacts:
     groups: tuple[LocalGroup, ...] = ()
     samba: SambaFacts = field(default_factory=SambaFacts)
     ctdb: CtdbFacts = field(default_factory=CtdbFacts)
+    holder: HolderFacts = field(default_factory=HolderFacts)
 
     @property
     def is_ctdb_member(self) -> bool:
@@ -174,10 +179,11 @@ class SmbSetupFacts:
         """The existing cluster, or else the suggestion for a new one."""
         if self.ctdb_members:
             member = self.ctdb_members[0]
+            has_lock_in_ceph = FAILOVER_POOL in member.ctdb.cluster_lock.split()
+            has_own_volume = member.ctdb.is_managed_by_app and not has_lock_in_ceph
             return SmbClusterSpec(
-                volume=PurePosixPath(member.ctdb.cluster_lock).parent.parent.name
-                if member.ctdb.is_managed_by_app
-                else "",
+                volume=PurePosixPath(member.ctdb.cluster_lock).parent.parent.name if has_own_volume else "",
+                has_lock_in_ceph=has_lock_in_ceph,
                 addresses=member.ctdb.addresses,
                 nodes=tuple(node.name for node in self.ctdb_members),
                 name=member.samba.global_parameters.get("netbios name", member.name.upper()),

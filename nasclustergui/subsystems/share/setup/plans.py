@@ -17,6 +17,9 @@ from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.announcements.steps import member_announcer_steps
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.failover.steps import failover_member_steps
+from nasclustergui.subsystems.share.failover.validation import require_capable_holder
 from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command, volume_of_mount
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
@@ -70,6 +73,8 @@ def smb_setup_steps(
     validation.check_spec(facts, spec)
     for node in joining:
         validation.check_node(node, spec)
+        if _uses_ceph(facts):
+            require_capable_holder(node.name, node.holder)
     domain = domain_setup_steps(facts, spec, joining, join)
     nfs = nfs_join_steps(facts, (node.name for node in joining))
     consequences = [*setup_consequences(facts, spec, joining), *domain.consequences, *nfs.consequences]
@@ -97,6 +102,10 @@ def _selected_nodes(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Iterator[SmbN
     return (node for name, node in facts.nodes.items() if name in spec.nodes or node.ctdb.is_setup_unfinished)
 
 
+def _uses_ceph(facts: SmbSetupFacts) -> bool:
+    return facts.share_state is not None and facts.share_state.uses_ceph
+
+
 def _port_rules(node: SmbNodeFacts, all_nodes: Sequence[SmbNodeFacts]) -> tuple[PortRule, ...]:
     if node.is_ctdb_member:
         return SAMBA.peer_rules([other.private_address for other in all_nodes if not other.is_ctdb_member])
@@ -111,14 +120,15 @@ def _preparation_steps(
     all_nodes = (*facts.ctdb_members, *joining)
     if not any(node.ctdb.private_addresses for node in all_nodes):
         yield steps.address_check_step(first.name, spec)
-    packages = (*SAMBA.packages, *domain.packages)
+    packages = (*SAMBA.packages, *domain.packages, *(FAILOVER_PACKAGES if _uses_ceph(facts) else ()))
     installation: list[Step] = []
     for node in all_nodes:
-        if not node.is_ctdb_member and (missing := (*node.packages.missing(packages), *node.vfs_packages)):
+        vfs_packages = node.vfs_packages if spec.volume or node.volumes else ()
+        if not node.is_ctdb_member and (missing := (*node.packages.missing(packages), *vfs_packages)):
             installation.append(install_step(node.name, missing))
         installation += firewall_steps(node.name, node.firewall, _port_rules(node, all_nodes))
     yield from in_parallel(_("Prepare the nodes"), (*installation, *domain.after_installation))
-    if not facts.ctdb_members:
+    if spec.volume and not facts.ctdb_members:
         options = volume_options_step(spec.volume, first.name)
         yield with_options_undo(options, spec.volume, facts.volumes[spec.volume].options, first.samba_group_options)
     if facts.share_state is not None:
@@ -127,7 +137,9 @@ def _preparation_steps(
     yield from member_cleaner_steps(facts, joining)
     for node in joining:
         yield from member_announcer_steps(facts.share_state, node.name, node.firewall)
-    yield steps.lock_directory_step(first.name, spec.volume)
+        yield from failover_member_steps(facts.share_state, node.name)
+    if spec.volume:
+        yield steps.lock_directory_step(first.name, spec.volume)
 
 
 def member_mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:

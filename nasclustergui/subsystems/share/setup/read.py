@@ -22,6 +22,8 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
 from nasclustergui.subsystems.share.domain.read import look_up_where_possible
+from nasclustergui.subsystems.share.failover.facts import PACKAGES as FAILOVER_PACKAGES
+from nasclustergui.subsystems.share.failover.facts import parse_holder_facts
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
 from nasclustergui.subsystems.share.nfs.membership import read_nfs_facts
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, SambaReader
@@ -80,7 +82,8 @@ def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
 
 
 def _read_node(node: Node, job: Job) -> SmbNodeFacts:
-    command = shell(load_compact_script("share", "setup_facts.sh"), UNFINISHED_SETUP_BACKUP_DIR, timeout=90.0)
+    script = load_compact_script("failover", "node_facts.sh") + load_compact_script("share", "setup_facts.sh")
+    command = shell(script, UNFINISHED_SETUP_BACKUP_DIR, timeout=90.0)
     tags = require_tagged_lines(node.name, node.run(replace(command, include_in_recording=False), job))
     lines = tags.get("interface", [])
     ctdb = _parse_ctdb(tags)
@@ -97,7 +100,7 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
         name=node.name,
         private_address=candidates[0],
         interfaces=permanent_ipv4_interfaces(lines),
-        packages=read_packages(node, (*SAMBA.packages, *DOMAIN_PACKAGES), job),
+        packages=read_packages(node, (*SAMBA.packages, *DOMAIN_PACKAGES, *FAILOVER_PACKAGES), job),
         firewall=read_firewall(node, job),
         all_addresses=held,
         vfs_packages=() if "module" in tags else (vfs_package_for(tags.get("system", [""])[0]),),
@@ -112,6 +115,7 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
         groups=tuple(map(_parse_group, tags.get("group", ()))),
         samba=_parse_samba(tags),
         ctdb=ctdb,
+        holder=parse_holder_facts(tags),
     )
 
 

@@ -37,9 +37,9 @@ def parse_addresses(texts: Sequence[str]) -> tuple[IPv4Address, ...]:
 
 def check_spec(facts: SmbSetupFacts, spec: SmbClusterSpec) -> None:
     """Check what does not depend on a single node."""
-    if not spec.volume:
+    if not spec.volume and not spec.has_lock_in_ceph:
         raise InvalidInput(_("Select a volume for CTDB's cluster lock."), field="volume")
-    if spec.volume not in facts.volumes or not facts.volumes[spec.volume].is_started:
+    if spec.volume and (spec.volume not in facts.volumes or not facts.volumes[spec.volume].is_started):
         raise InvalidInput(_("There is no started volume named {name}.").format(name=spec.volume), field="volume")
     for field, name in (("name", spec.name), ("workgroup", spec.workgroup)):
         if not _NETBIOS_NAME.fullmatch(name):
@@ -84,7 +84,7 @@ def check_can_grow(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) -> Non
 
 def check_node(node: SmbNodeFacts, spec: SmbClusterSpec) -> None:
     """Check a node that is to be added."""
-    if spec.volume not in node.volumes:
+    if spec.volume and spec.volume not in node.volumes:
         text = _("{node} is not in the pool of volume {volume}.").format(node=node.name, volume=spec.volume)
         raise InvalidInput(text, field="nodes")
     for text in spec.addresses:

@@ -52,7 +52,7 @@ def usage_text(state: ShareState, share: SmbShare) -> str:
     return _("{used} of {size}").format(used=format_size(used), size=limit)
 
 
-def capacities(state: ShareState) -> Iterator[Capacity]:
+def limit_capacities(state: ShareState) -> Iterator[Capacity]:
     for share in filter(size_limit, state.shares):
         yield Capacity(
             f"{share.name} (SMB)",
@@ -68,4 +68,6 @@ def charts() -> dict[str, tuple[Chart, ...]]:
 
 
 def _used_percentages(state: ShareState) -> dict[str, float]:
-    return {item.name: nan if item.used_fraction is None else 100 * item.used_fraction for item in capacities(state)}
+    return {
+        item.name: nan if item.used_fraction is None else 100 * item.used_fraction for item in limit_capacities(state)
+    }

@@ -32,12 +32,14 @@ from nasclustergui.subsystems.share.smb.plans import (
     plan_create_share,
     plan_delete_share,
     plan_edit_share,
+    require_features,
     require_registry_share,
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
+from nasclustergui.subsystems.share.storage.lookup import storage_named
 
 
 def list_shares(session: Session, options: Namespace) -> Exit:
@@ -81,6 +83,7 @@ def create(session: Session, options: Namespace) -> Exit:
     settings = _given_settings(options)
     state = read_fresh_state(session)
     spec = replace(preset_spec(state, SharePurpose(options.preset), name=options.name), **settings)
+    require_features(storage_named(state, spec.volume), spec)
     quotas = _read_quotas(session, spec.volume) if spec.size_limit else None
     return run_plan_command(session, plan_create_share(state, spec, session.profile.name, quotas), options)
 
@@ -88,7 +91,7 @@ def create(session: Session, options: Namespace) -> Exit:
 def edit(session: Session, options: Namespace) -> Exit:
     changes = _given_settings(options)
     state = read_fresh_state(session)
-    volume = require_registry_share(state, options.name).volume
+    volume = require_registry_share(state, options.name).gluster_volume
     quotas = _read_quotas(session, volume) if volume and "size_limit" in changes else None
     plan = plan_edit_share(
         state, options.name, changes, session.profile.name, quotas, keep_sessions=options.keep_sessions

@@ -8,13 +8,14 @@ from urllib.parse import quote
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 
 def server_addresses(state: ShareState, share: SmbShare, profile: Profile) -> list[str]:
     """Return the floating addresses if every clustered node has the share, or else those of its nodes."""
     clustered = {node.name for node in state.clustered_nodes}
     if state.public_addresses and clustered and clustered.issubset(share.nodes):
-        return [address.address for address in state.public_addresses]
+        return storage_of(state, share).client_addresses()
     return [node.host if (node := profile.node(name)) else name for name in share.nodes]
 
 

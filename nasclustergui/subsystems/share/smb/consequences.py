@@ -19,6 +19,12 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         severity = Severity.WARN if current.users else Severity.INFO
         yield Consequence(severity, _("Every SMB user can connect to this share"))
     yield from _security_consequences(current, spec)
+    if spec.flush_writes and not current.flush_writes:
+        text = _("A crash then loses no finished write, but small files are written several times slower.")
+        yield Consequence(Severity.INFO, _("Every write is flushed"), text)
+    if spec.purpose is SharePurpose.TIME_MACHINE and not spec.size_limit and current.purpose is not spec.purpose:
+        text = _("It uses all the space that it gets, so give it a volume of its own.")
+        yield Consequence(Severity.WARN, _("Time Machine can fill the volume"), text)
     if current.networks and not spec.networks:
         yield Consequence(Severity.WARN, _("Clients can connect from every network"))
     if spec.recycle_bin and spec.recycle_days not in (0, current.recycle_days):

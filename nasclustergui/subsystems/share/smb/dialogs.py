@@ -24,10 +24,12 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import (
     plan_create_share,
     plan_edit_share,
+    require_features,
     require_registry_share,
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec, purpose_description, purpose_title
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
+from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
@@ -64,6 +66,7 @@ class _ShareForm(FormDialog):
             "macos": QCheckBox(_("macOS support")),
             "require_encryption": QCheckBox(_("Require encryption")),
             "audit": QCheckBox(_("Log who deletes or renames files")),
+            "flush_writes": QCheckBox(_("Flush every write")),
         }
         for name, editor in self.lists.items():
             editor.set_lines(getattr(spec, name))
@@ -146,16 +149,20 @@ def _size_text(size: int) -> str:
     return str(size or "")
 
 
+def _volume_label(state: ShareState, name: str) -> str:
+    return _("{volume} (failover, preview)").format(volume=name) if name in state.failover_volumes else name
+
+
 class CreateShareDialog(_ShareForm):
     def __init__(self, context: ShareDialogContext, *, volume: str = "") -> None:
         super().__init__(
             context,
             _("Create share"),
-            _("All CTDB nodes serve the share."),
+            _("If a node fails, another one serves the share."),
             ShareSpec(name="", volume=""),
         )
         self.name = QLineEdit()
-        self.volume = combo((name, name) for name, known in context.state.volumes.items() if known.is_started)
+        self.volume = combo((_volume_label(context.state, name), name) for name in shareable_volumes(context.state))
         if volume:
             self.volume.setCurrentIndex(self.volume.findData(volume))
         self.purpose = combo(
@@ -174,7 +181,9 @@ class CreateShareDialog(_ShareForm):
         self.name.setFocus()
 
     def _preset(self) -> ShareSpec:
-        return preset_spec(self._state, SharePurpose(self.purpose.currentData()), volume=self.volume.currentText())
+        return preset_spec(
+            self._state, SharePurpose(self.purpose.currentData()), volume=self.volume.currentData() or ""
+        )
 
     def _apply_preset(self) -> None:
         preset = self._preset()
@@ -187,6 +196,7 @@ class CreateShareDialog(_ShareForm):
     def make_plan(self) -> Plan:
         name = self.name.text().strip()
         spec = replace(self._preset(), name=name, directory=self.directory.text().strip() or name, **self._settings())
+        require_features(storage_named(self._state, spec.volume), spec)
         quotas = self._require_quotas(spec.volume) if spec.size_limit else None
         return plan_create_share(self._state, spec, self._cluster_name, quotas)
 
@@ -201,7 +211,7 @@ class EditShareDialog(_ShareForm):
         self._initial = self._settings()
         if has_differing_size(context.state, share):  # The limit is then set again, even if it is left as it is.
             self._initial["size_limit"] = None
-        self._volume = spec.volume
+        self._volume = share.gluster_volume
         self._build_form()
         self._show_fields_for(spec)
 
@@ -227,11 +237,11 @@ class ConnectDialog(DialogFrame):
             "Linux": _("Linux: with the package cifs-utils"),
         }
         self.lines = {system: CopyableLine("") for system in instructions}
-        hint = (
-            _("To spread the clients, give all floating addresses one DNS name.")
-            if len(state.public_addresses) > 1
-            else ""
-        )
+        hint = ""
+        if share.is_on_failover_volume:
+            hint = _("Only this address leads to the node that holds the volume.")
+        elif len(state.general_addresses) > 1:
+            hint = _("To spread the clients, give all floating addresses one DNS name.")
         sections = (col(Label(text, "body"), self.lines[system], gap=4) for system, text in instructions.items())
         body = col(Field(_("Address"), self.address, hint), *sections, gap=14, margins=(24, 16, 24, 16))
         self.set_body_and_footer(

@@ -38,6 +38,8 @@ from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list, preset_modules
 from nasclustergui.subsystems.share.smb.round_trips import login_obstacle, volume_root
+from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 SMB_PORT = 445
 _MAX_IDENTITIES = 30
@@ -53,13 +55,17 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
     for share in state.shares:
         if is_share_disabled(share) or is_volume_stopped(state, share) or share.is_local_homes:
             continue
+        storage = storage_of(state, share)
         own_addresses = [address for address in addresses if address.node in share.nodes]
+        if storage.is_failover:
+            own_addresses = [address for address in own_addresses if address.host in storage.client_addresses()]
         probes = [_contact_probe(nodes[address.node], address) for address in own_addresses]
         for node in nodes.values():
             if node.name in share.nodes:
                 is_standby = share.is_cluster_wide and not state.receives_clients(node.name)
                 probes += (replace(probe, is_standby=is_standby) for probe in _node_probes(state, node, share))
-        for address in own_addresses if _is_writable(share) and state.allows_round_trips(share.volume) else ():
+        has_round_trips = _is_writable(share) and not storage.is_failover and state.allows_round_trips(share.volume)
+        for address in own_addresses if has_round_trips else ():
             probes += _round_trip_probes(nodes[address.node], share, address, address.next_in(own_addresses))
         yield Endpoint(
             key=f"share/smb/{share.name}",
@@ -67,7 +73,7 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             name=share.name,
             probes=tuple(probes),
             nodes=share.nodes,
-            depends_on=volume_dependencies(share.volume),
+            depends_on=volume_dependencies(share.gluster_volume),
             open_action_id=f"share.smb:{share.name}",
             unchecked_reason=_unchecked_access_reason(nodes.values(), share),
         )
@@ -77,7 +83,7 @@ def settings_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
     """Yield the probes that stand in for the rules on the share's settings while the application is closed."""
     for node in healthy_nodes(state):
         if node.name in share.nodes:
-            has_own_path = not share.uses_libgfapi and bool(_local_path(node, share))
+            has_own_path = not (share.uses_libgfapi or share.is_on_failover_volume) and bool(_local_path(node, share))
             yield _program_probe(
                 "smb_settings.admit_clients",
                 _("SMB share {name}").format(name=share.name),
@@ -194,9 +200,9 @@ def _access_probe(state: ShareState, node: ShareNode, share: SmbShare, path: str
         level=ProbeLevel.ACCESS,
         site=ProbeSite.NODE,
         node=node.name,
-        is_lasting=True,
+        is_lasting=not share.is_on_failover_volume,  # The next holder may be another node.
         interval=directory_interval(state),
-        explained_by=(*_fault_causes(node, share), *volume_causes(share.volume, share.directory)),
+        explained_by=(*_fault_causes(node, share), *storage_of(state, share).problem_causes(share.directory)),
         advice=_("Check the owner, the mode, the mount and the free space of {path}.").format(path=path),
     )
 
@@ -280,7 +286,8 @@ def _has_foreign_modules(share: SmbShare) -> bool:
     if share.has_user_directories:
         return False
     loads_widelinks = parse_smb_bool(share.parameter_value("wide links"))
-    return loads_widelinks or not (_OWN_MODULES | preset_modules(share)).issuperset(share.vfs_modules)
+    own_modules = _OWN_MODULES | {FILE_ID_MODULE} if share.is_on_failover_volume else _OWN_MODULES
+    return loads_widelinks or not (own_modules | preset_modules(share)).issuperset(share.vfs_modules)
 
 
 def _vfs_probe(node: ShareNode, share: SmbShare) -> Probe:

@@ -24,8 +24,8 @@ from nasclustergui.subsystems.share.smb.recycle_bins import CLEANER_UNIT
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
     shares = [share for share in state.shares if share.volume and not is_share_disabled(share)]
-    for volume in sorted({share.volume for share in shares}):
-        on_volume = [share for share in shares if share.volume == volume]
+    for volume in sorted({share.gluster_volume for share in shares} - {""}):
+        on_volume = [share for share in shares if share.gluster_volume == volume]
         yield from _availability_problems(state, volume, on_volume)
         yield from _consistency_problems(state, volume, on_volume)
         yield from _previous_versions_problems(state, volume, on_volume)
@@ -82,12 +82,9 @@ def _recycle_problems(state: ShareState) -> Iterator[Problem]:
 
 def _fault_problems(state: ShareState) -> Iterator[Problem]:
     """Yield the faults that CTDB may not notice, so that it keeps sending clients to the node."""
-    # Shares of a volume that no node serves are reported once, for the volume.
-    shares = [
-        share
-        for share in state.shares
-        if share.is_cluster_wide and not is_share_disabled(share) and (not share.volume or serving_nodes(state, share))
-    ]
+    shares = [share for share in state.shares if share.is_cluster_wide and not is_share_disabled(share)]
+    # Shares of a GlusterFS volume that no node serves are reported once, for the volume.
+    shares = [share for share in shares if not share.gluster_volume or serving_nodes(state, share)]
     for node in state.nodes:
         if node.refuses_logins:  # Reported for the node.
             continue
@@ -117,7 +114,8 @@ def _fault_advice(state: ShareState, share: SmbShare, nodes: Iterable[ShareNode]
         directory = node.directory(share.path) if share_failure_reason(node, share) else None
         if directory and directory.is_missing:
             return _("Restore the directory {path}, or delete the share.").format(path=share.path)
-        if directory and (directory.is_hung or directory.error) and (mount := node.mount_of(share.path)):
+        is_faulty = directory is not None and (directory.is_hung or directory.error)
+        if is_faulty and not share.is_on_failover_volume and (mount := node.mount_of(share.path)):
             text = _("Check the bricks of volume {volume}. If they respond, mount {path} again on {node}.")
             return text.format(volume=mount.volume, path=mount.path, node=node.name)
     return _("Check Samba, the volume and its mounts.")

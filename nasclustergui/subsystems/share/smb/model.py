@@ -45,6 +45,7 @@ class ShareSpec:
         audit: Whether deletions, renames and changes of permissions are logged.
         size_limit: In bytes, or 0 for none.
         flat_recycle_bin: Whether the bin has no folders, so that it works on a full share. A size limit implies it.
+        flush_writes: Whether each write is on the disks before the client gets its answer.
     """
 
     name: str
@@ -67,3 +68,4 @@ class ShareSpec:
     audit: bool = False
     size_limit: int = 0
     flat_recycle_bin: bool = False
+    flush_writes: bool = False

@@ -42,6 +42,7 @@ RECYCLE_DAYS = "nascluster:recycledays"  # See resources/share/recycle_bins.py
 SIZE_LIMIT = "nascluster:sizelimit"  # In bytes. The quota of the volume enforces it.
 USER_LISTS = ("invalid users", "valid users", "read list", "write list", "admin users")
 ENCRYPTION = "server smb encrypt"
+SYNC_ALWAYS = "sync always"
 AUDIT_TAG = "smb-audit"
 _LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')
 ALLOW_EXECUTE = "acl allow execute always"  # Also for files without an execute bit, such as those from NFS clients
@@ -117,6 +118,7 @@ def share_spec(share: SmbShare) -> ShareSpec:
         audit="full_audit" in share.vfs_modules and share.parameter_value("full_audit:prefix").startswith(AUDIT_TAG),
         size_limit=size_limit(share),
         flat_recycle_bin=has_flat_bins(share),
+        flush_writes=parse_smb_bool(share.parameter_value(SYNC_ALWAYS)),
     )
 
 
@@ -148,10 +150,14 @@ def has_application_defaults(parameters: Mapping[str, str]) -> bool:
     )
 
 
-def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:
+def new_parameters(
+    spec: ShareSpec, mount_path: str, settings: Mapping[str, str], *, file_id_module: str = "glusterfs_fuse"
+) -> dict[str, str]:
     """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
     inherited = parse_list(settings.get("vfs objects", ""))
-    modules = [module for module in inherited if not module.startswith(("glusterfs", STALE_SIZE_MODULE))]
+    modules = [
+        module for module in inherited if not module.startswith(("glusterfs", STALE_SIZE_MODULE, file_id_module))
+    ]
     if spec.purpose is SharePurpose.WINDOWS and "acl_xattr" not in modules:
         modules.append("acl_xattr")
     spec = replace(spec, macos=spec.macos or "fruit" in modules)
@@ -160,7 +166,7 @@ def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]
         "path": path,
         "read only": "yes",
         "guest ok": "no",
-        "vfs objects": " ".join([*modules, "glusterfs_fuse"]),
+        "vfs objects": " ".join([*modules, file_id_module]),
         **DEFAULT_SHARE_PARAMETERS,
         **_purpose_parameters(spec.purpose, path),
     }
@@ -240,6 +246,7 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         "admin users": _format_list(spec.admins),
         ENCRYPTION: "required" if spec.require_encryption else "",
         SIZE_LIMIT: str(spec.size_limit or ""),
+        SYNC_ALWAYS: "yes" if spec.flush_writes else "no" if SYNC_ALWAYS in share.inherited_parameters else "",
         **_optional(_MACOS, enabled=spec.macos),
         **_optional(_AUDIT, enabled=spec.audit),
     }

@@ -21,7 +21,6 @@ from nasclustergui.subsystems.share.access.prediction import with_share
 from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbeSucceeds
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
 from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
@@ -70,15 +69,17 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_preset,
     with_account_names,
 )
+from nasclustergui.subsystems.share.storage.interface import ShareStorage, StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named, storage_of
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, share_parameters
-from nasclustergui.subsystems.share.volume_options import (
-    serve_snapshots_step,
-    volume_options_consequence,
-    volume_options_step,
-)
 
 _LOCKED_RESOURCES = ("share/smb",)
+_FEATURES_BY_SETTING = {
+    "size_limit": StorageFeature.SIZE_LIMITS,
+    "recycle_bin": StorageFeature.RECYCLE_BINS,
+    "previous_versions": StorageFeature.PREVIOUS_VERSIONS,
+}
 
 
 @rebuildable_from_fresh_state
@@ -90,18 +91,21 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     validate_name(spec.name)
     validate_directory(spec.directory)
     refuse_internal_directory(spec.directory)
-    validate_preset(spec)
+    storage = storage_named(state, spec.volume)
+    require_features(storage, spec)
+    validate_preset(spec, has_size_limits=not storage.missing_feature_reason(StorageFeature.SIZE_LIMITS))
     validate_changes(blank, spec, node)
     spec = _with_admins_admitted(blank, spec)
     if spec.audit:
         _refuse_foreign_audit(node.global_parameters.get("vfs objects", ""))
-    mount, mounting = _mount_volume(state, spec.volume, node)
-    parameters = new_parameters(spec, mount, node.global_parameters)
+    mount = storage.prepare_share(spec.directory, node)
+    parameters = new_parameters(spec, mount.path, node.global_parameters, file_id_module=mount.file_id_module)
+    parameters |= mount.parameters
     located = SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory)
     if posix_locking_change(state, located, state.nfs.exports):
         parameters[POSIX_LOCKING] = "no"
     _refuse_existing(state, spec.name, parameters)
-    created = SmbShare(spec.name, parameters, volume=spec.volume)
+    created = SmbShare(spec.name, parameters, volume=spec.volume, is_on_failover_volume=storage.is_failover)
     require_modules(state, created.vfs_modules)
     require_prerequisites(state, created)
     limit = size_limit_change(spec, quotas) if spec.size_limit else SizeLimitChange()
@@ -121,19 +125,18 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         *_access_consequences(state, served),
         *shared_with_nfs_warnings(state, served),
     ]
-    if state.uses_round_trips and not node.has_probe_account and not login_obstacle(node):
+    if state.uses_round_trips and not (storage.is_failover or node.has_probe_account or login_obstacle(node)):
         consequences.append(account_consequence())
-    if mounting:
-        consequences.append(volume_options_consequence(spec.volume))
+    consequences += mount.consequences
     steps = (
-        *mounting,
-        _with_name_check(directory_step(node.name, mount, created.path, spec), node, created),
+        *mount.steps,
+        _with_name_check(directory_step(mount.node.name, mount.path, created.path, spec), node, created),
         *limit.steps,
         *(_macos_steps(state, node) if spec.macos else ()),
-        *(_snapshot_steps(state, created, node) if spec.previous_versions else ()),
+        *(storage.previous_versions_steps(created, node) if spec.previous_versions else ()),
         *_recycle_steps(state, None, created, sets_age=bool(spec.recycle_days)),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
-        *new_share_steps(state, spec.name, spec.volume, mount),
+        *new_share_steps(state, spec.name, spec.volume, mount.path),
     )
     plan = Plan(
         title=_("Create share {name}").format(name=spec.name),
@@ -146,7 +149,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         icon="plus",
     )
     return plan.with_postconditions(
-        *_access_postconditions(node, created), *_module_postconditions(node, created, created.vfs_modules)
+        *_access_postconditions(mount.node, created), *_module_postconditions(mount.node, created, created.vfs_modules)
     )
 
 
@@ -167,6 +170,8 @@ def plan_edit_share(
     spec = with_account_names(
         replace(current, **changes), node, kept=(*current.users, *current.readers, *current.admins)
     )
+    storage = storage_of(state, share)
+    require_features(storage, spec, current)
     validate_changes(current, spec, node)
     if "users" not in changes and set(current.users) & set(current.readers) - set(spec.readers):
         text = _("The share has only read-only users. Name the users who should have access instead.")
@@ -209,7 +214,7 @@ def plan_edit_share(
     steps = (
         *limit.steps,
         *(_macos_steps(state, node) if "fruit" in added_modules else ()),
-        *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
+        *(storage.previous_versions_steps(share, node) if "shadow_copy2" in added_modules else ()),
         *_recycle_steps(state, share, edited, sets_age=sets_age),
         _with_name_check(store, node, edited, known=domain_entries(node, share)),
         *revocation.steps,
@@ -333,23 +338,11 @@ def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
     return settings | {"veto files": parameters.get("veto files", "").removesuffix(f"{PROBES}/")}
 
 
-def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, tuple[Step, ...]]:
-    """Return the volume's mount point, and the steps that mount it.
-
-    A mount is reused only if CTDB or a share already depends on it. Any other one may not survive a reboot.
-    """
-    volume = state.volumes.get(name)
-    if volume is None or not volume.is_started:
-        raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=name), field="volume")
-    assert state.ctdb is not None
-    used_paths = [state.ctdb.cluster_lock, *(share.path for share in state.shares)]
-    readable = [other for other in state.clustered_nodes if not other.error]
-    for mount in filter(None, map(node.mount_of, used_paths)):
-        is_everywhere = all(mount in other.mounts for other in readable)
-        if mount.volume == name and mount.is_mounted and not mount.directory and is_everywhere:
-            return mount.path, ()
-    members = [member.name for member in require_all_members(state)]
-    return mount_point(name), (volume_options_step(name, node.name), *mount_steps(name, members))
+def require_features(storage: ShareStorage, spec: ShareSpec, current: ShareSpec | None = None) -> None:
+    """Refuse to turn on a setting that the volume does not offer."""
+    for name, feature in _FEATURES_BY_SETTING.items():
+        if getattr(spec, name) and not (current and getattr(current, name)):
+            require_feature(storage, feature, field=name if name == "size_limit" else "")
 
 
 def require_modules(state: ShareState, modules: Sequence[str]) -> None:
@@ -359,25 +352,6 @@ def require_modules(state: ShareState, modules: Sequence[str]) -> None:
             hint = _("Install the package samba-vfs-modules or samba-vfs-glusterfs on {node}.")
             error = InvalidInput(text, hint=hint.format(node=node.name))
             raise error.with_missing_packages("samba-vfs-glusterfs", nodes=[node.name])
-
-
-def _require_snapshot_support(state: ShareState, name: str) -> None:
-    if any(volume.name == name and volume.lacks_snapshot_support for node in state.nodes for volume in node.volumes):
-        text = _("Snapshots of {volume} are not possible: its bricks are not on thin LVM or ZFS.").format(volume=name)
-        raise InvalidInput(text, hint=_("Previous versions need snapshots. Turn them off, or choose another volume."))
-
-
-def _snapshot_steps(state: ShareState, share: SmbShare, node: ShareNode) -> list[Step]:
-    """Return the steps that are still needed before the share can show previous versions."""
-    _require_snapshot_support(state, share.volume)
-    name = snapshot_mount_name(share.volume)
-    serve_snapshots = serve_snapshots_step(share.volume, node.name)
-    if not share.uses_libgfapi and not all(
-        other.is_on_mounted_volume(mount_point(name)) for other in state.clustered_nodes
-    ):
-        return [serve_snapshots, *mount_steps(name, (member.name for member in require_all_members(state)))]
-    volume = state.volumes.get(share.volume)
-    return [] if volume and volume.serves_snapshots else [serve_snapshots]
 
 
 def _recycle_steps(state: ShareState, before: SmbShare | None, share: SmbShare, *, sets_age: bool) -> tuple[Step, ...]:

@@ -107,5 +107,6 @@ def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
         Fact(_("Previous versions"), _("yes") if spec.previous_versions else _("no")),
         Fact(_("macOS support"), _("yes") if spec.macos else _("no")),
         Fact(_("Encryption required"), _("yes") if spec.require_encryption else _("no")),
+        *([Fact(_("Flush every write"), _("yes"))] if spec.flush_writes else []),
         Fact(_("Defined in"), _("Samba's registry") if share.in_registry else "smb.conf"),
     ]

@@ -25,10 +25,10 @@ from nasclustergui.subsystems.share.permissions.model import (
     Acl,
     AclEntry,
     AclKind,
+    AclStorage,
     DomainAccountStatus,
     Operation,
     ShareLogin,
-    ShareStorage,
     UserIdentity,
 )
 from nasclustergui.subsystems.share.permissions.plans import plan_set_permissions
@@ -135,7 +135,7 @@ def test_access_is_not_guessed(entry: str) -> None:
 @pytest.mark.skipif(sys.platform != "linux", reason="The script runs on the nodes.")
 def test_script_leaves_links_and_newer_changes_alone(tmp_path: Path) -> None:
     def run(action: str, path: str, *acls: Acl) -> subprocess.CompletedProcess[str]:
-        command = acl_command(action, ShareStorage(str(root), "/", AclKind.POSIX), path, *acls)
+        command = acl_command(action, AclStorage(str(root), "/", AclKind.POSIX), path, *acls)
         return subprocess.run((sys.executable, *command.argv[1:]), capture_output=True, text=True, check=False)
 
     root = tmp_path / "share"
@@ -196,6 +196,6 @@ def test_closing_removes_only_the_rights_of_others(tmp_path: Path) -> None:
         file.chmod(mode)
     (root / "link").symlink_to(tmp_path / "outside")
     root.chmod(0o775)
-    command = acl_command("close", ShareStorage(str(root), "/", AclKind.POSIX), "")
+    command = acl_command("close", AclStorage(str(root), "/", AclKind.POSIX), "")
     subprocess.run((sys.executable, *command.argv[1:]), check=True)
     assert [path.stat().st_mode & 0o777 for path in (*files, root)] == [0o644, 0o750, 0o660, 0o770]

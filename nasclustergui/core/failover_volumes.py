@@ -1,0 +1,4 @@
+"""What failover volumes own in Ceph. The shares create it, and Ceph's own plans leave it alone."""
+
+FAILOVER_POOL = "failover-volumes"
+FAILOVER_CEPH_USER = "nascluster-volumes"

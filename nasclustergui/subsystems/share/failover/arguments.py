@@ -1,0 +1,28 @@
+"""The parser of the `failover-volume` commands."""
+
+from __future__ import annotations
+
+import argparse
+
+from nasclustergui.console.commands import CommandGroup, add_common_options
+from nasclustergui.core.i18n import _
+
+
+def add_commands(parser: argparse.ArgumentParser) -> None:
+    subparsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
+    commands = CommandGroup(subparsers, "nasclustergui.subsystems.share.failover", add_common_options)
+    volume = {"name": _("the volume's name")}
+    size_help = _("the volume's size, such as 500GB")
+    commands.add_command("list", _("list the failover volumes"), "cli:list_volumes")
+    text = _("create a failover volume, and set up clustered SMB if there is none")
+    create = commands.add_command("create", text, "cli:create", volume, runs_plan=True)
+    create.add_argument("--size", required=True, help=size_help)
+    text = _("an unused IPv4 address for its clients (default: that of the other failover volumes)")
+    create.add_argument("--address", default="", help=text)
+    text = _("do not shorten Ceph's timeouts, even if its disks are fast")
+    create.add_argument("--keep-ceph-timeouts", action="store_true", help=text)
+    commands.add_command("grow", _("grow a failover volume"), "cli:grow", volume | {"size": size_help}, runs_plan=True)
+    text = _("move a failover volume to another node, or try again to mount it")
+    move = commands.add_command("move", text, "cli:move", volume, runs_plan=True)
+    move.add_argument("node", nargs="?", default="", metavar="NODE", help=_("the new holder (default: any other node)"))
+    commands.add_command("delete", _("delete a failover volume with all files"), "cli:delete", volume, runs_plan=True)

@@ -1,0 +1,57 @@
+"""Failover volumes as table columns and as JSON data."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from nasclustergui.core.codec import to_json_data
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.failover.faults import outage_reason
+from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.failover.status import volume_status
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
+
+
+def volume_columns(state: ShareState) -> list[Column[FailoverVolume]]:
+    return [
+        Column(_("Failover volume"), lambda volume: (volume.name, _("preview")), ColumnKind.NAME, 190, icon="database"),
+        Column(_("Status"), partial(volume_status, state), ColumnKind.STATE, width=140),
+        Column(_("Holder"), lambda volume: volume.holder or None, width=110),
+        Column(_("Address"), lambda volume: volume.address, width=130),
+        Column(_("Used"), usage_text, width=170),
+        Column(_("Free in Ceph"), _pool_text, width=120, hide_below_width=950),
+        Column(_("Shares"), lambda volume: ", ".join(_share_names(state, volume)) or None, width=STRETCH),
+    ]
+
+
+def usage_text(volume: FailoverVolume) -> str | None:
+    if volume.space is None:
+        return _("{size}, usage unknown").format(size=format_size(volume.size)) if volume.size else None
+    return _("{used} of {size}").format(used=format_size(volume.space.used), size=format_size(volume.space.size))
+
+
+def _pool_text(volume: FailoverVolume) -> str | None:
+    return format_size(volume.pool.available) if volume.pool else None
+
+
+def _share_names(state: ShareState, volume: FailoverVolume) -> list[str]:
+    return [share.name for share in state.shares_on(volume)]
+
+
+def volume_json(state: ShareState, volume: FailoverVolume) -> dict[str, Any]:
+    return {
+        "name": volume.name,
+        "address": volume.address,
+        "holder": volume.holder or None,
+        "standby_nodes": sorted(possible_holders(state, volume) - {volume.address_node}),
+        "size_bytes": volume.size or None,
+        "space": to_json_data(volume.space),
+        "pool": to_json_data(volume.pool),
+        "shares": _share_names(state, volume),
+        "phases": {node: agent.phase.value for node, agent in volume.agents.items()},
+        "error": outage_reason(volume),
+    }

@@ -1,0 +1,32 @@
+"""What every CTDB member must have for the failover volumes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.i18n import _
+from nasclustergui.machines.packages import install_step
+from nasclustergui.subsystem.desired import NeedCause, NodeNeed
+from nasclustergui.subsystems.share.failover.facts import PACKAGES
+from nasclustergui.subsystems.share.failover.model import AgentPhase
+from nasclustergui.subsystems.share.failover.steps import agent_installation_steps, definition_steps
+from nasclustergui.subsystems.share.model import ShareState
+
+
+def failover_needs(state: ShareState) -> Iterator[NodeNeed]:
+    for volume in state.failover_volumes.values():
+        for node in (node.name for node in state.clustered_nodes if not node.error):
+            agent = volume.agents.get(node)
+            if agent and agent.definition == volume.definition and agent.phase is not AgentPhase.SILENT:
+                continue
+            yield NodeNeed(
+                key=f"share/failover/{volume.name}/{node}",
+                title=_("Failover volume {volume}").format(volume=volume.name),
+                node=node,
+                cause=NeedCause.NEW_NODE,
+                steps=(
+                    install_step(node, PACKAGES),
+                    *agent_installation_steps(node),
+                    *definition_steps(node, volume.definition, restart=True),
+                ),
+            )

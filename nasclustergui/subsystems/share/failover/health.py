@@ -1,0 +1,166 @@
+"""The problems of failover volumes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urgency
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.objects import failover_volume_path
+from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY
+from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolume, agent_unit
+from nasclustergui.subsystems.share.failover.status import is_being_mounted
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.size_limits.usage import NEARLY_FULL_PERCENT
+
+LOW_METADATA_BYTES = 32 << 20
+
+
+def failover_problems(state: ShareState) -> Iterator[Problem]:
+    for volume in state.failover_volumes.values():
+        if not volume.holder:
+            yield _outage_problem(state, volume)
+        yield from _node_problems(state, volume)
+        yield from _space_problems(volume)
+        yield from _setting_problems(state, volume)
+    yield from _pool_problems(state)
+
+
+def _key(volume: FailoverVolume, *parts: str) -> str:
+    return "/".join((failover_volume_path(volume.name), *parts))
+
+
+def _show_action(volume: FailoverVolume) -> Action:
+    return Action("share.failover", subject=volume.name, label=_("Show volume"))
+
+
+def _outage_problem(state: ShareState, volume: FailoverVolume) -> Problem:
+    shares = [share.name for share in state.shares_on(volume)]
+    affected = _("SMB shares: {names}.").format(names=summarize_names(shares)) if shares else ""
+    advice = _("Check Ceph's health. The volume returns by itself as soon as a node can mount it.")
+    title = _("Failover volume {volume} is unavailable")
+    if volume.is_given_up:
+        title = _("Failover volume {volume} has failed on two nodes")
+        advice = _("Remove the cause, then move the volume to try again. Run no repair before you have a backup.")
+    elif is_being_mounted(volume):
+        title = _("Failover volume {volume} is moving")
+    log_advice = _("The log of {unit} and the kernel's log show more.").format(unit=agent_unit(volume.name))
+    return Problem(
+        key=_key(volume, "unavailable"),
+        severity=Severity.CRITICAL,
+        title=title.format(volume=volume.name),
+        text=join_sentences(outage_reason(volume), affected),
+        advice=(advice, log_advice),
+        action=_show_action(volume),
+        subject=volume.name,
+        urgency=Urgency.SERVICE_OUTAGE if shares else Urgency.NORMAL,
+        caused_by_problems=(OUTAGE_PROBLEM_KEY,),
+        resolution=Resolution.MANUAL if volume.is_given_up else Resolution.UNCERTAIN,
+        fails_clients=True,
+    )
+
+
+def _node_problems(state: ShareState, volume: FailoverVolume) -> Iterator[Problem]:
+    for node in state.clustered_nodes:
+        fault = agent_fault(volume, node.name)
+        if node.error or not fault or (node.name == volume.address_node and not volume.holder):
+            continue
+        title = _("{node} could not take over failover volume {volume}")
+        if node.name == volume.holder:
+            title = _("Failover volume {volume} is at risk on {node}")
+        agent = volume.agents.get(node.name)
+        if agent is None or agent.definition.address != volume.address:
+            advice = _("Run “cluster upgrade”, or enforce it on the Drift page.")
+        elif agent.phase is AgentPhase.STUCK:
+            advice = _("If that does not end, reboot {node}. It can no longer write once another node has the volume.")
+        elif agent.phase is AgentPhase.SILENT:
+            advice = _("Run “systemctl restart {unit}” on {node}. A mounted volume stays mounted.")
+        else:
+            advice = _("Check Ceph's health, and the network between {node} and Ceph.")
+        yield Problem(
+            key=_key(volume, "node", node.name),
+            severity=Severity.WARN,
+            title=title.format(node=node.name, volume=volume.name),
+            text=fault,
+            advice=(advice.format(node=node.name, unit=agent_unit(volume.name)),),
+            action=_show_action(volume),
+            subject=volume.name,
+            silenced_with_nodes=(node.name,),
+            caused_by_problems=(_key(volume, "unavailable"),),
+        )
+
+
+def _space_problems(volume: FailoverVolume) -> Iterator[Problem]:
+    space = volume.space
+    if space is None:
+        return
+    text = _("{available} of {size} is free.").format(
+        available=format_size(space.available), size=format_size(space.size)
+    )
+    if not space.available:
+        title = _("Failover volume {volume} is full")
+        text = _("Clients get “disk full”. They can still read and delete files.")
+    elif 100 * (space.size - space.available) >= NEARLY_FULL_PERCENT * space.size:
+        title = _("Failover volume {volume} is nearly full")
+    elif space.metadata_available < LOW_METADATA_BYTES:
+        title = _("Failover volume {volume} has little room for further files")
+        text = join_sentences(_("btrfs is short of space for its metadata."), text)
+    else:
+        return
+    yield Problem(
+        key=_key(volume, "space"),
+        severity=Severity.WARN if space.available else Severity.CRITICAL,
+        title=title.format(volume=volume.name),
+        text=text,
+        advice=(_("Grow the volume, or delete files."),),
+        action=Action("share.failover.grow", subject=volume.name, label=_("Grow…")),
+        subject=volume.name,
+        resolution=Resolution.MANUAL,
+    )
+
+
+def _setting_problems(state: ShareState, volume: FailoverVolume) -> Iterator[Problem]:
+    if volume.holder and not volume.agents[volume.holder].limits_unwritten_data:
+        title = _("A crash of {node} could lose more than the last moments of volume {volume}")
+        yield Problem(
+            key=_key(volume, "unwritten-data"),
+            severity=Severity.WARN,
+            title=title.format(node=volume.holder, volume=volume.name),
+            text=_("The kernel does not limit the data that waits in memory. Flushed files are safe."),
+            advice=(_("Boot the node with Linux 6.2 or later."),),
+            action=_show_action(volume),
+            subject=volume.name,
+            resolution=Resolution.MANUAL,
+        )
+    if volume.name in state.volumes:
+        yield Problem(
+            key=_key(volume, "name"),
+            severity=Severity.WARN,
+            title=_("A GlusterFS volume and a failover volume are both named {volume}").format(volume=volume.name),
+            text=_("No share can be created on either."),
+            advice=(_("Delete the newer one, and create it under another name."),),
+            action=_show_action(volume),
+            subject=volume.name,
+            resolution=Resolution.MANUAL,
+        )
+
+
+def _pool_problems(state: ShareState) -> Iterator[Problem]:
+    """A full pool makes clients wait instead of telling them, so it must have room for all that they could write."""
+    volumes = list(state.failover_volumes.values())
+    pool = next(filter(None, (volume.pool for volume in volumes)), None)
+    promised = sum(volume.size for volume in volumes)
+    if pool is None or promised <= pool.stored + pool.available:
+        return
+    text = _("They may grow to {promised}, but the pool holds only {capacity}. When it is full, all of them hang.")
+    yield Problem(
+        key="share/failover-pool/space",
+        severity=Severity.WARN,
+        title=_("Ceph has too little room for the failover volumes"),
+        text=text.format(promised=format_size(promised), capacity=format_size(pool.stored + pool.available)),
+        advice=(_("Replace failed disks, add OSDs, or free space in other pools."),),
+        action=_show_action(volumes[0]),
+        resolution=Resolution.MANUAL,
+    )

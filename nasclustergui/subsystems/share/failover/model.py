@@ -1,0 +1,150 @@
+"""Failover volumes, as their agents on the nodes report them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+MOUNT_ROOT = "/srv/failover"
+DEFINITIONS = "/etc/nascluster-volumes"
+DEFINITION_FORMAT = 1
+
+
+def failover_mount_point(name: str) -> str:
+    return f"{MOUNT_ROOT}/{name}"
+
+
+def agent_unit(name: str) -> str:
+    return f"nascluster-volume@{name}.service"
+
+
+class AgentPhase(StrEnum):
+    """The phases of resources/failover/nascluster_volume/status.py, and SILENT for an agent that reports nothing."""
+
+    SILENT = "silent"
+    STANDBY = "standby"
+    WAITING = "waiting"
+    MOUNTING = "mounting"
+    MOUNTED = "mounted"
+    HUNG = "hung"
+    FAILED = "failed"
+    RELEASING = "releasing"
+    STUCK = "stuck"
+
+
+@dataclass(frozen=True)
+class VolumeDefinition:
+    """What every node stores about a volume. `address` is the floating address that the volume follows."""
+
+    name: str
+    address: str
+
+
+@dataclass(frozen=True)
+class VolumeSpace:
+    """The file system's bytes. `available` is what clients see."""
+
+    size: int
+    used: int
+    available: int
+    metadata_available: int
+
+
+@dataclass(frozen=True)
+class PoolSpace:
+    """Ceph's bytes, counting one of the three copies."""
+
+    stored: int
+    available: int
+
+
+@dataclass(frozen=True)
+class VolumeAgent:
+    """What one node says about one volume.
+
+    Attributes:
+        is_mounted: Whether the node's mount table has it, writable. This does not come from the agent.
+        error: Why the phase is FAILED or STUCK.
+        ceph_error: Why its last request to Ceph has failed.
+        is_given_up: Whether the volume has failed on two nodes, so that no other one fetches it.
+        limits_unwritten_data: Whether the kernel caps the clients' data that is only in memory.
+        size: The image's, or 0 if it is unknown.
+    """
+
+    definition: VolumeDefinition
+    phase: AgentPhase = AgentPhase.SILENT
+    is_mounted: bool = False
+    error: str = ""
+    ceph_error: str = ""
+    is_given_up: bool = False
+    limits_unwritten_data: bool = True
+    size: int = 0
+    space: VolumeSpace | None = None
+    pool: PoolSpace | None = None
+
+    @property
+    def is_serving(self) -> bool:
+        """A mount outlives its agent."""
+        return self.is_mounted and self.phase in (AgentPhase.MOUNTED, AgentPhase.SILENT)
+
+
+@dataclass(frozen=True)
+class FailoverVolume:
+    """A volume across the nodes.
+
+    Attributes:
+        agents: By node. A node that cannot be read has a silent one, and one that lacks the definition has none.
+        address_node: The node that has the volume's address, or "".
+    """
+
+    definition: VolumeDefinition
+    agents: Mapping[str, VolumeAgent] = field(default_factory=dict, hash=False)
+    address_node: str = ""
+
+    @property
+    def name(self) -> str:
+        return self.definition.name
+
+    @property
+    def address(self) -> str:
+        return self.definition.address
+
+    @property
+    def holder(self) -> str:
+        """The node at which clients reach its files now, or ""."""
+        agent = self.agents.get(self.address_node)
+        return self.address_node if agent and agent.is_serving else ""
+
+    @property
+    def size(self) -> int:
+        return max((agent.size for agent in self.agents.values()), default=0)
+
+    @property
+    def space(self) -> VolumeSpace | None:
+        return self.agents[self.holder].space if self.holder else None
+
+    @property
+    def pool(self) -> PoolSpace | None:
+        current = (agent.pool for agent in self.agents.values() if agent.pool and not agent.ceph_error)
+        return min(current, key=lambda pool: pool.available, default=None)
+
+    @property
+    def is_given_up(self) -> bool:
+        return any(agent.is_given_up for agent in self.agents.values())
+
+
+@dataclass(frozen=True)
+class FailoverVolumeSpec:
+    """A new volume.
+
+    Attributes:
+        size: In bytes.
+        address: Its floating address. If empty, that of the other failover volumes.
+        keeps_ceph_timeouts: Whether Ceph's timeouts stay as they are, even if its disks are fast.
+    """
+
+    name: str
+    size: int
+    address: str = ""
+    keeps_ceph_timeouts: bool = False

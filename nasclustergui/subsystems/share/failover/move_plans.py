@@ -1,0 +1,93 @@
+"""Plan to move or grow a failover volume. Both unmount it for a moment. No I/O."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.objects import failover_volume_path
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
+from nasclustergui.subsystems.share.failover import steps
+from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.failover.read import FailoverFacts
+from nasclustergui.subsystems.share.failover.validation import require_room
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
+from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
+
+
+def move_targets(state: ShareState, volume: FailoverVolume) -> list[str]:
+    """Return the nodes to which the volume can move, those with the fewest addresses first."""
+    others = sorted(possible_holders(state, volume) - {volume.address_node})
+    return sorted(others, key=lambda node: len(state.addresses_on(node)))
+
+
+@rebuildable_from_fresh_state
+def plan_move_failover_volume(state: ShareState, name: str, node: str, cluster: str) -> Plan:
+    """Without `node`, one is chosen. For a volume that is not mounted, the plan also starts a new attempt."""
+    volume = state.require_failover_volume(name)
+    node = node or next(iter(move_targets(state, volume)), "")
+    if not node:
+        raise InvalidInput(_("No other node can take over failover volume {volume}.").format(volume=name), field="node")
+    names = {"volume": name, "node": node}
+    if node == volume.holder:
+        raise AlreadyInEffect(_("{node} already holds failover volume {volume}.").format(**names), field="node")
+    if state.ctdb_member(node) and (fault := agent_fault(volume, node)):
+        text = _("{node} cannot take over failover volume {volume}.").format(**names)
+        raise InvalidInput(text, field="node", hint=fault)
+    title = _("Move failover volume {volume} to {node}").format(**names)
+    retry = Step(_("Try to mount the volume again"), node, steps.agent_command("retry", name), driver="nodes")
+    if node == volume.address_node:
+        mount = retry.with_postconditions(steps.is_mounted(name, [node]))
+        return Plan(title=title, cluster=cluster, steps=(mount,), locked_resources=("share/addresses",), icon="play")
+    plan = plan_move_address(state, volume.address, node, cluster)
+    if not volume.holder:
+        plan = replace(plan, steps=(retry, *plan.steps)).with_postconditions(steps.is_mounted(name, [node]))
+    return replace(plan, title=title, undo_text=_("Move the volume back."))
+
+
+@rebuildable_from_fresh_state
+def plan_grow_failover_volume(facts: FailoverFacts, name: str, size: int) -> Plan:
+    state = facts.state
+    volume = state.require_failover_volume(name)
+    current = facts.pool.image_sizes.get(name, volume.size)
+    if size < current:
+        text = _("A failover volume cannot shrink. It has {size}.").format(size=format_size(current))
+        raise InvalidInput(text, field="size")
+    if size == current:
+        raise AlreadyInEffect(_("The volume already has {size}.").format(size=format_size(size)), field="size")
+    require_room(facts.pool, name, size)
+    node = volume.address_node
+    if not node or agent_fault(volume, node):
+        hint = outage_reason(volume) or f"{node}: {agent_fault(volume, node)}"
+        raise InvalidInput(_("Failover volume {volume} cannot grow now.").format(volume=name), hint=hint)
+    title = _("Grow failover volume {volume} to {size}").format(volume=name, size=format_size(size))
+    grow = Step(title, node, steps.agent_command("grow", name, str(size)), driver="nodes", risk=Risk.CAUTION)
+    shares = state.shares_on(volume)
+    sessions = list({session.id: session for share in shares for session in state.sessions_of(share)}.values())
+    files = (file for session in sessions for file in session.files if any(map(file.is_in, shares)))
+    text = _("Ceph grows an image only while it is not mapped.")
+    if sessions:
+        text = join_sentences(text, connected_clients_text(sessions), unsaved_files_text(files))
+    return Plan(
+        title=title,
+        cluster=facts.smb.profile.name,
+        steps=(
+            steps.flush_step(node, name),
+            grow.with_postconditions(steps.is_mounted(name, volume.agents, size=size)),
+        ),
+        consequences=(
+            Consequence(Severity.WARN, _("Clients of the volume are disconnected for a few seconds"), text),
+            *lost_lock_consequences(sessions),
+        ),
+        undo_text=_("This cannot be undone."),
+        locked_resources=("share/addresses", failover_volume_path(name)),
+        icon="maximize",
+    )

@@ -1,0 +1,32 @@
+"""The status of a failover volume."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.availability import Status, possible_holders
+from nasclustergui.subsystems.share.failover.faults import MOVING_PHASES, agent_fault
+from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.ui.theme.states import DisplayState
+
+
+def is_being_mounted(volume: FailoverVolume) -> bool:
+    """Return whether the node with the address is on its way to serve the volume, with nothing known against it."""
+    agent = volume.agents.get(volume.address_node)
+    return agent is not None and agent.phase in MOVING_PHASES and not agent_fault(volume, volume.address_node)
+
+
+def volume_status(state: ShareState, volume: FailoverVolume, failed_nodes: Collection[str] = ()) -> Status:
+    """Return the volume's status, or what it would be without the `failed_nodes`."""
+    capable = possible_holders(state, volume).difference(failed_nodes)
+    if not volume.holder:
+        return DisplayState.CRITICAL, _("Moving") if is_being_mounted(volume) else _("Unavailable")
+    if failed_nodes and not capable:
+        return DisplayState.CRITICAL, _("Unavailable")
+    if volume.space and not volume.space.available:
+        return DisplayState.CRITICAL, _("Full")
+    if len(capable) < len(state.clustered_nodes):
+        return DisplayState.WARNING, _("Degraded")
+    return DisplayState.OK, _("Healthy")

@@ -1,0 +1,68 @@
+"""The table of failover volumes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.objects import failover_volume_path
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.failover.columns import volume_columns
+from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
+from nasclustergui.subsystems.share.failover.model import FailoverVolume, failover_mount_point
+from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.row_details import RowDescription
+from nasclustergui.ui.tables.cell import Row
+from nasclustergui.ui.widgets.facts import Fact
+from nasclustergui.ui.widgets.parts import Button
+
+
+class FailoverVolumesTable(ShareStateTable[FailoverVolume]):
+    tab = "failover"
+    title = N_("Failover volumes")
+    columns = staticmethod(volume_columns)
+
+    def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
+        super().__init__(reader, profile)
+        self._create_button = self.action_set.create_button("create", "primary")
+
+    def items(self, state: ShareState) -> Sequence[FailoverVolume]:
+        return list(state.failover_volumes.values())
+
+    def item_key(self, item: FailoverVolume) -> str:
+        return item.name
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        text = _(
+            "A failover volume is stored in Ceph and served by one node at a time, which is fast. It is a preview."
+        )
+        return "database", _("No failover volumes"), text, [self._create_button]
+
+    def object_path(self, row: Row) -> str:
+        return failover_volume_path(row.key)
+
+    def describe_row(self, row: Row) -> RowDescription:
+        assert isinstance(row.data, FailoverVolume)
+        return RowDescription(_("Failover volume"), failover_volume_path(row.key), _volume_facts(self.state, row.data))
+
+
+def _volume_facts(state: ShareState, volume: FailoverVolume) -> list[Fact]:
+    standby = sorted(possible_holders(state, volume) - {volume.address_node})
+    facts = [
+        Fact(_("Path"), failover_mount_point(volume.name)),
+        Fact(_("Standby nodes"), ", ".join(standby)),
+    ]
+    if volume.space:
+        facts.append(Fact(_("Free for files"), format_size(volume.space.available)))
+        facts.append(Fact(_("Free for metadata"), format_size(volume.space.metadata_available)))
+    if volume.pool:
+        facts.append(Fact(_("All failover volumes in Ceph"), format_size(volume.pool.stored)))
+    if reason := outage_reason(volume):
+        facts.append(Fact(_("Details"), reason))
+    others = (node.name for node in state.clustered_nodes if node.name != volume.address_node and not node.error)
+    return [*facts, *(Fact(node, fault) for node in others if (fault := agent_fault(volume, node)))]

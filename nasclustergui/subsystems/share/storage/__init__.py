@@ -1,0 +1,1 @@
+"""What shares ask of their volume, and how each kind of volume provides it."""

@@ -1,0 +1,76 @@
+"""Shares on a failover volume, which only its holder mounts and serves."""
+
+from __future__ import annotations
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import failover_volume_path
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.failover.consequences import address_consequence, preview_consequence
+from nasclustergui.subsystems.share.failover.faults import outage_reason
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, StorageFeature
+
+FILE_ID_MODULE = "fileid"
+# btrfs numbers its devices anew with each mount, so a file's ID could equal that of a file on another node. Despite its
+# name, this adds the node to the ID and disables no lock: all clients of the volume are on one node.
+_FILE_ID_PARAMETERS = {"fileid:algorithm": "next_module", "fileid:nolock_all_inodes": "yes"}
+_CREATE_SUBVOLUME = 'mountpoint "$1" >&2 && umask 022 && { [ -e "$2" ] || btrfs subvolume create "$2"; }'
+
+
+class FailoverStorage(ShareStorage):
+    is_failover = True
+
+    def missing_feature_reason(self, feature: StorageFeature) -> str:
+        return {
+            StorageFeature.PREVIOUS_VERSIONS: _("Failover volumes have no snapshots and previous versions yet."),
+            StorageFeature.SIZE_LIMITS: _("Shares on failover volumes have no size limits yet."),
+            StorageFeature.RECYCLE_BINS: _("Shares on failover volumes have no recycle bins yet."),
+            StorageFeature.NFS: _("Failover volumes cannot be exported over NFS yet."),
+            StorageFeature.BACKUPS: _("Failover volumes cannot be backed up or restored yet."),
+            StorageFeature.USAGE: _("What fills a failover volume cannot be shown yet."),
+            StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
+            StorageFeature.TUNING: _("Shares on failover volumes cannot be measured or tuned yet."),
+        }[feature]
+
+    def client_addresses(self) -> list[str]:
+        return [self.state.require_failover_volume(self.volume).address]
+
+    def object_path(self) -> str:
+        return failover_volume_path(self.volume)
+
+    def problem_causes(self, directory: str = "") -> tuple[str, ...]:
+        return (f"{self.object_path()}/unavailable", f"{self.object_path()}/space")
+
+    def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
+        """A top-level directory becomes a subvolume, so that it can have snapshots and a limit of its own."""
+        volume = self.state.require_failover_volume(self.volume)
+        holder = self.state.node(volume.holder)
+        if holder is None:
+            text = _("Failover volume {volume} is not mounted.").format(volume=volume.name)
+            raise InvalidInput(text, field="volume", hint=outage_reason(volume))
+        path = failover_mount_point(volume.name)
+        return ShareMount(
+            holder,
+            path,
+            FILE_ID_MODULE,
+            _FILE_ID_PARAMETERS,
+            steps=(_subvolume_step(holder.name, path, directory.partition("/")[0]),) if directory else (),
+            consequences=(address_consequence(volume.address), preview_consequence()),
+        )
+
+    def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
+        raise InvalidInput(self.missing_feature_reason(StorageFeature.PREVIOUS_VERSIONS))
+
+
+def _subvolume_step(node: str, mount_point: str, name: str) -> Step:
+    path = f"{mount_point}/{name}"
+    command = shell(_CREATE_SUBVOLUME, mount_point, path, timeout=90.0)
+    step = Step(_("Create the subvolume {path}").format(path=path), node, command, DRIVER)
+    return step.with_postconditions(
+        command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
+    )

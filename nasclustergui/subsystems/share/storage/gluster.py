@@ -1,0 +1,75 @@
+"""Shares on a GlusterFS volume, which every node mounts and serves."""
+
+from __future__ import annotations
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.objects import volume_path
+from nasclustergui.core.plan import Step
+from nasclustergui.subsystems.share.guards import require_all_members
+from nasclustergui.subsystems.share.model import ShareNode, SmbShare
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
+from nasclustergui.subsystems.share.probes import volume_causes
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, StorageFeature
+from nasclustergui.subsystems.share.volume_options import (
+    serve_snapshots_step,
+    volume_options_consequence,
+    volume_options_step,
+)
+
+FUSE_MODULE = "glusterfs_fuse"
+
+
+class GlusterStorage(ShareStorage):
+    def missing_feature_reason(self, feature: StorageFeature) -> str:
+        return ""
+
+    def client_addresses(self) -> list[str]:
+        return self.state.general_addresses
+
+    def object_path(self) -> str:
+        return volume_path(self.volume)
+
+    def problem_causes(self, directory: str = "") -> tuple[str, ...]:
+        return volume_causes(self.volume, directory)
+
+    def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
+        """A mount is reused only if CTDB or a share already depends on it. Any other one may not survive a reboot."""
+        state = self.state
+        name = self.volume
+        volume = state.volumes.get(name)
+        if volume is None or not volume.is_started:
+            raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=name), field="volume")
+        assert state.ctdb is not None
+        used_paths = [state.ctdb.cluster_lock, *(share.path for share in state.shares)]
+        readable = [other for other in state.clustered_nodes if not other.error]
+        for mount in filter(None, map(admin_node.mount_of, used_paths)):
+            is_everywhere = all(mount in other.mounts for other in readable)
+            if mount.volume == name and mount.is_mounted and not mount.directory and is_everywhere:
+                return ShareMount(admin_node, mount.path, FUSE_MODULE)
+        members = [member.name for member in require_all_members(state)]
+        return ShareMount(
+            admin_node,
+            mount_point(name),
+            FUSE_MODULE,
+            steps=(volume_options_step(name, admin_node.name), *mount_steps(name, members)),
+            consequences=(volume_options_consequence(name),),
+        )
+
+    def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
+        state = self.state
+        self._require_snapshot_support()
+        name = snapshot_mount_name(self.volume)
+        serve_snapshots = serve_snapshots_step(self.volume, admin_node.name)
+        is_mounted = all(other.is_on_mounted_volume(mount_point(name)) for other in state.clustered_nodes)
+        if not share.uses_libgfapi and not is_mounted:
+            return [serve_snapshots, *mount_steps(name, (member.name for member in require_all_members(state)))]
+        volume = state.volumes.get(self.volume)
+        return [] if volume and volume.serves_snapshots else [serve_snapshots]
+
+    def _require_snapshot_support(self) -> None:
+        volumes = (volume for node in self.state.nodes for volume in node.volumes if volume.name == self.volume)
+        if any(volume.lacks_snapshot_support for volume in volumes):
+            text = _("Snapshots of {volume} are not possible: its bricks are not on thin LVM or ZFS.")
+            hint = _("Previous versions need snapshots. Turn them off, or choose another volume.")
+            raise InvalidInput(text.format(volume=self.volume), hint=hint)

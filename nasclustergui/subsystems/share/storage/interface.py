@@ -1,0 +1,76 @@
+"""What shares ask of the volume that holds their files."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import Enum, auto
+
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
+
+
+class StorageFeature(Enum):
+    """What not every kind of volume offers."""
+
+    PREVIOUS_VERSIONS = auto()
+    SIZE_LIMITS = auto()
+    RECYCLE_BINS = auto()
+    NFS = auto()
+    BACKUPS = auto()
+    USAGE = auto()
+    IMPORT = auto()
+    TUNING = auto()
+
+
+@dataclass(frozen=True)
+class ShareMount:
+    """Where a new share finds its volume, and what that takes.
+
+    Attributes:
+        node: A node on which the volume's files can be reached.
+        file_id_module: The VFS module, last in the stack, that keeps the IDs of different files apart across nodes.
+        parameters: Further parameters that the share needs.
+    """
+
+    node: ShareNode
+    path: str
+    file_id_module: str
+    parameters: Mapping[str, str] = field(default_factory=dict)
+    steps: tuple[Step, ...] = ()
+    consequences: tuple[Consequence, ...] = ()
+
+
+class ShareStorage(ABC):
+    """One volume in one state. Methods that plan raise InvalidInput."""
+
+    is_failover = False
+
+    def __init__(self, state: ShareState, volume: str) -> None:
+        self.state = state
+        self.volume = volume
+
+    @abstractmethod
+    def missing_feature_reason(self, feature: StorageFeature) -> str:
+        """Return why the volume does not offer the feature, or ""."""
+
+    @abstractmethod
+    def client_addresses(self) -> list[str]:
+        """Return the floating addresses at which clients reach its shares."""
+
+    @abstractmethod
+    def object_path(self) -> str:
+        """Return the path by which probes and detail pages refer to it."""
+
+    @abstractmethod
+    def problem_causes(self, directory: str = "") -> tuple[str, ...]:
+        """Return the prefixes of the problems that would keep clients from writing to the directory."""
+
+    @abstractmethod
+    def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
+        """Plan what a new share of the directory needs before that directory is created."""
+
+    @abstractmethod
+    def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
+        """Return the steps that are still needed before the share can show previous versions."""

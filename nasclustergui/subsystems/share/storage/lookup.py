@@ -1,0 +1,35 @@
+"""Find the storage of a share or of a volume's name."""
+
+from __future__ import annotations
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.storage.failover import FailoverStorage
+from nasclustergui.subsystems.share.storage.gluster import GlusterStorage
+from nasclustergui.subsystems.share.storage.interface import ShareStorage, StorageFeature
+
+
+def storage_of(state: ShareState, share: SmbShare) -> ShareStorage:
+    return (FailoverStorage if share.is_on_failover_volume else GlusterStorage)(state, share.volume)
+
+
+def storage_named(state: ShareState, volume: str) -> ShareStorage:
+    """Raises InvalidInput if volumes of both kinds have the name."""
+    if volume not in state.failover_volumes:
+        return GlusterStorage(state, volume)
+    if volume in state.volumes:
+        text = _("A GlusterFS volume and a failover volume are both named {volume}").format(volume=volume)
+        raise InvalidInput(f"{text}.", field="volume")
+    return FailoverStorage(state, volume)
+
+
+def shareable_volumes(state: ShareState) -> list[str]:
+    """Return the volumes on which a share can be created. GlusterFS is the default, so its volumes come first."""
+    started = (name for name, volume in state.volumes.items() if volume.is_started)
+    return list(dict.fromkeys((*started, *state.failover_volumes)))
+
+
+def require_feature(storage: ShareStorage, feature: StorageFeature, *, field: str = "") -> None:
+    if reason := storage.missing_feature_reason(feature):
+        raise InvalidInput(reason, field=field, hint=_("Failover volumes are a preview. GlusterFS volumes offer this."))

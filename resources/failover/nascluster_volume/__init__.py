@@ -1,0 +1,1 @@
+"""The agent of failover volumes. See docs/design/failover-volumes.md."""
