@@ -10,17 +10,6 @@ are_mounted() {
     done
 }
 
-# Succeeds if one other node holds all addresses and is a location master. Records are then fastest if it is the only one.
-other_node_serves_alone() {
-    holder=$(timeout 2 ctdb -X ip | awk -F'|' 'NR > 1 { print $3 }' | sort -u)
-    case $holder in '' | *[!0-9]*) return 1 ;; esac
-    timeout 2 ctdb status | grep -q "^pnn:$holder .* OK\$" && is_location_master -n "$holder" # Not "OK (THIS NODE)"
-}
-
-is_location_master() { timeout 2 ctdb "$@" getcapabilities | grep -q '^LMASTER: YES'; }
-
-become_location_master() { is_location_master || timeout 2 ctdb setlmasterrole on; }
-
 case $1 in
     init | shutdown) rm -rf $addresses ;;
     takeip) # It runs before 10.interface. After a planned move, clients then find the volume as soon as the address.
@@ -32,13 +21,5 @@ case $1 in
         done
         ;;
     releaseip) rm -f "$addresses/$3" ;;
-    startrecovery) other_node_serves_alone || become_location_master ;; # CTDB needs at least one.
-    monitor)
-        if ! other_node_serves_alone; then
-            become_location_master
-        elif is_location_master; then
-            timeout 2 ctdb setlmasterrole off
-        fi
-        ;;
 esac
 exit 0

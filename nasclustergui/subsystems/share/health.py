@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.cache_health import cache_problems
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.domain.health import membership_problems, name_service_problems
 from nasclustergui.subsystems.share.failover.health import failover_problems
+from nasclustergui.subsystems.share.failover.local_locks import local_lock_problems
 from nasclustergui.subsystems.share.file_import.health import import_problems
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
@@ -32,6 +33,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *name_service_problems(state),
         *share_problems(state),
         *failover_problems(state),
+        *local_lock_problems(state),
         *cache_problems(state),
         *unsafe_parameter_problems(state),
         *program_problems(state),

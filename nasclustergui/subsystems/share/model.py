@@ -20,6 +20,7 @@ from nasclustergui.subsystems.share.permissions.model import Acl, AclEntry
 DRIVER = "share"
 STALE_SIZE_MODULE = "io_uring"  # With this VFS module, FUSE trusts the file size that its node last saw.
 PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
+LOCAL_LOCKS_PARAMETER = "nascluster:locallocks"  # See failover/local_locks.py
 USER_DIRECTORY = "/%u"
 BIN_PREPARER = "/usr/local/lib/nascluster-recycle/prepare_bin.py"
 
@@ -676,6 +677,11 @@ class ShareState:
     def has_lock_in_ceph(self) -> bool:
         """Whether CTDB's cluster lock is in the pool of the failover volumes."""
         return self.ctdb is not None and FAILOVER_POOL in self.ctdb.cluster_lock.split()
+
+    @property
+    def has_local_locks(self) -> bool:
+        """Whether some Samba may know only the open files of its own node."""
+        return any(parse_smb_bool(node.global_parameters.get(LOCAL_LOCKS_PARAMETER, "")) for node in self.nodes)
 
     @property
     def uses_ceph(self) -> bool:

@@ -140,18 +140,24 @@ class SambaReader:
         return NodeReport(previous.name, status, config, status.private_address or previous.private_address)
 
     def _with_sessions(self, state: ShareState, job: Job, timeout: float) -> ShareState:
-        """Ask one clustered node for the whole cluster, and each standalone server for itself."""
+        """Ask one clustered node for the whole cluster if it knows all open files, and any other node for itself."""
         serving = [node for node in state.nodes if node.smbd_running]
         clustered = [node for node in serving if node.is_clustered]
         sources = {node.name: node.name for node in serving}
-        if clustered:
+        if clustered and not state.has_local_locks:
             source = min(clustered, key=lambda node: (not node.ctdb_leader, bool(node.config_error)))
             sources.update({node.name: source.name for node in clustered})
         read = partial(read_sessions, ctdb=state.ctdb, timeout=timeout)
         results = gather_outcomes({name: partial(read, self._nodes[name]) for name in sources.values()}, job)
         errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
         nodes = tuple(replace(node, sessions_error=errors.get(sources.get(node.name, ""), "")) for node in state.nodes)
-        sessions = (session for result in results.values() if not isinstance(result, NasError) for session in result)
+        sessions = (
+            session
+            for name, result in results.items()
+            if not isinstance(result, NasError)
+            for session in result
+            if session.node == name or not state.has_local_locks
+        )
         return replace(state, nodes=nodes, sessions=tuple(sessions))
 
 

@@ -7,6 +7,7 @@ from ipaddress import IPv4Interface
 
 from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.internal_names import CLUSTER_LOCK
+from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 
@@ -91,5 +92,7 @@ def samba_section(spec: SmbClusterSpec, node: SmbNodeFacts) -> str:
     lines = ["clustering = yes", f"netbios name = {spec.name}", f"workgroup = {spec.workgroup}"]
     if not node.samba.is_configured:
         lines += ["server role = standalone server", "load printers = no", "disable spoolss = yes"]
+    if spec.has_lock_in_ceph:
+        lines += (f"{name} = {value}" for name, value in LOCAL_LOCK_PARAMETERS.items())
     lines.append("include = registry")
     return "# Clustered SMB, set up by NAS Cluster GUI\n[global]\n" + "".join(f"   {line}\n" for line in lines)

@@ -6,6 +6,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import volume_path
 from nasclustergui.core.plan import Step
+from nasclustergui.subsystems.share.failover.local_locks import clustered_lock_steps
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
@@ -41,19 +42,22 @@ class GlusterStorage(ShareStorage):
         if volume is None or not volume.is_started:
             raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=name), field="volume")
         assert state.ctdb is not None
+        locks = clustered_lock_steps(state, admin_node.name)
         used_paths = [state.ctdb.cluster_lock, *(share.path for share in state.shares)]
         readable = [other for other in state.clustered_nodes if not other.error]
         for mount in filter(None, map(admin_node.mount_of, used_paths)):
             is_everywhere = all(mount in other.mounts for other in readable)
             if mount.volume == name and mount.is_mounted and not mount.directory and is_everywhere:
-                return ShareMount(admin_node, mount.path, FUSE_MODULE)
+                return ShareMount(
+                    admin_node, mount.path, FUSE_MODULE, steps=locks.steps, consequences=locks.consequences
+                )
         members = [member.name for member in require_all_members(state)]
         return ShareMount(
             admin_node,
             mount_point(name),
             FUSE_MODULE,
-            steps=(volume_options_step(name, admin_node.name), *mount_steps(name, members)),
-            consequences=(volume_options_consequence(name),),
+            steps=(volume_options_step(name, admin_node.name), *mount_steps(name, members), *locks.steps),
+            consequences=(volume_options_consequence(name), *locks.consequences),
         )
 
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
