@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from tests.faults.campaign import Campaign
+from tests.faults.failover import campaign as failover
+from tests.faults.failover.events import EVENTS as FAILOVER_EVENTS
 from tests.faults.kinds import Kind, possible_faults
 from tests.faults.life.campaign import EVENTS_PER_SEED, NO_EVENT, LifeCampaign
 from tests.faults.life.events import EVENTS, draw_events
@@ -18,6 +20,7 @@ from tests.lab.paths import LabError
 
 RESULTS = Path(__file__).parents[1] / "output" / "faults.jsonl"
 LIFE_RESULTS = RESULTS.with_name("life.jsonl")
+FAILOVER_RESULTS = RESULTS.with_name("failover.jsonl")
 DEFAULT_DRAWS = 210
 
 
@@ -25,7 +28,7 @@ def build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="./run faults", description=__doc__)
     add = parser.add_argument
     add("--seed", type=int, default=Campaign.seed, metavar="N", help="default: %(default)s")
-    add("--draws", type=int, default=DEFAULT_DRAWS, metavar="N", help="for all scenes together (default: %(default)s)")
+    add("--draws", type=int, metavar="N", help=f"for all scenes together (default: {DEFAULT_DRAWS})")
     add("--scene", nargs="+", choices=SCENES, default=list(SCENES), metavar="NAME", help="%(choices)s")
     add("--kind", nargs="+", choices=list(map(str, Kind)), default=list(Kind), metavar="KIND", help="%(choices)s")
     add("--round-trips", action=argparse.BooleanOptionalAction, help="judge in one mode only (default: in both)")
@@ -46,6 +49,13 @@ def build_parser() -> argparse.ArgumentParser:
     add("--event", nargs="+", choices=[*EVENTS, NO_EVENT], default=[], metavar="NAME", help="run these: %(choices)s")
     add("--keep", metavar="LAB", help="leave the lab up under this name, and continue on it if it exists")
     add("--patient", action="store_true", help="give the application ten times its time limits, for a busy host")
+    add = parser.add_argument_group("the campaign for failover volumes").add_argument
+    add(
+        "--failover",
+        action="store_true",
+        help=f"draw faults for two failover volumes (default: {failover.DEFAULT_DRAWS})",
+    )
+    add("--fault", nargs="+", choices=FAILOVER_EVENTS, default=[], metavar="NAME", help="run these: %(choices)s")
     return parser
 
 
@@ -55,7 +65,7 @@ def draws_by_scene(options: argparse.Namespace) -> dict[str, Sequence[int | str]
         scenes = dict.fromkeys(name.partition(":")[0] for name in options.only)
         return {scene: [name for name in options.only if name.startswith(f"{scene}:")] for scene in scenes}
     return {
-        scene: range(len(range(position, options.draws, len(options.scene))))
+        scene: range(len(range(position, options.draws or DEFAULT_DRAWS, len(options.scene))))
         for position, scene in enumerate(options.scene)
     }
 
@@ -108,12 +118,23 @@ def run_life_campaign(options: argparse.Namespace) -> bool:
     return passed == len(results)
 
 
+def run_failover_campaign(options: argparse.Namespace) -> bool:
+    events = options.fault or failover.draw_events(options.seed, options.draws or failover.DEFAULT_DRAWS)
+    if options.list:
+        print(*events, sep="\n")
+        return True
+    lab_name = options.keep or Campaign().lab_name
+    return failover.run_campaign(events, lab_name, options.output or FAILOVER_RESULTS, keeps_lab=bool(options.keep))
+
+
 def main() -> int:
     parser = build_parser()
     options = parser.parse_args()
     if unknown := draws_by_scene(options).keys() - SCENES.keys():
         parser.error(f"unknown scene: {', '.join(sorted(unknown))}")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))  # undo the fault and remove the lab
+    if options.failover:
+        return 0 if run_failover_campaign(options) else 1
     options.output = options.output or (LIFE_RESULTS if options.life else RESULTS)
     if options.life:
         return 0 if run_life_campaign(options) else 1

@@ -9,6 +9,9 @@ boot() {
     mount --make-rshared / # As on a machine. Otherwise sandboxed services would keep copies of the mounts.
     mount -t tmpfs -o mode=755,size=1m tmpfs /sys/bus
     mkdir -p $devices $states
+    for device in /dev/rbd[0-9]*; do # The node's /dev outlasts a power cut.
+        [ ! -b "$device" ] || rm -f "/run/lab-block/by-number/7:$(stat -c %Lr "$device")" "$device"
+    done
     # Of the kernel's settings, only those of btrfs and its write-back become writable.
     mount -o remount,rw /sys
     mount --bind /sys/fs/btrfs /sys/fs/btrfs

@@ -1,0 +1,160 @@
+"""Draw events for two failover volumes, and judge what their clients find afterwards."""
+
+from __future__ import annotations
+
+import json
+import random
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from tests.faults.failover.events import EVENTS
+from tests.lab.cluster import Lab, take_down
+from tests.lab.failover_cluster import (
+    CEPH_LAB,
+    RECOVERY_SECONDS,
+    Writer,
+    agent_logs,
+    agent_phases,
+    file_system_errors,
+    holder,
+    unfenced_mappings,
+)
+from tests.lab.paths import LabError, LabPaths
+from tests.lab.procs import wait_until
+from tests.lab.services import ceph
+from tests.lab.services.failover_volume import ADDRESS, VOLUME
+from tests.lab.services.shares import SMB_USER, ctdb_is_healthy
+from tests.lab.smb_cluster import create_user, run_app
+
+VOLUMES = (VOLUME, "second")  # Each has a share of its own name.
+DEFAULT_DRAWS = 100
+
+
+@dataclass
+class Outcome:
+    """`loss_seconds` is the time from the first to the last unflushed file that was lost."""
+
+    event: str
+    outage_seconds: float = 0.0
+    flushed_files: int = 0
+    lost_unflushed_files: int = 0
+    loss_seconds: float = 0.0
+    failures: list[str] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        figures = f"outage {self.outage_seconds:.1f} s, {self.flushed_files} flushed files, "
+        figures += f"{self.lost_unflushed_files} unflushed ones lost within {self.loss_seconds:.1f} s"
+        return "\n  ".join((f"{self.event}: {'FAILED' if self.failures else 'passed'}; {figures}", *self.failures))
+
+
+def draw_events(seed: int, count: int) -> list[str]:
+    """Every event occurs once before any is repeated."""
+    generator = random.Random(seed)
+    events: list[str] = []
+    while len(events) < count:
+        events += generator.sample(sorted(EVENTS), len(EVENTS))
+    return events[:count]
+
+
+def set_up_volumes(lab: Lab) -> None:
+    for volume in VOLUMES:
+        run_app(lab, "failover-volume", "create", volume, "--size=1GB", f"--address={ADDRESS}", "--yes")
+    create_user(lab, SMB_USER)
+    for volume in VOLUMES:
+        run_app(lab, "share", "create", volume, volume, "--yes")
+
+
+@contextmanager
+def running_lab(name: str, *, keeps_lab: bool) -> Iterator[Lab]:
+    try:
+        if keeps_lab and LabPaths(name).spec.exists():
+            yield Lab.open(name)
+        else:
+            lab = Lab.up(name=name, shell="/bin/sh", **CEPH_LAB)
+            set_up_volumes(lab)
+            yield lab
+    finally:
+        if not keeps_lab:
+            take_down(name)
+
+
+def wait_until_recovered(lab: Lab) -> None:
+    """Wait until every node could hold the volumes again."""
+
+    def has_recovered() -> bool:
+        try:
+            phases = sorted(phase for n in lab.spec.numbers for phase in agent_phases(lab, n))
+            expected = ["mounted"] * len(VOLUMES) + ["standby"] * len(VOLUMES) * (lab.spec.nodes - 1)
+            return phases == expected and all(ctdb_is_healthy(lab.spec, n) for n in lab.spec.numbers)
+        except LabError:  # A node is still booting.
+            return False
+
+    if not wait_until(has_recovered, RECOVERY_SECONDS, pause=2):
+        raise LabError(f"the nodes do not recover:\n{agent_logs(lab)}")
+    ceph.wait_until_clean(lab.spec)
+
+
+def run_event(lab: Lab, name: str) -> Outcome:
+    """Raises LabError if the cluster does not recover, since no further event could be judged then."""
+    event = EVENTS[name]
+    outcome = Outcome(name)
+    writers = [Writer(lab, volume, flushes=flushes) for volume in VOLUMES for flushes in (True, False)]
+
+    def wait_for_service() -> None:
+        for writer in writers:
+            writer.wait_for_writes()
+
+    with ExitStack() as stack:
+        for writer in writers:
+            stack.enter_context(writer)
+        wait_for_service()
+        time.sleep(3)
+        with event.apply(lab, holder(lab, VOLUME)):
+            if event.keeps_service:
+                time.sleep(3)  # A holder that has lost Ceph still acknowledges unflushed files for a moment.
+                wait_for_service()
+                for volume in VOLUMES:
+                    if len(clients := unfenced_mappings(lab, volume)) > 1:
+                        outcome.failures.append(f"{volume} has several writers: {clients}")
+        wait_until_recovered(lab)
+        wait_for_service()
+    for writer in writers:
+        _judge_files(writer, outcome, is_lossless=event.is_lossless)
+    outcome.failures += filter(None, (file_system_errors(lab, volume) for volume in VOLUMES))
+    if outcome.failures:
+        outcome.failures.append(agent_logs(lab))
+    for writer in writers:
+        writer.delete_files()
+    return outcome
+
+
+def _judge_files(writer: Writer, outcome: Outcome, *, is_lossless: bool) -> None:
+    lost = writer.lost_files()
+    if writer.flushes:
+        outcome.flushed_files += len(writer.acknowledged_at)
+        outcome.outage_seconds = max(outcome.outage_seconds, writer.longest_outage())
+    elif lost:
+        outcome.lost_unflushed_files += len(lost)
+        times = [writer.acknowledged_at[name] for name in lost]
+        outcome.loss_seconds = max(outcome.loss_seconds, times[-1] - times[0])
+    if lost and (writer.flushes or is_lossless):
+        kind = "flushed" if writer.flushes else "closed"
+        outcome.failures.append(f"{len(lost)} {kind} files are lost from {writer.share}, such as {lost[0]}")
+
+
+def run_campaign(events: Sequence[str], lab_name: str, output: Path, *, keeps_lab: bool = False) -> bool:
+    outcomes = []
+    output.parent.mkdir(parents=True, exist_ok=True)
+    with running_lab(lab_name, keeps_lab=keeps_lab) as lab:
+        wait_until_recovered(lab)
+        for name in events:
+            outcomes.append(run_event(lab, name))
+            print(time.strftime("%T"), outcomes[-1], flush=True)
+            with output.open("a") as file:
+                file.write(json.dumps(asdict(outcomes[-1])) + "\n")
+    passed = sum(not outcome.failures for outcome in outcomes)
+    print(f"{passed} of {len(outcomes)} passed")
+    return passed == len(outcomes)
