@@ -66,6 +66,7 @@ nav:
           - user/storage/s3-setup.md
           - user/storage/s3.md
           - user/storage/cephfs.md
+          - user/storage/failover-volumes.md
       - Client access:
           - user/client-access/clustered-smb.md
           - user/client-access/permissions.md
@@ -177,6 +178,7 @@ nav:
           - de/storage/s3-setup.md
           - de/storage/s3.md
           - de/storage/cephfs.md
+          - de/storage/failover-volumes.md
       - Client-Zugriff:
           - de/client-access/clustered-smb.md
           - de/client-access/permissions.md
@@ -287,6 +289,7 @@ nav:
           - design/smb-cluster.md
           - design/share-coherence.md
           - design/share-speed.md
+          - design/failover-volumes.md
           - design/nfs.md
           - design/domain.md
           - design/access.md

@@ -6,6 +6,7 @@ has it. Otherwise every process gets SIGSTOP, which its parent can notice.
 
 import os
 import signal
+from contextlib import suppress
 from pathlib import Path
 
 from tests.lab import cgroups, procs
@@ -30,9 +31,20 @@ def freeze(paths: LabPaths, n: int, init: Process) -> None:
             raise _not_frozen(n)
         return
     freezer.write_text("1")
-    if not wait_until(lambda: "frozen 1" in (freezer.parent / "cgroup.events").read_text(), 10):
+    if not wait_until(lambda: _has_come_to_rest(freezer.parent), 10):
         freezer.write_text("0")
         raise _not_frozen(n)
+
+
+def _has_come_to_rest(group: Path) -> bool:
+    """A thread that waits for a frozen file system cannot freeze, but it cannot go on either."""
+    if "frozen 1" in (group / "cgroup.events").read_text():
+        return True
+    states = set()
+    for thread in (word for file in group.rglob("cgroup.threads") for word in file.read_text().split()):
+        with suppress(OSError):
+            states.add(Path(f"/proc/{thread}/stat").read_text().rpartition(")")[2].split()[0])
+    return "D" in states and "R" not in states
 
 
 def _not_frozen(n: int) -> LabError:

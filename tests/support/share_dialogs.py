@@ -6,6 +6,7 @@ from PySide6.QtWidgets import QDialog, QWidget
 
 from nasclustergui.subsystems.share.benchmark.dialogs import BenchmarkShareDialog
 from nasclustergui.subsystems.share.ctdb.dialogs import FloatingAddressesDialog, MoveAddressDialog
+from nasclustergui.subsystems.share.failover import dialogs as failover
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
 from nasclustergui.subsystems.share.tuning.dialogs import TuneShareDialog
@@ -18,6 +19,7 @@ from nasclustergui.subsystems.share.users.dialogs import (
 from nasclustergui.subsystems.share.users.import_dialog import ImportUsersDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from tests.support import failover_states
 from tests.support.domain_dialogs import domain_dialogs
 from tests.support.shares import OFFICE, PROFILE, WITH_ROUND_TRIPS
 
@@ -38,3 +40,18 @@ def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     yield from domain_dialogs(window)
     yield MoveAddressDialog(context, "node2")
     yield FloatingAddressesDialog(context)
+    yield from _failover_dialogs(context._replace(state=failover_states.HEALTHY))
+
+
+def _failover_dialogs(context: DialogContext) -> Iterator[QDialog]:
+    facts = failover_states.facts()
+    create = failover.CreateFailoverVolumeDialog(PROFILE, BackgroundReader(), context.parent)
+    create.name.setText("scans")
+    create.volume_size.setText("100GB")
+    create.show_facts(facts)
+    yield create
+    yield failover.MoveFailoverVolumeDialog(context, "fast")
+    for kind in (failover.GrowFailoverVolumeDialog, failover.VolumeAddressDialog, failover.DeleteFailoverVolumeDialog):
+        dialog = kind(context, "fast")
+        dialog.show_facts(facts)
+        yield dialog

@@ -68,6 +68,9 @@ def _failover_actions() -> list[RowAction]:
             "grow", _("Grow…"), "maximize", _dialog("failover.dialogs:GrowFailoverVolumeDialog"), keywords="resize"
         ),
         changing(
+            "address", _("Change address…"), "globe", _dialog("failover.dialogs:VolumeAddressDialog"), has_button=False
+        ),
+        changing(
             "remove",
             _("Delete…"),
             "trash-2",

@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.packages import install_step
-from nasclustergui.machines.programs.catalog import DNS_RENEWAL, FILE_IMPORT
+from nasclustergui.machines.programs.catalog import DNS_RENEWAL, FAILOVER_AGENT, FILE_IMPORT
 from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node
@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.announcements import steps as announcements
 from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
 from nasclustergui.subsystems.share.domain.settings import computer_account, copy_obstacle, domain_id_option
 from nasclustergui.subsystems.share.domain.steps import enable_winbind_step
+from nasclustergui.subsystems.share.failover.model import DEFINITIONS, agent_unit
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
@@ -45,6 +46,7 @@ def backup_services() -> Iterator[BackupService]:
             "nmbd.service",
             "winbind.service",
             mount_unit("*"),
+            agent_unit("*"),
             f"{CLEANER_UNIT}.*",
             *DNS_RENEWAL.units,
         ),
@@ -57,6 +59,8 @@ def backup_services() -> Iterator[BackupService]:
             CLEANER_FOLDER,
             *DNS_RENEWAL.paths,
             *FILE_IMPORT.paths,
+            *FAILOVER_AGENT.paths,
+            DEFINITIONS,
         ),
         packages=(
             *SAMBA.packages,
@@ -66,6 +70,7 @@ def backup_services() -> Iterator[BackupService]:
             "libnss-winbind",
             "smbclient",
             "acl",
+            "btrfs-progs",
         ),
         ports=(SAMBA,),
         in_use_test=f"test -s {NODES_FILE} || timeout 20 pdbedit -L | grep :",
@@ -175,6 +180,7 @@ def account_steps(
 def _mount_steps(node: str, saved: SavedService) -> Iterator[Step]:
     """Set up the mounts. That of a stopped volume is not expected to work."""
     for unit in saved.enabled_units:
-        if name := unit.removesuffix(".service").partition("@")[2]:
+        name = unit.removesuffix(".service").partition("@")[2]
+        if unit == mount_unit(name):
             for step in mount_steps(name, [node]):
                 yield step if unit in saved.active_units else replace(step, postconditions=())

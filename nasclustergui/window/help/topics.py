@@ -109,6 +109,7 @@ MODULE_TOPICS = {
     "subsystems.monitoring.dialogs.rules": "alerts#alert-rules",
     "subsystems.scaling": "scaling",
     "subsystems.share.domain": "domain",
+    "subsystems.share.failover": "failover-volumes",
     "subsystems.share.nfs": "nfs",
     "subsystems.share.adoption": "adopting-shares",
     "subsystems.share.file_import": "moving-in",

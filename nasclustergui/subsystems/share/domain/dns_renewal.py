@@ -52,7 +52,7 @@ def read_dns_renewal_needs(state: ShareState, nodes: Nodes, job: Job) -> Iterato
     tasks = {member.name: partial(read_addresses, member) for member in members}
     if not tasks:
         return
-    floating = {entry.address for entry in state.public_addresses}
+    floating = set(state.general_addresses)
     for node, addresses in gather_or_raise(tasks, job).items():
         if addresses and floating.issuperset(addresses):
             yield NodeNeed(

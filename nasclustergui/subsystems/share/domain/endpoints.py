@@ -57,7 +57,7 @@ def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
 
 def dns_probes(state: ShareState, node: ShareNode) -> Iterator[Probe]:
     """Clients may use another name, so one that has never resolved is no fault."""
-    floating = sorted(entry.address for entry in state.public_addresses if ":" not in entry.address)
+    floating = sorted(address for address in state.general_addresses if ":" not in address)
     if floating and node.is_clustered and settings.is_active_directory_member(node):
         name = settings.computer_account(node).dns_name
         yield Probe(

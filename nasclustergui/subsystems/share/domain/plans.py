@@ -183,7 +183,7 @@ def _require_readable_nodes(state: ShareState) -> tuple[ShareNode, ...]:
 
 
 def _floating_addresses(state: ShareState) -> list[str]:
-    return sorted(entry.address for entry in state.public_addresses)
+    return sorted(state.general_addresses)
 
 
 def _health_steps(state: ShareState) -> tuple[Step, ...]:

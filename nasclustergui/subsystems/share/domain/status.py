@@ -124,7 +124,7 @@ def _read_node(connection: Node, node: ShareNode, state: ShareState, job: Job) -
 def _cluster_problems(node: ShareNode, state: ShareState, dns_addresses: tuple[str, ...]) -> Iterator[str]:
     if settings.id_mapping(node) != settings.id_mapping(require_domain_member(state)):
         yield _("The nodes have different “idmap config” settings.")
-    floating = {entry.address for entry in state.public_addresses if ":" not in entry.address}
+    floating = {address for address in state.general_addresses if ":" not in address}
     if floating and floating != set(dns_addresses):
         text = _("{name} does not resolve to exactly the floating addresses. Update the domain's DNS.")
         yield text.format(name=settings.computer_account(node).dns_name)

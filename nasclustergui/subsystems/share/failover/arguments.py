@@ -24,5 +24,9 @@ def add_commands(parser: argparse.ArgumentParser) -> None:
     commands.add_command("grow", _("grow a failover volume"), "cli:grow", volume | {"size": size_help}, runs_plan=True)
     text = _("move a failover volume to another node, or try again to mount it")
     move = commands.add_command("move", text, "cli:move", volume, runs_plan=True)
-    move.add_argument("node", nargs="?", default="", metavar="NODE", help=_("the new holder (default: any other node)"))
+    target = move.add_mutually_exclusive_group()
+    target.add_argument("--address", default="", help=_("let the volume follow this floating address instead"))
+    target.add_argument(
+        "node", nargs="?", default="", metavar="NODE", help=_("the new holder (default: any other node)")
+    )
     commands.add_command("delete", _("delete a failover volume with all files"), "cli:delete", volume, runs_plan=True)

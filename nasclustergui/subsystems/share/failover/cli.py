@@ -16,7 +16,11 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import print_problems, read_state
 from nasclustergui.subsystems.share.failover.columns import volume_columns, volume_json
 from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
-from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume, plan_move_failover_volume
+from nasclustergui.subsystems.share.failover.move_plans import (
+    plan_change_volume_address,
+    plan_grow_failover_volume,
+    plan_move_failover_volume,
+)
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.failover.session import read_creation_facts
@@ -53,7 +57,10 @@ def grow(session: Session, options: Namespace) -> Exit:
 
 
 def move(session: Session, options: Namespace) -> Exit:
-    plan = plan_move_failover_volume(read_state(session), options.name, options.node, session.profile.name)
+    if options.address:
+        plan = plan_change_volume_address(_read_facts(session), options.name, options.address.strip())
+    else:
+        plan = plan_move_failover_volume(read_state(session), options.name, options.node, session.profile.name)
     return run_plan_command(session, plan, options)
 
 

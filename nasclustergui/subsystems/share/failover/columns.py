@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.core.codec import to_json_data
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
 from nasclustergui.subsystems.share.failover.faults import outage_reason
@@ -20,7 +20,7 @@ def volume_columns(state: ShareState) -> list[Column[FailoverVolume]]:
     return [
         Column(_("Failover volume"), lambda volume: (volume.name, _("preview")), ColumnKind.NAME, 190, icon="database"),
         Column(_("Status"), partial(volume_status, state), ColumnKind.STATE, width=140),
-        Column(_("Holder"), lambda volume: volume.holder or None, width=110),
+        Column(pgettext("failover volume", "Holder"), lambda volume: volume.holder or None, width=110),
         Column(_("Address"), lambda volume: volume.address, width=130),
         Column(_("Used"), usage_text, width=170),
         Column(_("Free in Ceph"), _pool_text, width=120, hide_below_width=950),

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.share.dialogs import FactsForm
 from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.move_plans import (
     move_targets,
+    plan_change_volume_address,
     plan_grow_failover_volume,
     plan_move_failover_volume,
 )
@@ -118,6 +119,19 @@ class MoveFailoverVolumeDialog(FormDialog):
 
     def make_plan(self) -> Plan:
         return plan_move_failover_volume(self._state, self._name, self.target.currentText(), self._cluster_name)
+
+
+class VolumeAddressDialog(FactsForm[FailoverFacts]):
+    def __init__(self, context: ShareDialogContext, name: str) -> None:
+        title = _("Change the address of failover volume {volume}").format(volume=name)
+        super().__init__(context, title, _("Enter an unused address in the clients' network."))
+        self._name = name
+        self.address = QLineEdit(context.state.require_failover_volume(name).address)
+        self.build_form(self.add_field("address", _("Floating address"), self.address))
+        self.read_facts(read_failover_facts)
+
+    def make_plan(self) -> Plan:
+        return plan_change_volume_address(self.require_facts(), self._name, self.address.text().strip())
 
 
 class DeleteFailoverVolumeDialog(FactsForm[FailoverFacts]):

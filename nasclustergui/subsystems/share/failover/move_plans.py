@@ -8,16 +8,19 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.objects import failover_volume_path
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
 from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
 from nasclustergui.subsystems.share.failover import steps
+from nasclustergui.subsystems.share.failover.addresses import address_addition, usable_address
+from nasclustergui.subsystems.share.failover.consequences import address_consequence
 from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
-from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.failover.model import FailoverVolume, VolumeDefinition
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.failover.validation import require_room
+from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.sessions.locks import lost_lock_consequences
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
@@ -51,6 +54,41 @@ def plan_move_failover_volume(state: ShareState, name: str, node: str, cluster: 
     if not volume.holder:
         plan = replace(plan, steps=(retry, *plan.steps)).with_postconditions(steps.is_mounted(name, [node]))
     return replace(plan, title=title, undo_text=_("Move the volume back."))
+
+
+@rebuildable_from_fresh_state
+def plan_change_volume_address(facts: FailoverFacts, name: str, address: str) -> Plan:
+    """Let the volume follow another address. The former one stays a floating address."""
+    state = facts.state
+    volume = state.require_failover_volume(name)
+    members = [node.name for node in require_all_members(state)]
+    definition = VolumeDefinition(name, usable_address(facts, address, [facts.smb.nodes[node] for node in members]))
+    names = {"volume": name, "address": definition.address}
+    outdated = [node for node in members if node not in volume.agents or volume.agents[node].definition != definition]
+    if not outdated:
+        raise AlreadyInEffect(_("Failover volume {volume} already follows {address}.").format(**names), field="address")
+    addition = address_addition(facts, definition.address)
+    title = _("Move failover volume {volume} to {address}").format(**names)
+    changes = (step for node in outdated for step in steps.definition_steps(node, definition, restart=True))
+    text = _("Remove {address} from the floating addresses once nothing needs it.").format(address=volume.address)
+    plan = Plan(
+        title=title,
+        cluster=facts.smb.profile.name,
+        steps=(
+            *addition.steps,
+            *([steps.flush_step(volume.holder, name)] if volume.holder else ()),
+            *in_parallel(title, (replace(step, risk=Risk.CAUTION) for step in changes)),
+        ),
+        consequences=(
+            Consequence(Severity.WARN, address_consequence(definition.address).title, text),
+            *addition.consequences,
+        ),
+        undo_text=_("Move the volume back."),
+        cancel_effect_text=_("Completed steps are kept. Make the same change again to continue."),
+        locked_resources=("share",),
+        icon="arrow-left-right",
+    )
+    return plan.with_postconditions(steps.is_mounted(name, members))
 
 
 @rebuildable_from_fresh_state

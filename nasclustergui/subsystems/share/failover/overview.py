@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.objects import ClusterObject, failover_volume_path, node_paths, open_row_action_id
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow
@@ -34,7 +34,7 @@ def volume_rows(state: ShareState, scenario: FailureScenario) -> Iterator[Topolo
 
 def _member(state: ShareState, volume: FailoverVolume, node: str) -> TopologyMember:
     if node == volume.holder:
-        return TopologyMember(node, label=_("holder"), icon="crown")
+        return TopologyMember(node, label=pgettext("failover volume", "holder"), icon="crown")
     if node == volume.address_node:
         return TopologyMember(node, DisplayState.CRITICAL, _("not mounted"))
     if node in possible_holders(state, volume):

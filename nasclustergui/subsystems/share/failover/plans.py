@@ -18,11 +18,11 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.ctdb.address_plans import floating_addresses, plan_change_floating_addresses
+from nasclustergui.subsystems.share.ctdb.address_plans import floating_addresses
 from nasclustergui.subsystems.share.failover import consequences, steps, validation
+from nasclustergui.subsystems.share.failover.addresses import address_addition, address_removal, usable_address
 from nasclustergui.subsystems.share.failover.facts import PACKAGES
 from nasclustergui.subsystems.share.failover.model import (
-    FailoverVolume,
     FailoverVolumeSpec,
     VolumeDefinition,
     agent_unit,
@@ -35,7 +35,6 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 from nasclustergui.subsystems.share.setup.steps import unused_addresses_step
-from nasclustergui.subsystems.share.setup.validation import parse_addresses, require_interface
 
 _LOCKED_RESOURCES = ("share", f"ceph/pools/{FAILOVER_POOL}")
 # Without its definition, the agent releases the volume before it ends.
@@ -80,7 +79,7 @@ def failover_volume_steps(
     may_shorten = is_first_volume and not spec.keeps_ceph_timeouts
     may_shorten = may_shorten and not any(disk.is_rotational for disk in facts.pool.disks)
     is_address_new = definition.address not in _configured_addresses(facts)
-    serving = _serving_steps(facts, state, definition, names, new_cluster)
+    serving = _serving_steps(facts, definition, names, new_cluster)
     packages = (install_step(node.name, missing) for node in nodes if (missing := node.packages.missing(PACKAGES)))
     create = Step(
         _("Create the image {name} of {size} with btrfs").format(name=spec.name, size=format_size(spec.size)),
@@ -143,16 +142,7 @@ def _choose_address(
             hint = _("Enter an unused address in the clients' network.")
             raise InvalidInput(_("The volume needs a floating address of its own."), field="address", hint=hint)
         return state.failover_volumes[spec.name].address if spec.name in state.failover_volumes else shared[0]
-    try:
-        (address,) = map(str, parse_addresses([spec.address]))
-        for node in nodes:
-            require_interface(node.name, node.interfaces, spec.address)
-    except InvalidInput as error:
-        raise InvalidInput(str(error), field="address", hint=error.hint) from None
-    if address not in shared and address in floating_addresses(facts.addresses):
-        text = _("{address} is a floating address of the other shares.").format(address=address)
-        raise InvalidInput(text, field="address", hint=_("Choose an unused address."))
-    return address
+    return usable_address(facts, spec.address, nodes)
 
 
 def _refuse_existing(facts: FailoverFacts, state: ShareState, definition: VolumeDefinition, size: int) -> None:
@@ -171,7 +161,6 @@ def _refuse_existing(facts: FailoverFacts, state: ShareState, definition: Volume
 
 def _serving_steps(
     facts: FailoverFacts,
-    state: ShareState,
     definition: VolumeDefinition,
     names: Sequence[str],
     new_cluster: SmbClusterSpec | None,
@@ -181,11 +170,7 @@ def _serving_steps(
         spec = replace(new_cluster or SmbClusterSpec(), nodes=tuple(names))
         spec = replace(spec, addresses=(*spec.addresses, definition.address), has_lock_in_ceph=not spec.volume)
         return smb_setup_steps(facts.smb, spec)
-    try:
-        plan = plan_change_floating_addresses(state, facts.addresses, [definition.address], [], facts.smb.profile.name)
-    except AlreadyInEffect:
-        return LifecycleSteps()
-    return LifecycleSteps(plan.steps, plan.consequences)
+    return address_addition(facts, definition.address)
 
 
 @rebuildable_from_fresh_state
@@ -210,7 +195,7 @@ def plan_delete_failover_volume(facts: FailoverFacts, name: str) -> Plan:
         driver="nodes",
         risk=Risk.DESTRUCTIVE,
     )
-    address = _address_removal(facts, state, volume) if volume else LifecycleSteps()
+    address = address_removal(facts, volume) if volume else LifecycleSteps()
     used = _("It holds {size}.").format(size=format_size(volume.space.used)) if volume and volume.space else ""
     return Plan(
         title=_("Delete failover volume {name}").format(name=name),
@@ -239,14 +224,3 @@ def _agent_removal_steps(nodes: Sequence[str], name: str) -> Iterator[Step]:
     for node in nodes:
         step = Step(_("Unmount the volume and remove its definition"), node, command, driver="nodes", risk=Risk.CAUTION)
         yield step.with_postconditions(unit_is_stopped(unit), files_deleted_postcondition(path))
-
-
-def _address_removal(facts: FailoverFacts, state: ShareState, volume: FailoverVolume) -> LifecycleSteps:
-    """Keep an address that another volume needs, and CTDB's last one."""
-    addresses = floating_addresses(facts.addresses)
-    if len(state.volumes_at(volume.address)) > 1 or volume.address not in addresses or len(addresses) == 1:
-        return LifecycleSteps()
-    plan = plan_change_floating_addresses(
-        state.without_failover_volume(volume.name), facts.addresses, [], [volume.address], facts.smb.profile.name
-    )
-    return LifecycleSteps(plan.steps, plan.consequences)

@@ -96,7 +96,7 @@ def mount_command(state: ShareState, export: NfsExport) -> str:
     """
     if not state.public_addresses:
         return ""
-    address = state.public_addresses[crc32(export.volume.encode()) % len(state.public_addresses)].address
+    address = state.general_addresses[crc32(export.volume.encode()) % len(state.general_addresses)]
     host = f"[{address}]" if ":" in address else address
     options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock,noacl"
     return f"mount -t nfs -o hard,{options},lookupcache=none {host}:{export.path} /mnt"

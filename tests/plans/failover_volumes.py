@@ -1,0 +1,31 @@
+"""Example plans for failover volumes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.failover import move_plans, plans
+from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.plans import plan_create_share
+from tests.support.failover_states import ADDRESS, GIVEN_UP, HEALTHY, LOCAL_LOCKS, PROJECTS, SIZE, WITHOUT_SHARE, facts
+from tests.support.shares import OFFICE
+
+SPEC = FailoverVolumeSpec("fast", SIZE, ADDRESS)
+
+
+def examples() -> Iterator[Plan]:
+    yield plans.plan_create_failover_volume(facts(ShareState()), SPEC)
+    yield plans.plan_create_failover_volume(facts(OFFICE), SPEC)
+    yield plans.plan_create_failover_volume(facts(), FailoverVolumeSpec("second", SIZE))
+    yield plans.plan_delete_failover_volume(facts(WITHOUT_SHARE), "fast")
+    yield move_plans.plan_move_failover_volume(HEALTHY, "fast", "", "office")
+    yield move_plans.plan_move_failover_volume(GIVEN_UP, "fast", "node2", "office")
+    yield move_plans.plan_move_failover_volume(GIVEN_UP, "fast", "node3", "office")
+    yield move_plans.plan_grow_failover_volume(facts(), "fast", 2 * SIZE)
+    yield move_plans.plan_change_volume_address(facts(), "fast", "10.20.0.211")
+    yield plan_create_share(HEALTHY, ShareSpec("scans", "fast", "scans"), "office")
+    yield plan_create_share(replace(LOCAL_LOCKS, shares=(PROJECTS,)), ShareSpec("scans", "files", "scans"), "office")

@@ -1,0 +1,114 @@
+"""The small office with the failover volume "fast" on node2, healthy and with each kind of fault."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from ipaddress import IPv4Interface
+from typing import Any
+
+from nasclustergui.core.profile import CephProfile, ServiceProfile
+from nasclustergui.machines.packages import PackageFacts, PackageManager
+from nasclustergui.subsystems.share.ctdb.read import CtdbAddresses
+from nasclustergui.subsystems.share.failover.facts import HolderFacts, OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
+from nasclustergui.subsystems.share.failover.model import (
+    AgentPhase,
+    PoolSpace,
+    VolumeAgent,
+    VolumeDefinition,
+    VolumeSpace,
+)
+from nasclustergui.subsystems.share.failover.read import FailoverFacts
+from nasclustergui.subsystems.share.model import MountOrigin, PoolVolume, PublicAddress, ShareState, VolumeMount
+from nasclustergui.subsystems.share.setup.model import CtdbFacts, SmbNodeFacts, SmbSetupFacts, VolumeFacts
+from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import new_parameters
+from tests.support.shares import CTDB, NODE, NODES, OFFICE, PROFILE, share, with_nodes
+
+GIB = 1 << 30
+SIZE = 100 * GIB
+ADDRESS = "10.20.0.210"
+PATH = "/srv/failover/fast"
+DEFINITION = VolumeDefinition("fast", ADDRESS)
+SPACE = VolumeSpace(SIZE, used=20 * GIB, available=78 * GIB, metadata_available=30 * GIB)
+STANDBY = VolumeAgent(DEFINITION, AgentPhase.STANDBY, size=SIZE, pool=PoolSpace(stored=20 * GIB, available=900 * GIB))
+HOLDER = replace(STANDBY, phase=AgentPhase.MOUNTED, is_mounted=True, space=SPACE)
+PROJECTS = replace(
+    share("projects"),
+    parameters=new_parameters(ShareSpec("projects", "fast", "projects"), PATH, {}, file_id_module="fileid"),
+    volume="fast",
+    is_on_failover_volume=True,
+)
+CAPABLE_NODE = HolderFacts("debian-13", "6.12.48", memory=16 * GIB, is_ceph_admin=True, link_megabits=10_000)
+POOL = PoolFacts(tuple(OsdDisk(node, 1000 * GIB) for node in NODES))
+
+
+def with_agents(address_node: str = "node2", **agents: VolumeAgent | None) -> ShareState:
+    """Return the office with these agents by node. None stands for a node that lacks the volume."""
+    by_node = {"node1": STANDBY, "node2": HOLDER, "node3": STANDBY} | agents
+    address = PublicAddress(ADDRESS, address_node, "eth0", configured_nodes=NODES)
+    state = replace(OFFICE, shares=(*OFFICE.shares, PROJECTS), ctdb=replace(CTDB, addresses=(*CTDB.addresses, address)))
+    for node, agent in by_node.items():
+        if agent:
+            mount = VolumeMount("fast", PATH, is_mounted=agent.is_serving, origin=MountOrigin.FAILOVER)
+            state = with_nodes(state, node, volume_agents=(agent,), mounts=(*NODE.mounts, mount))
+    return state
+
+
+def with_holder(**changes: Any) -> ShareState:
+    return with_agents(node2=replace(HOLDER, **changes))
+
+
+def facts(state: ShareState | None = None, **node_changes: Any) -> FailoverFacts:
+    """Return what a plan reads of the office. With a state without nodes, there is only Ceph."""
+    state = HEALTHY if state is None else state
+    floating = tuple(entry.address for entry in state.public_addresses)
+    private = tuple(member.address for member in CTDB.members)
+    ctdb = CtdbFacts(private, floating, CTDB.cluster_lock, is_managed_by_app=True) if state.nodes else CtdbFacts()
+    nodes = {
+        name: SmbNodeFacts(
+            name=name,
+            private_address=address,
+            interfaces={IPv4Interface(f"{address}/24"): "eth0"},
+            packages=PackageFacts(PackageManager.APT, {}),
+            active_units=("ctdb", "smbd") if state.nodes else (),
+            volumes={"files": VolumeFacts()} if state.nodes else {},
+            ctdb=ctdb,
+            holder=replace(CAPABLE_NODE, **node_changes),
+        )
+        for name, address in zip(NODES, private, strict=True)
+    }
+    lines = ("\n".join(private), "".join(f"{address}/24 eth0\n" for address in floating))
+    addresses = (CtdbAddresses(name, *lines, node.interfaces, floating, ("445",)) for name, node in nodes.items())
+    profile = replace(PROFILE, ceph=CephProfile(NODES), share=PROFILE.share if state.nodes else ServiceProfile())
+    return FailoverFacts(
+        SmbSetupFacts(profile, nodes, share_state=state if state.nodes else None),
+        replace(POOL, image_sizes=dict.fromkeys(state.failover_volumes, SIZE)),
+        tuple(addresses) if state.nodes else (),
+    )
+
+
+HEALTHY = with_agents()
+WITHOUT_SHARE = replace(HEALTHY, shares=OFFICE.shares)
+LOCAL_LOCKS = with_nodes(HEALTHY, *NODES, global_parameters={**NODE.global_parameters, **LOCAL_LOCK_PARAMETERS})
+GIVEN_UP = with_agents(node2=replace(STANDBY, phase=AgentPhase.FAILED, error="bad superblock", is_given_up=True))
+MOVING = with_agents(
+    node1=replace(STANDBY, phase=AgentPhase.RELEASING), node2=replace(STANDBY, phase=AgentPhase.WAITING)
+)
+# Each state by the title of a problem that it has.
+TROUBLES = {
+    "Failover volume fast is unavailable": with_holder(phase=AgentPhase.HUNG),
+    "Failover volume fast is moving": MOVING,
+    "Failover volume fast has failed on two nodes": GIVEN_UP,
+    "node3 could not take over failover volume fast": with_agents(node3=None),
+    "Failover volume fast is at risk on node2": with_holder(phase=AgentPhase.SILENT, space=None),
+    "Failover volume fast is full": with_holder(space=replace(SPACE, available=0)),
+    "Failover volume fast is nearly full": with_holder(space=replace(SPACE, available=10 * GIB)),
+    "Failover volume fast has little room for further files": with_holder(space=replace(SPACE, metadata_available=0)),
+    "Ceph has too little room for the failover volumes": with_holder(pool=PoolSpace(20 * GIB, 50 * GIB)),
+    "A crash of node2 could lose more than the last moments of volume fast": with_holder(limits_unwritten_data=False),
+    "A GlusterFS volume and a failover volume are both named fast": with_nodes(
+        HEALTHY, *NODES, volumes=(*NODE.volumes, PoolVolume("fast"))
+    ),
+    "The nodes do not share their locks for these SMB shares: sales, team": LOCAL_LOCKS,
+}

@@ -1,0 +1,281 @@
+"""What the application makes of failover volumes: their status, their plans, and the shares on them."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from nasclustergui.cluster.protection.sources import require_share_source, share_sources
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
+from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.subsystem import LifecycleEvent
+from nasclustergui.subsystems.share.availability import serving_nodes, share_status
+from nasclustergui.subsystems.share.ctdb.address_plans import plan_change_floating_addresses
+from nasclustergui.subsystems.share.endpoints import endpoints, lasting_endpoints
+from nasclustergui.subsystems.share.failover.desired import failover_needs
+from nasclustergui.subsystems.share.failover.facts import HolderFacts, OsdDisk, PoolFacts
+from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolumeSpec
+from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume, plan_move_failover_volume
+from nasclustergui.subsystems.share.failover.parse import parse_agents
+from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
+from nasclustergui.subsystems.share.health import problems
+from nasclustergui.subsystems.share.impact import impact
+from nasclustergui.subsystems.share.lifecycle import lifecycle_steps, pending_recovery
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
+from nasclustergui.subsystems.share.smb.connect import server_addresses
+from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
+from nasclustergui.subsystems.share.smb.presets import preset_spec
+from nasclustergui.ui.theme.states import DisplayState
+from tests.plans.failover_volumes import SPEC
+from tests.support.failover_states import (
+    ADDRESS,
+    GIB,
+    GIVEN_UP,
+    HEALTHY,
+    HOLDER,
+    LOCAL_LOCKS,
+    MOVING,
+    POOL,
+    PROJECTS,
+    SIZE,
+    STANDBY,
+    TROUBLES,
+    WITHOUT_SHARE,
+    facts,
+    with_agents,
+    with_holder,
+)
+from tests.support.shares import NODES, OFFICE, PROFILE
+
+
+def commands(plan: Plan) -> str:
+    return "\n".join(f"{step.node}: {' '.join(step.command.argv)} {step.command.stdin!r}" for step in plan.steps)
+
+
+def harms(state: ShareState, *nodes: str) -> set[Harm]:
+    return {effect.harm for effect in impact(state, FailureScenario(frozenset(nodes)))}
+
+
+def test_healthy_volume_adds_no_problem() -> None:
+    assert problems(HEALTHY) == problems(OFFICE)
+    assert serving_nodes(HEALTHY, PROJECTS) == ["node2"]
+    assert share_status(HEALTHY, PROJECTS)[0] is DisplayState.OK
+
+
+@pytest.mark.parametrize("title", TROUBLES)
+def test_each_fault_is_reported(title: str) -> None:
+    assert title in [problem.title for problem in problems(TROUBLES[title])]
+
+
+@pytest.mark.parametrize("phase", sorted(set(AgentPhase) - {AgentPhase.MOUNTED, AgentPhase.SILENT}))
+def test_share_is_unavailable_unless_its_volume_is_served(phase: AgentPhase) -> None:
+    assert share_status(with_holder(phase=phase), PROJECTS)[0] is DisplayState.CRITICAL
+
+
+def test_mount_on_a_node_without_the_address_serves_nobody() -> None:
+    state = with_agents(address_node="node1")
+    assert serving_nodes(state, PROJECTS) == []
+    assert any(problem.fails_clients for problem in problems(state))
+
+
+def test_each_kind_of_share_has_its_own_addresses() -> None:
+    assert server_addresses(HEALTHY, PROJECTS, PROFILE) == [ADDRESS]
+    assert ADDRESS not in server_addresses(HEALTHY, OFFICE.shares[0], PROFILE)
+
+
+def test_probes_go_only_to_the_holder_and_none_that_lasts_needs_the_mount() -> None:
+    (endpoint,) = (endpoint for endpoint in endpoints(HEALTHY, PROFILE) if endpoint.name == "projects")
+    assert {probe.node for probe in endpoint.probes} == {"node2"}
+    (lasting,) = (endpoint for endpoint in lasting_endpoints(HEALTHY, PROFILE) if endpoint.name == "projects")
+    assert not any(probe.arguments.get("path") or probe.arguments.get("checks_path") for probe in lasting.probes)
+
+
+def test_holder_may_reboot_only_if_every_successor_is_ready() -> None:
+    assert not harms(HEALTHY, "node2") & {Harm.OUTAGE, Harm.UNKNOWN}
+    assert Harm.OUTAGE in harms(with_agents(node3=replace(STANDBY, phase=AgentPhase.STUCK)), "node2")
+    assert Harm.OUTAGE in harms(with_agents(node3=None), "node2")
+    assert Harm.UNKNOWN in harms(MOVING, "node1")
+
+
+def test_drain_flushes_the_volume_before_the_address_moves() -> None:
+    flush, disable = lifecycle_steps(HEALTHY, "node2", LifecycleEvent.DRAIN).steps
+    assert flush.command.argv[-2:] == ("flush", "fast")
+    assert "failover-volume-mounted" in [condition.verifier for condition in disable.postconditions]
+
+
+def test_maintenance_waits_for_the_agent_but_not_for_the_volume_to_return() -> None:
+    def pending(state: ShareState) -> list[str]:
+        return list(pending_recovery(HEALTHY, state, None, None, "node2", None))
+
+    assert pending(with_agents("node1", node1=HOLDER, node2=STANDBY)) == []
+    silent = replace(STANDBY, phase=AgentPhase.SILENT)
+    assert pending(with_agents("node1", node1=HOLDER, node2=silent)) == ["/srv/failover/fast"]
+
+
+def test_node_without_the_definition_gets_it() -> None:
+    assert list(failover_needs(HEALTHY)) == []
+    assert [need.node for need in failover_needs(with_agents(node3=None))] == ["node3"]
+
+
+def test_agent_that_has_stopped_reporting_is_silent() -> None:
+    status = {"phase": "mounted", "error": "", "ceph_error": "", "is_given_up": False, "limits_unwritten_data": True}
+    status |= {"size": SIZE, "space": None, "pool": None, "uptime": 100.5}
+    files = {"definition": json.dumps({"format": 1, "address": ADDRESS}), "status": json.dumps(status)}
+    volumes = {"fast": files, "damaged": {"definition": "{", "status": ""}}
+
+    def phases(uptime: int) -> list[AgentPhase]:
+        return [agent.phase for agent in parse_agents({"volumes": volumes, "mounts": [], "uptime": uptime})]
+
+    assert (phases(110), phases(200)) == ([AgentPhase.MOUNTED], [AgentPhase.SILENT])
+
+
+@pytest.mark.parametrize(
+    ("hosts", "gibibytes"),
+    [
+        ([[1000], [1000], [1000]], 850),
+        ([[4000], [1000], [1000]], 850),  # Each host holds one copy.
+        ([[1000, 1000]] * 3, 850),  # A failed disk's data goes to its host's other disk.
+        ([[1000]] * 4, 850),
+        ([[1000]] * 7, 1700),
+        ([[1000], [1000]], 0),
+    ],
+)
+def test_capacity_leaves_room_for_a_failed_disk(hosts: list[list[int]], gibibytes: int) -> None:
+    disks = tuple(OsdDisk(f"node{n}", size * GIB) for n, sizes in enumerate(hosts) for size in sizes)
+    assert PoolFacts(disks).capacity == gibibytes * GIB
+
+
+def test_volumes_together_get_no_more_than_the_pool_holds() -> None:
+    assert plan_create_failover_volume(facts(), FailoverVolumeSpec("second", 750 * GIB)).steps
+    with pytest.raises(InvalidInput, match=r"at most 750\.0"):
+        plan_create_failover_volume(facts(), FailoverVolumeSpec("second", 751 * GIB))
+    crowded = replace(facts(), pool=replace(facts().pool, other_pools_bytes=300 * GIB))
+    with pytest.raises(InvalidInput, match=r"at most 750\.0"):
+        plan_grow_failover_volume(crowded, "fast", 751 * GIB)
+
+
+@pytest.mark.parametrize(
+    ("node", "message"),
+    [
+        ({"system": "debian-12"}, "Debian 13"),
+        ({"missing_drivers": ("rbd",)}, "module rbd"),
+        ({"is_ceph_admin": False}, "admin keyring"),
+    ],
+)
+def test_node_that_could_not_hold_the_volume_is_refused(node: dict[str, object], message: str) -> None:
+    with pytest.raises(InvalidInput, match=message):
+        plan_create_failover_volume(facts(OFFICE, **node), SPEC)
+
+
+def test_testing_release_counts_as_recent() -> None:
+    assert HolderFacts("debian-").has_recent_system
+
+
+@pytest.mark.parametrize(
+    ("spec", "error"),
+    [
+        (SPEC, AlreadyInEffect),
+        (replace(SPEC, size=2 * SIZE), NameTaken),
+        (replace(SPEC, name="FILES"), NameTaken),
+        (replace(SPEC, name="Fast"), NameTaken),
+        (replace(SPEC, name="../etc"), InvalidInput),
+        (replace(SPEC, name="second", address="10.20.0.201"), InvalidInput),
+        (replace(SPEC, name="second", address="192.0.2.1"), InvalidInput),
+    ],
+)
+def test_creation_is_refused(spec: FailoverVolumeSpec, error: type[Exception]) -> None:
+    with pytest.raises(error) as refusal:
+        plan_create_failover_volume(facts(), spec)
+    assert type(refusal.value) is error
+
+
+def test_interrupted_creation_is_completed() -> None:
+    assert "node3: systemctl enable" in commands(plan_create_failover_volume(facts(with_agents(node3=None)), SPEC))
+
+
+def test_without_glusterfs_the_locks_are_in_ceph_and_on_the_holder() -> None:
+    plan = plan_create_failover_volume(facts(ShareState()), SPEC)
+    assert "ctdb_mutex_ceph_rados_helper ceph client.nascluster-volumes" in commands(plan)
+    assert "ctdb:locking.tdb = no" in commands(plan)
+    assert "samba-vfs-glusterfs" not in commands(plan)
+    assert "ctdb:locking.tdb" not in commands(plan_create_failover_volume(facts(OFFICE), SPEC))
+
+
+def test_glusterfs_share_first_makes_the_nodes_share_their_locks() -> None:
+    plan = plan_create_share(replace(LOCAL_LOCKS, shares=(PROJECTS,)), ShareSpec("scans", "files", "scans"), "office")
+    text = commands(plan)
+    restarts = [text.index(f"{node}: systemctl restart") for node in NODES]
+    assert text.index("ctdb:locking.tdb yes") < min(restarts)
+    assert max(restarts) < text.index("nascluster:locallocks no") < text.index("path = /srv/gluster/files/scans")
+
+
+def test_timeouts_stay_on_hard_disks_and_on_request() -> None:
+    hard_disks = replace(POOL, disks=tuple(replace(disk, is_rotational=True) for disk in POOL.disks))
+    assert "osd_heartbeat_grace=" in commands(plan_create_failover_volume(facts(OFFICE), SPEC))
+    for plan in (
+        plan_create_failover_volume(replace(facts(OFFICE), pool=hard_disks), SPEC),
+        plan_create_failover_volume(facts(OFFICE), replace(SPEC, keeps_ceph_timeouts=True)),
+    ):
+        assert "osd_heartbeat_grace=" not in commands(plan)
+
+
+def test_plan_states_the_promise_and_warns_of_little_memory() -> None:
+    titles = [item.title for item in plan_create_failover_volume(facts(OFFICE, memory=4 * GIB), SPEC).consequences]
+    assert "A crash can lose the last moments of a failover volume" in titles
+    assert "node1 has too little memory" in titles
+
+
+def test_move_flushes_first_and_a_failed_volume_is_tried_again() -> None:
+    flush, move = plan_move_failover_volume(HEALTHY, "fast", "node3", "office").steps
+    assert (flush.node, move.command.argv) == ("node2", ("ctdb", "moveip", ADDRESS, "2"))
+    (retry,) = plan_move_failover_volume(GIVEN_UP, "fast", "node2", "office").steps
+    assert retry.command.argv[-2:] == ("retry", "fast")
+    with pytest.raises(InvalidInput, match="cannot take over"):
+        plan_move_failover_volume(with_agents(node3=None), "fast", "node3", "office")
+
+
+def test_nothing_that_a_volume_needs_can_be_removed() -> None:
+    with pytest.raises(InvalidInput, match="projects"):
+        plan_delete_failover_volume(facts(), "fast")
+    with pytest.raises(InvalidInput, match="fast needs"):
+        plan_change_floating_addresses(HEALTHY, facts().addresses, [], [ADDRESS], "office")
+    with pytest.raises(InvalidInput, match="need CTDB"):
+        plan_remove_smb(HEALTHY, facts().smb)
+    with pytest.raises(InvalidInput, match="cannot shrink"):
+        plan_grow_failover_volume(facts(), "fast", SIZE // 2)
+
+
+def test_image_is_deleted_last() -> None:
+    plan = plan_delete_failover_volume(facts(WITHOUT_SHARE), "fast")
+    assert [step.risk is Risk.DESTRUCTIVE for step in plan.steps] == [False] * (len(plan.steps) - 1) + [True]
+
+
+@pytest.mark.parametrize("purpose", SharePurpose)
+def test_every_preset_is_created_on_the_holder(purpose: SharePurpose) -> None:
+    spec = preset_spec(HEALTHY, purpose, name="new", volume="fast")
+    plan = plan_create_share(HEALTHY, replace(spec, admins=("alice",)), "office")
+    assert [step.node for step in plan.steps[:2]] == ["node2", "node2"]
+    assert "glusterfs" not in commands(plan)
+
+
+@pytest.mark.parametrize("setting", [{"size_limit": GIB}, {"recycle_bin": True}, {"previous_versions": True}])
+def test_missing_features_are_refused_with_their_reason(setting: dict[str, object]) -> None:
+    with pytest.raises(InvalidInput, match="yet"):
+        plan_create_share(HEALTHY, ShareSpec("new", "fast", "new", **setting), "office")
+    with pytest.raises(InvalidInput, match="yet"):
+        plan_edit_share(HEALTHY, "projects", setting, "office")
+
+
+def test_no_backup_of_a_glusterfs_volume_counts_for_the_share() -> None:
+    assert [source.volume for source in share_sources(HEALTHY) if source.share == "projects"] == [""]
+    with pytest.raises(InvalidInput, match="cannot be backed up"):
+        require_share_source(HEALTHY, "projects")
+
+
+def test_share_can_flush_every_write() -> None:
+    assert "sync always = yes" in commands(plan_edit_share(HEALTHY, "projects", {"flush_writes": True}, "office"))
