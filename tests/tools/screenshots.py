@@ -58,6 +58,9 @@ SAVED_BY_TESTS = {
     "drbd-split-brain": SavedByTest(
         "subsystems/drbd/test_page.py", "test_survivor_is_never_preselected", "drbd-split-brain"
     ),
+    "failover-volumes": SavedByTest(
+        "subsystems/share/test_failover_tab.py", "test_tab_shows_the_holder_and_the_space", "failover-volumes"
+    ),
     "geo-replication": SavedByTest(
         "subsystems/gluster/bitrot/test_view.py", "test_geo_replication_screenshot", "geo-replication"
     ),

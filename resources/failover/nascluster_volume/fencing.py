@@ -25,9 +25,7 @@ def fence(pool: Pool, name: str, decided_on: Record) -> None:
 
     def announce(record: Record) -> Record:
         _require_generation(record, decided_on)  # So none of the locks is that of a later holder.
-        if record.holder and record.holder not in record.fenced:
-            record = record._replace(fenced=(*record.fenced, record.holder))
-        return record.with_progress() if record.holder else record
+        return record.with_holder_fenced().with_progress() if record.holder else record
 
     record = pool.update_record(name, announce)
     if record.holder:

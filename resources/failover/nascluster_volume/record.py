@@ -36,9 +36,9 @@ class Record(NamedTuple):
         progress: Rises whenever the node with the address has shown that the volume is not stuck.
         successor: The node that waits for the holder to let go.
         rescuer: The node that has fetched the address because of a stall.
-        fenced: The blocklisted mappings. Each stays until its own machine has seen that it is gone.
+        fenced: The mappings that are blocklisted, or are to be. Each stays until its machine has seen it gone.
         failed_nodes: CTDB's numbers of the nodes on which the volume has stalled since it last worked for a while.
-        size: The bytes to which the image is to grow before it is next mapped.
+        size: The bytes to which the image is to grow before it is next mapped, or 0.
         retries: Counts the administrator's requests to try again at once.
     """
 
@@ -60,6 +60,11 @@ class Record(NamedTuple):
 
     def is_held_by(self, client: str) -> bool:
         return self.holder is not None and self.holder.client == client
+
+    def with_holder_fenced(self) -> Record:
+        if self.holder is None or self.holder in self.fenced:
+            return self
+        return self._replace(fenced=(*self.fenced, self.holder))
 
     def with_progress(self) -> Record:
         return self._replace(progress=self.progress + 1)

@@ -11,7 +11,7 @@ from nascluster_volume import ctdb, device, file_system, users
 from nascluster_volume.context import TICK_SECONDS, Context
 from nascluster_volume.device import Mapping
 from nascluster_volume.heartbeat import Heartbeat
-from nascluster_volume.record import Record
+from nascluster_volume.record import Record, own_machine
 from nascluster_volume.stall import FENCE_SECONDS
 from nascluster_volume.status import Phase
 from nascluster_volume.volume import RUNTIME, VolumeError
@@ -73,11 +73,18 @@ class Release:
 
 
 def clear_claim(context: Context) -> Record | None:
-    """Read the record, and withdraw the claim of a mapping that this node has unmapped cleanly since its boot."""
+    """Read the record, and withdraw this machine's claim. Call it only while nothing is mapped.
+
+    Unless the mapping was unmapped cleanly since the boot, the next holder still fences it, but need not wait for it.
+    """
     path = RUNTIME / f"{context.volume.name}.unmapped"
     client = path.read_text() if path.exists() else ""
 
     def cleared(record: Record) -> Record:
-        return record._replace(holder=None, is_releasing=False) if record.is_held_by(client) else record
+        if record.is_held_by(client):
+            return record._replace(holder=None, is_releasing=False)
+        if record.holder and record.holder.machine == own_machine():
+            return record.with_holder_fenced()
+        return record
 
     return context.try_update(cleared)

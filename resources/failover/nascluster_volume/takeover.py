@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-from contextlib import suppress
 
 from nascluster_volume import ctdb, device, fencing, file_system
 from nascluster_volume.context import TICK_SECONDS, Context
@@ -11,7 +10,7 @@ from nascluster_volume.ctdb import CtdbView
 from nascluster_volume.heartbeat import SILENT_SECONDS, Heartbeat
 from nascluster_volume.record import Holder, Record, own_machine, own_name
 from nascluster_volume.stall import FENCE_SECONDS
-from nascluster_volume.status import Phase
+from nascluster_volume.status import Phase, log
 from nascluster_volume.volume import VolumeError
 
 _LAST_COMMIT_SECONDS = 3  # For a holder that works but has no agent, after its clients have left
@@ -27,8 +26,8 @@ def take_over(context: Context) -> bool:
     context.reporter.enter(Phase.MOUNTING)
     file_system.protect_mount_point(volume)
     fencing.fence(context.pool, volume.name, record)
-    if record.size > context.reporter.status.size:
-        context.pool.grow_image(volume.name, record.size)
+    if record.size:
+        _grow_image(context, record.size)
     context.run(device.map_command(volume.name))
     mapping = device.find_mapping(volume.name)
     if mapping is None:
@@ -37,11 +36,23 @@ def take_over(context: Context) -> bool:
     fencing.claim(context.pool, volume.name, record, holder, time.time())
     heartbeat = Heartbeat(context, mapping, counts_reads=True)
     context.run(file_system.mount_command(volume, mapping), heartbeat.beat)
-    with suppress(VolumeError):  # A full volume is served all the same.
+    try:
+        if file_system.read_space(volume, mapping).size < mapping.size:
+            context.run(file_system.grow_command(volume), heartbeat.beat)
         context.run(file_system.prepare_probe_command(volume), heartbeat.beat)
-    if file_system.read_space(volume, mapping).size < mapping.size:
-        context.run(file_system.grow_command(volume), heartbeat.beat)
+    except VolumeError as error:  # A full volume is served all the same.
+        log(str(error))
     return True
+
+
+def _grow_image(context: Context, size: int) -> None:
+    """Try once. A volume that cannot grow must not stay unmounted."""
+    name = context.volume.name
+    try:
+        context.pool.grow_image(name, size)
+    except VolumeError as error:
+        log(f"the image cannot grow: {error}")
+    context.pool.update_record(name, lambda record: record._replace(size=0) if record.size == size else record)
 
 
 def _wait_for_turn(context: Context) -> tuple[Record, CtdbView] | None:

@@ -1,0 +1,75 @@
+"""The tab and the dialogs for failover volumes, fed with states."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from PySide6.QtCore import QSize
+from pytestqt.qtbot import QtBot
+
+from nasclustergui.core.errors import ServiceDown
+from nasclustergui.subsystems.share.failover.dialogs import CreateFailoverVolumeDialog, MoveFailoverVolumeDialog
+from nasclustergui.subsystems.share.page.page import SharesPage
+from nasclustergui.subsystems.share.smb.dialogs import CreateShareDialog
+from nasclustergui.ui.dialogs.form import DialogContext
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from tests.gui.page_pictures import save_screenshot, show_with_header
+from tests.support.failover_states import ADDRESS, GIVEN_UP, HEALTHY, facts
+from tests.support.shares import OFFICE, PROFILE
+
+SIZE = QSize(1142, 560)
+
+
+@pytest.fixture
+def page(qtbot: QtBot) -> Iterator[SharesPage]:
+    shown = SharesPage(PROFILE)
+    shown.set_state(HEALTHY)
+    window = show_with_header(shown, "Shares", qtbot, SIZE)
+    yield shown
+    window.close()
+
+
+def cells(page: SharesPage) -> list[str]:
+    assert page.run_action("share.failover:fast")
+    return [cell.text for cell in page.tables["failover"].tree.current_row().cells]
+
+
+def test_tab_shows_the_holder_and_the_space(page: SharesPage, output: Path) -> None:
+    assert cells(page)[:4] == ["fast", "Healthy", "node2", ADDRESS]
+    assert cells(page)[4].split() == ["20.0", "GiB", "of", "100.0", "GiB"]
+    save_screenshot(page.window(), output / "failover-volumes.png")
+    page.set_state(GIVEN_UP)
+    assert cells(page)[1] == "Unavailable"
+    page.set_state(HEALTHY, ServiceDown("No route."))
+    assert cells(page)[1] == "Stale"
+
+
+def test_new_volume_gets_the_address_of_the_others_and_no_more_than_fits(page: SharesPage, output: Path) -> None:
+    dialog = CreateFailoverVolumeDialog(PROFILE, BackgroundReader(), page)
+    dialog.name.setText("scans")
+    dialog.volume_size.setText("1TB")
+    dialog.show_facts(facts())
+    assert (dialog.address.text(), dialog.plan) == (ADDRESS, None)
+    dialog.volume_size.setText("200GB")
+    dialog.show_facts(facts(OFFICE))
+    assert dialog.plan.title == "Create failover volume scans"
+    dialog.show()
+    save_screenshot(dialog, output / "failover-volume-create.png")
+    dialog.close()
+
+
+def test_volume_that_has_failed_can_be_tried_again_where_it_is(page: SharesPage) -> None:
+    dialog = MoveFailoverVolumeDialog(DialogContext(GIVEN_UP, PROFILE, page, BackgroundReader()), "fast")
+    assert [dialog.target.itemText(index) for index in range(dialog.target.count())] == ["node1", "node3", "node2"]
+
+
+def test_share_dialog_takes_the_volume_but_refuses_its_missing_features(page: SharesPage) -> None:
+    dialog = CreateShareDialog(DialogContext(HEALTHY, PROFILE, page, BackgroundReader()), volume="fast")
+    dialog.name.setText("scans")
+    dialog.refresh()
+    assert "/srv/failover/fast/scans" in dialog.plan.steps[0].title
+    dialog.switches["recycle_bin"].setChecked(True)
+    dialog.refresh()
+    assert dialog.plan is None
