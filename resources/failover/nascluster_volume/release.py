@@ -27,6 +27,7 @@ class Release:
         self._heartbeat = Heartbeat(context, mapping)
         self._started_at = time.monotonic()
         self._error = ""
+        self._was_hung = context.reporter.status.phase is Phase.HUNG
 
     def run(self) -> None:
         """Keep trying until the mapping is gone. The next holder waits for as long as data is being written."""
@@ -50,7 +51,7 @@ class Release:
         if not record.is_held_by(self._mapping.client):
             return record
         record = record._replace(is_releasing=True)
-        return record if record.rescuer else record.with_progress()  # A rescuer has already waited.
+        return record if self._was_hung else record.with_progress()
 
     def _wait_for_address_to_leave(self) -> None:
         """Clients then reconnect, instead of getting errors from this node."""

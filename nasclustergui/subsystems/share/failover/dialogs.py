@@ -43,7 +43,7 @@ class CreateFailoverVolumeDialog(PlanForm):
             title=_("Create failover volume"),
             description=_("One node at a time serves it from Ceph. If that node fails, another takes over."),
             profile=profile,
-            size=QSize(760, 700),
+            size=QSize(760, 620),
             parent=parent,
         )
         self._facts: FailoverFacts | NasError = InvalidInput(_("Checking the nodes…"))
@@ -58,7 +58,7 @@ class CreateFailoverVolumeDialog(PlanForm):
             self.add_field("size", _("Size, such as 500GB"), self.volume_size),
             self.add_field("address", _("Floating address"), self.address),
         )
-        self.build_layout(fields, self._room, self.keeps_timeouts, self.consequences_panel)
+        self.build_form(fields, self._room, self.keeps_timeouts)
         reading = reader.read(self, read_creation_facts, self.show_facts, self.show_facts)
         self.finished.connect(lambda _result: reading.cancel())
 
