@@ -172,6 +172,7 @@ def _failure_problem(key: str, failure: _Failure, explanations: Sequence[Problem
             effect.format(endpoints=names),
             evidence_text(results),
             _("Probable cause: {title}").format(title=cause.title) if cause else "",
+            cause.text if cause and failure.kind is FailureKind.NO_SPACE else "",
         ),
         advice=cause.advice if cause and cause.advice else _advice(results[0], failure.kind),
         action=(cause.action if cause else None) or show_endpoints,

@@ -6,7 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from nasclustergui.cluster.protection.model import FolderFacts, NoBackupReason, Protection, ProtectionLevel
-from nasclustergui.cluster.protection.patterns import excludes_all_files, excludes_folder, job_patterns
+from nasclustergui.cluster.protection.patterns import (
+    excludes_all_files,
+    excludes_folder,
+    excludes_most_files,
+    job_patterns,
+)
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.subsystems.backup.health import DAMAGE_CAUSES, job_problems
 from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState, JobStatus, RunKind, SavedSource
@@ -97,6 +102,9 @@ def _with_copy(
     if not _is_older(folder, status, saved.backup_time):
         item = replace(item, details=_("Its folder was created or moved after the last backup."))
         return _awaiting_backup(item, source, job, folder)
+    if excludes_most_files(patterns or (), source.volume, folder.files):
+        details = join_sentences(_("The last backup left out most files of a sample."), _exclusions_text(job))
+        return replace(item, level=ProtectionLevel.PARTIAL, details=details)
     is_proven = _is_proven(source, status, saved, folder)
     notes = (
         _("The job excludes it from now on.") if _leaves_out(job_patterns(job), source, folder) else "",

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.cluster.protection.model import FolderFacts
-from nasclustergui.cluster.protection.patterns import excludes_all_files, excludes_folder
+from nasclustergui.cluster.protection.patterns import excludes_folder, excludes_most_files
 from nasclustergui.core.clock import is_playback
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, NotRecorded
@@ -68,11 +68,11 @@ def _read_files(
     exclusions: Sequence[Sequence[str]],
     job: Job,
 ) -> dict[str, tuple[str, ...]]:
-    """List a few files of each folder, and many of those in which all of these are excluded."""
+    """List a few files of each folder, and many of those in which most of these are excluded."""
 
     def is_in_doubt(path: str) -> bool:
         applicable = (patterns for patterns in exclusions if not excludes_folder(patterns, BackupSource(volume, path)))
-        return any(not files.get(path) or excludes_all_files(patterns, volume, files[path]) for patterns in applicable)
+        return any(not files.get(path) or excludes_most_files(patterns, volume, files[path]) for patterns in applicable)
 
     files: dict[str, tuple[str, ...]] = {}
     for asked, limit in ((bricks[:1], _FIRST_NAMES), (bricks, _MAX_NAMES // max(1, len(bricks)))):

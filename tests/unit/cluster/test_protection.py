@@ -154,6 +154,12 @@ def test_a_share_whose_files_are_all_excluded_has_no_backup(files, reason):
     assert (item.reason, item.last_backup is None) == (reason, bool(reason))
 
 
+@pytest.mark.parametrize(("files", "level"), [(("a.iso", "b.iso", "c.txt"), "partial"), (("a.iso", "c.txt"), "proven")])
+def test_a_share_whose_files_are_mostly_excluded_is_partly_backed_up(files, level):
+    folder = FolderFacts(since=0.0, files=tuple(f"{TEAM.path}/{file}" for file in files))
+    assert judge(with_saved(path=TEAM.path, excludes=("data/**/*.iso",)), folder).level == level
+
+
 def test_changed_exclusions_count_from_the_next_backup():
     assert judge(with_saved(excludes=("data/shares",))).reason == "not-backed-up-yet"
     item = judge(with_saved(replace(JOB, excludes=("team",)), excludes=()))

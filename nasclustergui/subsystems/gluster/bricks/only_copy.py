@@ -164,10 +164,21 @@ class _SetCheck:
         if brick.name in last_good_holders(self.volume, self.leaving):
             text = _("The bricks differ, and the right copies may be only on {brick}.")
             return self._finding(brick, entries=None, text=text)
+        if self._outvotes_bad_copy(brick):
+            text = _("The bricks differ. Without {brick}, the damaged copies would be forgotten, and could spread.")
+            return self._finding(brick, entries=None, text=text)
         if self.volume.type is VolumeType.DISTRIBUTE:
             text = _("{brick} holds the only copy of its files: the volume is not replicated.")
             return self._finding(brick, entries=None, text=text)
         return self._check_copies(brick) or self._check_without_suspects(brick)
+
+    def _outvotes_bad_copy(self, brick: Brick) -> bool:
+        """A report is about one exact set of bricks. A brick that has failed must stay replaceable all the same."""
+        reports = self.volume.verification.sets[self.set_number - 1 : self.set_number]
+        staying = {position for position, other in enumerate(self.brick_set) if other.name not in self.leaving}
+        position = self.brick_set.index(brick)
+        groups = (set(group) for report in reports for group in report.good_copy_holders)
+        return brick.online is not False and any(position in group and not staying <= group for group in groups)
 
     def _check_copies(self, brick: Brick) -> OnlyGoodCopy | None:
         return (

@@ -9,7 +9,7 @@ from urllib.parse import quote
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.text import printable
@@ -210,6 +210,14 @@ def _repair_step(volume: Volume, items: Sequence[ReplicaDifference], paths: Sequ
     )
 
 
+def _replaced_bricks(item: ReplicaDifference, source: str) -> list[str]:
+    """Return nothing for a chosen source, whose equals are not known here."""
+    if source or not item.is_decided:
+        return []
+    copies = enumerate(item.copies)
+    return [copy.brick for position, copy in copies if any(position not in right for right in item.verdict.values())]
+
+
 def _repair_consequences(items: Sequence[ReplicaDifference], source: str, *, left_count: int) -> Iterator[Consequence]:
     chosen = [copy for item in items if (copy := item.copy_on(source))]
     if count := sum(not copy.exists for copy in chosen):
@@ -221,6 +229,8 @@ def _repair_consequences(items: Sequence[ReplicaDifference], source: str, *, lef
     for item in items[:_MAX_LISTED_ENTRIES]:
         details = _("{difference}. Repair from: {bricks}")
         details = details.format(difference=text.aspects_text(item), bricks=source or text.sources_text(item))
+        if replaced := _replaced_bricks(item, source):
+            details = join_sentences(details, _("Replaced on: {bricks}").format(bricks=", ".join(replaced)))
         yield Consequence(Severity.INFO, printable(item.path), details)
     if count := len(items[_MAX_LISTED_ENTRIES:]):
         yield Consequence(Severity.INFO, ngettext("and {n} more file", "and {n} more files", count).format(n=count))

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.share.availability import is_share_full, serving_n
 from nasclustergui.subsystems.share.model import ShareState, ShareUsage, SmbShare
 from nasclustergui.subsystems.share.size_limits.usage import (
     NEARLY_FULL_PERCENT,
+    bin_size_text,
     has_differing_size,
     is_nearly_full,
     observed_usage,
@@ -92,13 +93,7 @@ def full_bin_problems(state: ShareState) -> Iterator[Problem]:
 
 
 def _bin_text(share: SmbShare, usage: ShareUsage) -> str:
-    sentences = [_("Writes fail at {limit}.").format(limit=format_size(usage.total))]
-    if usage.recycled is None:
-        sentences.append(_("The size of its recycle bins is unknown."))
-    elif usage.is_recycled_partial:
-        sentences.append(_("Its recycle bins hold at least {size}.").format(size=format_size(usage.recycled)))
-    else:
-        sentences.append(_("Its recycle bins hold {size}.").format(size=format_size(usage.recycled)))
+    sentences = [_("Writes fail at {limit}.").format(limit=format_size(usage.total)), bin_size_text(usage)]
     if not (has_flat_bins(share) and prepares_bins(share)):
         sentences.append(_("When it is full, deleted files bypass the recycle bin and are lost."))
     return join_sentences(*sentences)

@@ -52,6 +52,14 @@ def usage_text(state: ShareState, share: SmbShare) -> str:
     return _("{used} of {size}").format(used=format_size(used), size=limit)
 
 
+def bin_size_text(usage: ShareUsage) -> str:
+    if usage.recycled is None:
+        return _("The size of its recycle bins is unknown.")
+    if usage.is_recycled_partial:
+        return _("Its recycle bins hold at least {size}.").format(size=format_size(usage.recycled))
+    return _("Its recycle bins hold {size}.").format(size=format_size(usage.recycled))
+
+
 def limit_capacities(state: ShareState) -> Iterator[Capacity]:
     for share in filter(size_limit, state.shares):
         yield Capacity(

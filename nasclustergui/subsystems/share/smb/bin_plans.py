@@ -9,6 +9,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
 from nasclustergui.subsystems.share.permissions.storage import storage_nodes
+from nasclustergui.subsystems.share.size_limits.usage import bin_size_text, observed_usage
 from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins, empty_bins_command
 
 
@@ -28,7 +29,9 @@ def plan_empty_recycle_bins(state: ShareState, name: str, cluster: str) -> Plan:
         undo_text=_("Cannot be undone"),
         unverified_reason=_("Users can delete further files at any time. The command fails if it cannot delete one."),
     )
+    usage = observed_usage(state, share)
     text = join_sentences(
+        bin_size_text(usage) if usage and usage.recycled is not None else "",
         _("This applies to all folders named .recycle-… at the top of the share."),
         _("Folders of other owners that were moved into a bin are kept."),
     )

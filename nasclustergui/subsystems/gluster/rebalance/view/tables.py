@@ -127,7 +127,7 @@ def state_badge(state: TaskState) -> StatusBadge:
         TaskState.COMPLETED: StatusBadge("ok", _("Done")),
         TaskState.FAILED: StatusBadge("warn", _("Failed")),
         TaskState.STOPPED: StatusBadge("stopped", _("Stopped")),
-        TaskState.STALE: StatusBadge("warn", _("Stale")),
+        TaskState.STALE: StatusBadge("warn", pgettext("task state", "Stale")),
     }.get(state, StatusBadge("unknown", _("Waiting")))
 
 

@@ -75,7 +75,18 @@ def test_brick_with_the_only_good_copy_may_not_leave(position: int, is_needed: b
     brick = differing.bricks[position]
     effects = failure_effects(state(differing), FailureScenario(failed_nodes=frozenset({brick.node})))
     assert any(effect.harm >= Harm.OUTAGE for effect in effects) is is_needed
-    assert bool(only_good_copies(differing, [brick.name], {brick.name: 0})) is is_needed
+    assert only_good_copies(differing, [brick.name], {brick.name: 0})
+
+
+@pytest.mark.parametrize(
+    ("position", "is_online", "is_refused"), [(0, True, True), (0, False, False), (2, True, False)]
+)
+def test_good_brick_may_not_leave_a_damaged_one_behind(position: int, is_online: bool, is_refused: bool) -> None:
+    differing = verified(difference_count=1, good_copy_holders=((0, 1),))
+    leaving = replace(differing.bricks[position], online=is_online)
+    bricks = tuple(leaving if brick.name == leaving.name else brick for brick in differing.bricks)
+    pending = dict.fromkeys((brick.name for brick in bricks), 0)
+    assert bool(only_good_copies(replace(differing, bricks=bricks), [leaving.name], pending)) is is_refused
 
 
 def test_last_verified_says_what_was_left_out() -> None:
