@@ -12,7 +12,7 @@ from statistics import median
 from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.text import rate_text, workload_title
 from tests.bench.measure import Figure
-from tests.bench.share_servers import OFFICE, OURS, PLAIN, STOCK, ShareServer, start_servers
+from tests.bench.share_servers import OFFICE, OURS, PLAIN, STOCK, ShareServer, measure_in_turns, start_servers
 from tests.lab.cluster import Lab
 from tests.lab.delay import delayed_links
 from tests.lab.requirements import unavailable_reason
@@ -38,19 +38,11 @@ def run() -> Iterator[Figure]:
 
 
 def compare(lab: Lab) -> Iterator[Figure]:
-    direct = measure_in_turns(lab, [OURS, STOCK, OFFICE, PLAIN])
+    direct = measure_in_turns(lab, [OURS, STOCK, OFFICE, PLAIN], SETTINGS, ROUNDS)
     yield from figures(direct, condition="")
     with delayed_links(lab, DELAY_SECONDS):
-        delayed = measure_in_turns(lab, [OURS, STOCK, OFFICE])
+        delayed = measure_in_turns(lab, [OURS, STOCK, OFFICE], SETTINGS, ROUNDS)
     yield from figures({**direct, **delayed}, condition=f", {DELAY_SECONDS * 1000:g} ms")
-
-
-def measure_in_turns(lab: Lab, servers: Sequence[ShareServer]) -> dict[ShareServer, list[ProtocolRates]]:
-    results: dict[ShareServer, list[ProtocolRates]] = {server: [] for server in servers}
-    for number in range(ROUNDS):
-        for server in reversed(servers) if number % 2 else servers:
-            results[server].append(server.measure(lab, SETTINGS))
-    return results
 
 
 def figures(results: Results, condition: str) -> Iterator[Figure]:

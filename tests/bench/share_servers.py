@@ -1,9 +1,9 @@
-"""The servers that `bench_share` compares. All of them serve from node 1 and its first disk."""
+"""The servers that the benchmarks of shares compare. All of them serve from node 1."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from nasclustergui.subsystems.share.benchmark import commands
@@ -11,8 +11,10 @@ from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareB
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
+from tests.lab.failover_cluster import holder
 from tests.lab.plain_samba import PLAIN_PORT, PLAIN_ROOT, PLAIN_SHARE, start_daemon, start_plain_samba
 from tests.lab.roots import NodeOS
+from tests.lab.services import failover_volume
 from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, SMB_USER, VOLUME
 from tests.lab.smb_cluster import SETUP, run_app
 
@@ -52,6 +54,7 @@ class ShareServer:
     nfs_port: int = OTHER_NFS_PORT
     mount_port: int = OTHER_MOUNT_PORT
     has_nfs: bool = True
+    directory: str = TEST_DIRECTORY
 
     @property
     def clients(self) -> Mapping[str, Mapping[str, object]]:
@@ -62,7 +65,7 @@ class ShareServer:
 
     def measure(self, lab: Lab, settings: ShareBenchmarkSettings) -> ProtocolRates:
         """Run the program of `share benchmark`. The folder for listings stays for the next call."""
-        arguments = ("measure", f"{self.root}/{TEST_DIRECTORY}", commands.settings_json(settings, self.clients))
+        arguments = ("measure", f"{self.root}/{self.directory}", commands.settings_json(settings, self.clients))
         output = lab.exec(1, *commands.PROGRAM, *arguments, timeout=commands.TIME_LIMIT_SECONDS).stdout
         rates: ProtocolRates = json.loads(output.splitlines()[-1])["rates"]
         return rates
@@ -72,6 +75,38 @@ OURS = ShareServer("ours", MOUNT_POINT, nfs_port=NFS_PORT, mount_port=MOUNT_PORT
 OFFICE = ShareServer("office", MOUNT_POINT, has_nfs=False)  # the same files, with the profile for office files
 STOCK = ShareServer("stock", STOCK_ROOT)
 PLAIN = ShareServer(PLAIN_SHARE, PLAIN_ROOT, smb_port=PLAIN_PORT)
+FAILOVER = ShareServer("fast", "/srv/failover/fast", has_nfs=False, directory="fast")
+
+
+def measure_in_turns(
+    lab: Lab, servers: Sequence[ShareServer], settings: ShareBenchmarkSettings, rounds: int
+) -> dict[ShareServer, list[ProtocolRates]]:
+    results: dict[ShareServer, list[ProtocolRates]] = {server: [] for server in servers}
+    for number in range(rounds):
+        for server in reversed(servers) if number % 2 else servers:
+            results[server].append(server.measure(lab, settings))
+    return results
+
+
+def start_failover_servers(lab: Lab) -> None:
+    """Set up `FAILOVER`, and `OURS` and `PLAIN` without NFS. The lab also needs Ceph and the stand-in for RBD."""
+    run_app(lab, *SETUP, "--yes")
+    _add_user(lab)
+    _create_directories(lab, MOUNT_POINT)
+    run_app(lab, "share", "create", OURS.name, VOLUME, f"--directory={TEST_DIRECTORY}", "--yes")
+    options = (f"--size={failover_volume.SIZE}", f"--address={failover_volume.ADDRESS}", "--yes")
+    run_app(lab, "failover-volume", "create", FAILOVER.name, *options)
+    if holder(lab, FAILOVER.name) != 1:
+        run_app(lab, "failover-volume", "move", FAILOVER.name, "node1", "--yes")
+    run_app(lab, "share", "create", FAILOVER.name, FAILOVER.name, "--yes")
+    lab.exec(1, "chown", f"{SMB_USER}:", f"{FAILOVER.root}/{FAILOVER.directory}")
+    _start_plain_samba(lab)
+    install_program(lab)
+
+
+def _start_plain_samba(lab: Lab) -> None:
+    _create_directories(lab, PLAIN_ROOT)
+    start_plain_samba(lab, {PLAIN_SHARE: f"{PLAIN_ROOT}/{TEST_DIRECTORY}"})
 
 
 def start_servers(lab: Lab) -> None:
@@ -83,8 +118,7 @@ def start_servers(lab: Lab) -> None:
     _add_user(lab)
     _share_ours(lab)
     _share_stock_volume(lab)
-    _create_directories(lab, PLAIN_ROOT)
-    start_plain_samba(lab, {PLAIN_SHARE: f"{PLAIN_ROOT}/{TEST_DIRECTORY}"})
+    _start_plain_samba(lab)
     _start_other_ganesha(lab)
     install_program(lab)
 

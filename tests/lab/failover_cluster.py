@@ -6,7 +6,9 @@ import json
 import subprocess
 import threading
 import time
-from itertools import pairwise
+from collections.abc import Iterable
+from contextlib import suppress
+from itertools import pairwise, zip_longest
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Self
@@ -15,8 +17,9 @@ from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.paths import LabError
 from tests.lab.procs import wait_until
+from tests.lab.services import ceph
 from tests.lab.services.failover_volume import ADDRESS
-from tests.lab.services.shares import SMB_PASSWORD, SMB_USER
+from tests.lab.services.shares import SMB_PASSWORD, SMB_USER, ctdb_is_healthy
 from tests.lab.smb_cluster import smbclient
 
 # Ceph and Samba's programs, but no GlusterFS and no volume yet
@@ -68,6 +71,23 @@ def agent_phases(lab: Lab, n: int) -> list[str]:
     return ["error" if status["ceph_error"] else status["phase"] for status in map(json.loads, lines)]
 
 
+def wait_until_recovered(lab: Lab) -> None:
+    """Wait until every node could hold the volumes again."""
+
+    def has_recovered() -> bool:
+        try:
+            volumes = zip_longest(*(agent_phases(lab, n) for n in lab.spec.numbers), fillvalue="")
+            expected = ("mounted", *["standby"] * (lab.spec.nodes - 1))
+            is_settled = {tuple(sorted(phases)) for phases in volumes} == {expected}
+            return is_settled and all(ctdb_is_healthy(lab.spec, n) for n in lab.spec.numbers)
+        except LabError:  # A node is still booting.
+            return False
+
+    if not wait_until(has_recovered, RECOVERY_SECONDS, pause=2):
+        raise LabError(f"the nodes do not recover:\n{agent_logs(lab)}")
+    ceph.wait_until_clean(lab.spec)
+
+
 def file_system_errors(lab: Lab, volume: str) -> str:
     """Run `btrfs check` with all data checksums on the frozen file system, and return its complaints."""
     path = f"/srv/failover/{volume}"
@@ -85,9 +105,31 @@ def unfenced_mappings(lab: Lab, volume: str) -> list[str]:
     clients = [client for n in nodes for client in lab.sh(n, script, check=False).stdout.split()]
     if len(clients) < 2:
         return clients
-    blocklists = (lab.sh(n, "timeout 20 ceph osd blocklist ls", check=False) for n in running_nodes(lab))
-    blocklist = next(result.stdout for result in blocklists if result.returncode == 0).split()
+    blocklist = _blocklist(lab)
     return [client for client in clients if client not in blocklist]
+
+
+def _blocklist(lab: Lab) -> list[str]:
+    results = (lab.sh(n, "timeout 20 ceph osd blocklist ls", check=False) for n in running_nodes(lab))
+    return next((result.stdout for result in results if result.returncode == 0), "").split()
+
+
+def unblock_mounts(lab: Lab) -> None:
+    """If a mount hangs, fail the requests of the mappings that are fenced already.
+
+    The nodes share one kernel, in which a btrfs that hangs while it writes its superblock blocks every btrfs mount.
+    """
+    has_hung_mount = "ps -C mount -o etimes= | awk '$1 > 5 { found = 1 } END { exit !found }'"
+    if all(lab.sh(n, has_hung_mount, check=False).returncode for n in running_nodes(lab)):
+        return
+    script = """for file in /sys/bus/rbd/devices/*/client_addr; do
+            id=$(basename "${file%/*}")
+            case " $1 " in *" $(cat "$file") "*) pkill -KILL -f "^[^ ]*stand-in-rbd-file .*/$id/image$";; esac
+        done"""
+    blocklist = " ".join(_blocklist(lab))
+    for n, status in zip(lab.spec.all_numbers, lab.status(), strict=True):
+        if blocklist and status.on:
+            lab.exec(n, "sh", "-c", script, "sh", blocklist, check=False)
 
 
 class Writer:
@@ -131,8 +173,12 @@ class Writer:
 
     def wait_for_writes(self, count: int = 3) -> None:
         wanted = len(self.acknowledged_at) + count
-        if not wait_until(lambda: len(self.acknowledged_at) >= wanted, RECOVERY_SECONDS, pause=0.1):
-            raise LabError(f"the share {self.share} takes no writes:\n{agent_logs(self._lab)}")
+        deadline = time.monotonic() + RECOVERY_SECONDS
+        while not wait_until(lambda: len(self.acknowledged_at) >= wanted, 5, pause=0.1):
+            if time.monotonic() > deadline:
+                raise LabError(f"the share {self.share} takes no writes:\n{agent_logs(self._lab)}")
+            with suppress(LabError):  # A node is still booting.
+                unblock_mounts(self._lab)
 
     def longest_outage(self) -> float:
         return max(later - earlier for earlier, later in pairwise(self.acknowledged_at.values()))
@@ -145,6 +191,9 @@ class Writer:
                 raise LabError(f"{self.folder} cannot be read from the share {self.share}")
             contents = {copy.name: copy.read_bytes() for copy in Path(copies).iterdir()}
         return [name for name in self.acknowledged_at if contents.get(name) != name.encode() * self._repetitions]
+
+    def size_of(self, names: Iterable[str]) -> int:
+        return sum(map(len, names)) * self._repetitions
 
     def delete_files(self) -> None:
         self._run(f"deltree {self.folder}")

@@ -14,19 +14,16 @@ from tests.faults.failover.events import EVENTS
 from tests.lab.cluster import Lab, take_down
 from tests.lab.failover_cluster import (
     CEPH_LAB,
-    RECOVERY_SECONDS,
     Writer,
     agent_logs,
-    agent_phases,
     file_system_errors,
     holder,
     unfenced_mappings,
+    wait_until_recovered,
 )
-from tests.lab.paths import LabError, LabPaths
-from tests.lab.procs import wait_until
-from tests.lab.services import ceph
+from tests.lab.paths import LabPaths
 from tests.lab.services.failover_volume import ADDRESS, VOLUME
-from tests.lab.services.shares import SMB_USER, ctdb_is_healthy
+from tests.lab.services.shares import SMB_USER
 from tests.lab.smb_cluster import create_user, run_app
 
 VOLUMES = (VOLUME, "second")  # Each has a share of its own name.
@@ -79,22 +76,6 @@ def running_lab(name: str, *, keeps_lab: bool) -> Iterator[Lab]:
     finally:
         if not keeps_lab:
             take_down(name)
-
-
-def wait_until_recovered(lab: Lab) -> None:
-    """Wait until every node could hold the volumes again."""
-
-    def has_recovered() -> bool:
-        try:
-            phases = sorted(phase for n in lab.spec.numbers for phase in agent_phases(lab, n))
-            expected = ["mounted"] * len(VOLUMES) + ["standby"] * len(VOLUMES) * (lab.spec.nodes - 1)
-            return phases == expected and all(ctdb_is_healthy(lab.spec, n) for n in lab.spec.numbers)
-        except LabError:  # A node is still booting.
-            return False
-
-    if not wait_until(has_recovered, RECOVERY_SECONDS, pause=2):
-        raise LabError(f"the nodes do not recover:\n{agent_logs(lab)}")
-    ceph.wait_until_clean(lab.spec)
 
 
 def run_event(lab: Lab, name: str) -> Outcome:

@@ -17,7 +17,8 @@ _SLOW_LINK_MEGABITS = 1000
 def durability_consequence() -> Consequence:
     text = _(
         "If its node crashes, files that were closed without a flush can be missing or incomplete, without an error. "
-        "That concerns the last seconds, and at most about 64 MiB. Flushed files are safe. "
+        "That concerns the last seconds. If Ceph is slow, clients must wait once 64 MiB are unwritten. "
+        "Flushed files are safe. "
         "A share can flush every write, which is much slower."
     )
     return Consequence(Severity.WARN, _("A crash can lose the last moments of a failover volume"), text)
