@@ -11,7 +11,7 @@ from nasclustergui.subsystems.share.benchmark.model import ProtocolRates, ShareB
 from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
-from tests.lab.failover_cluster import holder
+from tests.lab.failover_cluster import create_volume_on_first_node
 from tests.lab.plain_samba import PLAIN_PORT, PLAIN_ROOT, PLAIN_SHARE, start_daemon, start_plain_samba
 from tests.lab.roots import NodeOS
 from tests.lab.services import failover_volume
@@ -75,7 +75,7 @@ OURS = ShareServer("ours", MOUNT_POINT, nfs_port=NFS_PORT, mount_port=MOUNT_PORT
 OFFICE = ShareServer("office", MOUNT_POINT, has_nfs=False)  # the same files, with the profile for office files
 STOCK = ShareServer("stock", STOCK_ROOT)
 PLAIN = ShareServer(PLAIN_SHARE, PLAIN_ROOT, smb_port=PLAIN_PORT)
-FAILOVER = ShareServer("fast", "/srv/failover/fast", has_nfs=False, directory="fast")
+FAILOVER = ShareServer("fast", failover_volume.MOUNT_POINT, has_nfs=False, directory="fast")
 
 
 def measure_in_turns(
@@ -94,11 +94,8 @@ def start_failover_servers(lab: Lab) -> None:
     _add_user(lab)
     _create_directories(lab, MOUNT_POINT)
     run_app(lab, "share", "create", OURS.name, VOLUME, f"--directory={TEST_DIRECTORY}", "--yes")
-    options = (f"--size={failover_volume.SIZE}", f"--address={failover_volume.ADDRESS}", "--yes")
-    run_app(lab, "failover-volume", "create", FAILOVER.name, *options)
-    if holder(lab, FAILOVER.name) != 1:
-        run_app(lab, "failover-volume", "move", FAILOVER.name, "node1", "--yes")
-    run_app(lab, "share", "create", FAILOVER.name, FAILOVER.name, "--yes")
+    create_volume_on_first_node(lab)
+    run_app(lab, "share", "create", FAILOVER.name, failover_volume.VOLUME, "--yes")
     lab.exec(1, "chown", f"{SMB_USER}:", f"{FAILOVER.root}/{FAILOVER.directory}")
     _start_plain_samba(lab)
     install_program(lab)

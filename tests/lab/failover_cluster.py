@@ -18,9 +18,9 @@ from tests.lab.inside import hub_command
 from tests.lab.paths import LabError
 from tests.lab.procs import wait_until
 from tests.lab.services import ceph
-from tests.lab.services.failover_volume import ADDRESS
+from tests.lab.services.failover_volume import ADDRESS, SIZE, VOLUME
 from tests.lab.services.shares import SMB_PASSWORD, SMB_USER, ctdb_is_healthy
-from tests.lab.smb_cluster import smbclient
+from tests.lab.smb_cluster import run_app, smbclient
 
 # Ceph and Samba's programs, but no GlusterFS and no volume yet
 CEPH_LAB = {
@@ -58,6 +58,12 @@ def holder(lab: Lab, volume: str) -> int:
     if not wait_until(is_settled, RECOVERY_SECONDS, pause=1):
         raise LabError(f"{volume} is mounted on {found}:\n{agent_logs(lab)}")
     return found[0]
+
+
+def create_volume_on_first_node(lab: Lab) -> None:
+    run_app(lab, "failover-volume", "create", VOLUME, f"--size={SIZE}", f"--address={ADDRESS}", "--yes")
+    if holder(lab, VOLUME) != 1:
+        run_app(lab, "failover-volume", "move", VOLUME, "node1", "--yes")
 
 
 def agent_logs(lab: Lab, lines: int = 25) -> str:

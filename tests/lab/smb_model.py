@@ -2,7 +2,7 @@
 
 import json
 import sys
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 from tests.lab.cluster import Lab
 from tests.lab.paths import SCRIPTS
@@ -10,13 +10,16 @@ from tests.lab.plain_samba import PLAIN_PORT, PLAIN_SHARE
 from tests.lab.services.shares import SHARE, SMB_PASSWORD, SMB_USER
 
 
-def model_difference(lab: Lab, *, seed: int, count: int, caseless_turns: Collection[int] = ()) -> str:
+def model_difference(
+    lab: Lab, *, seed: int, count: int, caseless_turns: Collection[int] = (), addresses: Sequence[str] = ()
+) -> str:
     """Return the first result that differs from the plain Samba's with the operations before it, or "".
 
-    In `caseless_turns`, names may differ in letter case.
+    In `caseless_turns`, names may differ in letter case. The two clients' `addresses` default to nodes 1 and 2.
     """
     password_hash = lab.exec(1, "pdbedit", "-w", SMB_USER).stdout.split(":")[3]
-    servers = (f"{lab.address(1)}:{PLAIN_PORT}/{PLAIN_SHARE}", *(f"{lab.address(n)}:445/{SHARE}" for n in (1, 2)))
+    addresses = addresses or (lab.address(1), lab.address(2))
+    servers = (f"{lab.address(1)}:{PLAIN_PORT}/{PLAIN_SHARE}", *(f"{address}:445/{SHARE}" for address in addresses))
     script = (str(SCRIPTS / "smb_model.py"), str(seed), str(count), SMB_USER, password_hash, *servers)
     transcripts = json.loads(lab.hub(sys.executable, "-B", *script, timeout=840).stdout)
     plain = transcripts["plain"]

@@ -13,14 +13,13 @@ from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import Writer, agent_phases, file_system_errors, holder, mounting_nodes
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
-from tests.lab.services.failover_volume import ADDRESS, VOLUME
+from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.services.shares import FLOATING_ADDRESSES, SHARE
 from tests.lab.smb_cluster import run_app, smbclient
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares": True, "failover_volume": True, "memory_mb": 2048}
 FAST_SHARE = "projects"
-PATH = f"/srv/failover/{VOLUME}"
 
 
 @pytest.fixture(scope="module")
@@ -41,8 +40,8 @@ def blocklist(lab: Lab) -> str:
 def test_only_the_holder_has_the_files(office: Lab) -> None:
     n = holder(office, VOLUME)
     assert listed(office)[VOLUME]["holder"] == f"node{n}"
-    office.exec(n, "btrfs", "subvolume", "show", f"{PATH}/{FAST_SHARE}")
-    assert office.sh(n % 3 + 1, f"ls -A {PATH}; stat -c %a {PATH}").stdout == "0\n"
+    office.exec(n, "btrfs", "subvolume", "show", f"{MOUNT_POINT}/{FAST_SHARE}")
+    assert office.sh(n % 3 + 1, f"ls -A {MOUNT_POINT}; stat -c %a {MOUNT_POINT}").stdout == "0\n"
     assert f"\\\\{ADDRESS}\\{FAST_SHARE}" in run_app(office, "share", "show", FAST_SHARE)
 
 
@@ -61,7 +60,7 @@ def test_move_and_growth_lose_nothing_and_fence_nobody(office: Lab) -> None:
 
 def test_volume_with_another_mount_does_not_move(office: Lab) -> None:
     n = holder(office, VOLUME)
-    office.exec(n, "mount", "--bind", PATH, "/mnt")
+    office.exec(n, "mount", "--bind", MOUNT_POINT, "/mnt")
     try:
         assert "also mounted at /mnt" in run_app(office, "failover-volume", "move", VOLUME, "--yes", status=1)
     finally:
@@ -70,7 +69,7 @@ def test_volume_with_another_mount_does_not_move(office: Lab) -> None:
 
 
 def test_copies_on_the_server_do_not_deadlock_the_commits(office: Lab) -> None:
-    script = f"""cd {PATH}/{FAST_SHARE} && mkdir clones && cd clones || exit
+    script = f"""cd {MOUNT_POINT}/{FAST_SHARE} && mkdir clones && cd clones || exit
         for worker in 1 2 3 4; do
             for n in $(seq 150); do echo $n > $worker && cp --reflink=always $worker $worker-$n || exit; done &
         done

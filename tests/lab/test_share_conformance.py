@@ -16,6 +16,7 @@ from tests.lab.smbtorture_differences import KNOWN_DIFFERENCES
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares_installed": True}
 PARALLEL_TESTS = 8
+PLAIN_DIRECTORIES = {f"plain{number}": f"{PLAIN_ROOT}/{number}" for number in range(2 * PARALLEL_TESTS)}
 SUBPARTS = ("windows", "homes", "time-machine")
 ADMINISTRATOR = "admin1"
 WRITABLE_PRESETS = {  # With the options that each needs
@@ -32,20 +33,23 @@ def plain_passes(cluster: Lab) -> list[str]:
     require_commands(["smbtorture"])
     set_up_team_folder(cluster)
     create_user(cluster, ADMINISTRATOR)
-    directories = {f"plain{number}": f"{PLAIN_ROOT}/{number}" for number in range(2 * PARALLEL_TESTS)}
-    start_plain_samba(cluster, directories)
-    names = list_tests(cluster)
-    failures = failed_tests(cluster, names, directories, PLAIN_PORT)
+    start_plain_samba(cluster, PLAIN_DIRECTORIES)
+    return passes_of_plain_samba(cluster)
+
+
+def passes_of_plain_samba(lab: Lab) -> list[str]:
+    names = list_tests(lab)
+    failures = failed_tests(lab, names, PLAIN_DIRECTORIES, PLAIN_PORT)
     print(f"The plain Samba passes {len(names) - len(failures)} of {len(names)}", flush=True)
     assert len(failures) < len(names) / 3, failures
     return [name for name in names if name not in failures]
 
 
-def create_shares(lab: Lab, purpose: SharePurpose) -> dict[str, str]:
+def create_shares(lab: Lab, purpose: SharePurpose, volume: str = VOLUME, mount: str = MOUNT_POINT) -> dict[str, str]:
     """Create a share, and copy it for subdirectories. Return the user's directory in each copy."""
     name = f"preset-{purpose}"
-    run_app(lab, "share", "create", name, VOLUME, f"--purpose={purpose}", *WRITABLE_PRESETS[purpose], "--yes")
-    root = f"{MOUNT_POINT}/{name}"
+    run_app(lab, "share", "create", name, volume, f"--purpose={purpose}", *WRITABLE_PRESETS[purpose], "--yes")
+    root = f"{mount}/{name}"
     section = lab.exec(1, "net", "conf", "showshare", name).stdout
     directories = {}
     for number in range(PARALLEL_TESTS):
@@ -74,7 +78,10 @@ def test_archive_is_left_unchanged(cluster: Lab, plain_passes: list[str]) -> Non
 
 @pytest.mark.parametrize("purpose", WRITABLE_PRESETS, ids=str)
 def test_preset_behaves_like_a_plain_samba(cluster: Lab, plain_passes: list[str], purpose: SharePurpose) -> None:
-    directories = create_shares(cluster, purpose)
+    check_preset(cluster, plain_passes, purpose, create_shares(cluster, purpose))
+
+
+def check_preset(cluster: Lab, plain_passes: list[str], purpose: SharePurpose, directories: dict[str, str]) -> None:
     assert run_test(cluster, "connect", next(iter(directories))) == ""
     first_failures = failed_tests(cluster, plain_passes, directories)
     # Many tests give the server only a second for a break or a notification, which the parallel run can exceed.

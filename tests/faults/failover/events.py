@@ -11,11 +11,10 @@ from tests.lab.cluster import Lab
 from tests.lab.failover_cluster import RECOVERY_SECONDS, agent_phases
 from tests.lab.paths import LabError
 from tests.lab.procs import wait_until
-from tests.lab.services.failover_volume import ADDRESS, VOLUME
+from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.smb_cluster import run_app, smbclient
 
 STALL_SECONDS = 50  # Longer than any wait of an agent
-MOUNT_POINT = f"/srv/failover/{VOLUME}"
 
 
 class Event(NamedTuple):

@@ -14,6 +14,7 @@ from tests.lab.spec import Spec
 from tests.lab.tree import OverlayTree
 
 VOLUME = "fast"
+MOUNT_POINT = f"/srv/failover/{VOLUME}"
 ADDRESS = "10.77.0.210"
 SIZE = "2GB"
 SCRIPTS = Path(__file__).parents[1] / "scripts"
