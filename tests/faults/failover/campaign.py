@@ -28,6 +28,7 @@ from tests.lab.smb_cluster import create_user, run_app
 
 VOLUMES = (VOLUME, "second")  # Each has a share of its own name.
 DEFAULT_DRAWS = 100
+BAN_SECONDS = 30  # CTDB would keep a node that was cut off out for five minutes.
 
 
 @dataclass
@@ -88,6 +89,8 @@ def run_event(lab: Lab, name: str) -> Outcome:
         for writer in writers:
             writer.wait_for_writes()
 
+    for n in lab.spec.numbers:
+        lab.exec(n, "ctdb", "setvar", "RecoveryBanPeriod", str(BAN_SECONDS))
     with ExitStack() as stack:
         for writer in writers:
             stack.enter_context(writer)
