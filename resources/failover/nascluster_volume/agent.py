@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import signal
 import time
+from contextlib import suppress
 
 from nascluster_volume import device, file_system
 from nascluster_volume.context import TICK_SECONDS, Context, Interval
@@ -33,6 +34,8 @@ class Agent:
         context = self._context
         signal.signal(signal.SIGTERM, self._stop)
         RUNTIME.mkdir(exist_ok=True)
+        with suppress(VolumeError, OSError):  # A takeover reports it.
+            file_system.protect_mount_point(self._volume)
         while not context.is_stopping:
             if context.is_wanted:
                 self._hold()
