@@ -14,4 +14,5 @@ def test_commands_show_the_cluster(cluster: Lab) -> None:
     ceph.add_sample_data(cluster.spec)
     check_sample_data(cluster, release="18")
     assert "by access" in run_cli(cluster, "probe").stdout
+    assert ceph.query(cluster.spec, "health")["status"] == "HEALTH_OK"
     check_reboot_is_approved(cluster)

@@ -13,7 +13,7 @@ from nasclustergui.window.services_dialog import ServicesDialog
 from tests.lab.ceph_reading import CEPH_LAB
 from tests.lab.ceph_window import TIMEOUT, rbd_json
 from tests.lab.cluster import Lab
-from tests.lab.docker_cli import CommandLine
+from tests.lab.docker_cli import CommandLine, problem_titles
 from tests.lab.full_window import FullWindow
 from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
@@ -46,6 +46,30 @@ def set_up_ceph(cluster: Lab) -> None:
     ceph.run_commands(cluster.spec, "config set osd osd_op_queue wpq")  # The default scheduler benchmarks each disk.
     run("ceph osd add node1:sdb node2:/dev/sdb node3:sdb --yes")
     run("ceph pool create vms --pg-num 8 --yes")
+
+
+def wait_until_healthy(cluster: Lab) -> None:
+    def checks() -> dict[str, object]:
+        found = ceph.query(cluster.spec, "health", "detail")["checks"]
+        return {code: check for code, check in found.items() if not code.startswith("MON_DISK")}  # The lab's is small.
+
+    assert wait_until(lambda: not checks(), TIMEOUT, pause=3), checks()
+    assert "manager" not in problem_titles(cluster)
+
+
+def test_manager_runs_its_modules(cluster: Lab, run: CommandLine) -> None:
+    wait_until_healthy(cluster)
+    assert ceph.query(cluster.spec, "balancer", "status")["active"]
+    assert "vms" in [pool["pool_name"] for pool in ceph.query(cluster.spec, "osd", "pool", "autoscale-status")]
+    assert ceph.query(cluster.spec, "crash", "ls") == []
+
+
+def test_update_repairs_the_managers_of_an_earlier_release(cluster: Lab, run: CommandLine) -> None:
+    for n in (1, 2):
+        cluster.sh(n, f"rm {ceph.MODULE_WORKAROUND} && systemctl reset-failed && systemctl restart ceph-mgr@node{n}")
+    assert wait_until(lambda: "its modules on node1, node2" in problem_titles(cluster), TIMEOUT, pause=5)
+    run("cluster upgrade --yes")
+    wait_until_healthy(cluster)
 
 
 def test_repeated_commands_change_nothing(run: CommandLine) -> None:

@@ -3,9 +3,12 @@
 from collections.abc import Iterator
 
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.ceph.manager_modules.plans import plan_repair_manager_modules
 from nasclustergui.subsystems.ceph.metrics.plans import plan_enable_metrics
 from tests.recorded.ceph_states import healthy
+from tests.recorded.ceph_troubles.manager_modules import with_failed_modules
 
 
 def examples() -> Iterator[Plan]:
     yield plan_enable_metrics(healthy(), "office")
+    yield plan_repair_manager_modules(with_failed_modules(), "office")

@@ -12,6 +12,7 @@ from nasclustergui.subsystems.ceph.check_advice import advice_for
 from nasclustergui.subsystems.ceph.check_texts import check_advice, check_title, placement_remedy
 from nasclustergui.subsystems.ceph.client_keys import key_problems
 from nasclustergui.subsystems.ceph.features import feature_functions
+from nasclustergui.subsystems.ceph.manager_modules.health import is_explained_by_bcrypt, module_problems
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, HealthCheck, HealthStatus
 from nasclustergui.subsystems.ceph.placement import has_shortfall, is_blocked_by_rule, rule_problems
 
@@ -33,6 +34,7 @@ def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Probl
     found += rule_problems(state)
     found += _blocklist_problems(state)
     found += key_problems(state)
+    found += module_problems(state)
     found += _availability_problems(state)
     found += _unreported_monitor_problems(state)
     found += _unreported_osd_problems(state)
@@ -45,6 +47,7 @@ def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Probl
 def _redundant_check_codes(state: CephState) -> set[str]:
     """Return the checks that would only repeat another problem."""
     codes = {"MGR_DOWN"}
+    codes.update(check.code for check in state.checks if is_explained_by_bcrypt(state, check))
     if any(check.code == "OSD_DOWN" and not check.muted for check in state.checks):
         codes |= _CHECKS_AFTER_OSD_DOWN
     if any(is_blocked(state, pool) for pool in state.pools):

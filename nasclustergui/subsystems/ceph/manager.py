@@ -36,7 +36,14 @@ from nasclustergui.subsystems.ceph.s3.prober import S3_ROUND_TRIP, run_round_tri
 if TYPE_CHECKING:
     from nasclustergui.subsystems.ceph.cephfs.hosts import MetadataHost
 
-_CHECK_MODULES = ("flags.checks", "images.checks", "metrics.checks", "osds.checks", "pools.checks")
+_CHECK_MODULES = (
+    "flags.checks",
+    "images.checks",
+    "manager_modules.checks",
+    "metrics.checks",
+    "osds.checks",
+    "pools.checks",
+)
 
 
 class CephManager(Manager[CephState]):

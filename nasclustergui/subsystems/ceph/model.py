@@ -83,6 +83,7 @@ class ServiceDaemon:
         status: "active", "standby", or another state of a metadata server, such as "replay".
         file_system_or_zone: The file system of a metadata server, or the zone of a gateway.
         rank: The rank that a metadata server holds, or follows in standby-replay.
+        fails_on_bcrypt: Whether a manager can load no module, because all import a bcrypt that is built with PyO3.
     """
 
     kind: DaemonKind
@@ -92,6 +93,7 @@ class ServiceDaemon:
     file_system_or_zone: str = ""
     listeners: tuple[Listener, ...] = ()
     rank: int | None = None
+    fails_on_bcrypt: bool = False
 
     @property
     def is_standby(self) -> bool:

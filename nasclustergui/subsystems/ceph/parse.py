@@ -172,13 +172,21 @@ def _monitors(quorum: Any, locator: NodeLocator) -> Iterator[Monitor]:
 def _managers(answers: QueryResults, locator: NodeLocator) -> Iterator[ServiceDaemon]:
     manager_map = answers["mgr dump"]
     statuses = {standby["name"]: "standby" for standby in manager_map["standbys"]}
+    modules = {standby["name"]: standby.get("available_modules", ()) for standby in manager_map["standbys"]}
     if manager_map["active_name"]:
+        modules[manager_map["active_name"]] = manager_map.get("available_modules", ())
         statuses[manager_map["active_name"]] = "active" if manager_map["available"] else "starting"
     metadata = {entry["name"]: entry for entry in answers["mgr metadata"]}
     for name, status in sorted(statuses.items()):
         entry = metadata.get(name, {})
         node = locator.node_of(entry.get("addr", ""), entry.get("hostname", name))
-        yield ServiceDaemon(DaemonKind.MANAGER, name, node=node, status=status)
+        fails_on_bcrypt = any(map(_fails_on_bcrypt, modules[name]))
+        yield ServiceDaemon(DaemonKind.MANAGER, name, node=node, status=status, fails_on_bcrypt=fails_on_bcrypt)
+
+
+def _fails_on_bcrypt(module: Any) -> bool:
+    """The balancer is always loaded. Unlike the dashboard, it imports no other package that is built with PyO3."""
+    return module["name"] == "balancer" and "PyO3" in module.get("error_string", "")
 
 
 def _metadata_servers(answers: QueryResults, locator: NodeLocator) -> Iterator[ServiceDaemon]:

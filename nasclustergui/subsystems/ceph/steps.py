@@ -7,10 +7,16 @@ from collections.abc import Sequence
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
+from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState
 
 STEP_TIMEOUT = 120.0
+
+
+def restart_command(unit: str, *, timeout: float) -> Command:
+    """Ceph's units allow only three starts in half an hour, so their count is reset."""
+    return shell('systemctl reset-failed "$1"; systemctl restart "$1"', unit, timeout=timeout)
 
 
 def ceph_step(

@@ -35,6 +35,7 @@ class CephSubsystem(Subsystem["CephState", "CephManager"]):
     lifecycle_steps = lazy_hook("lifecycle")
     read_lifecycle_steps = lazy_hook("lifecycle")
     endpoint_resources = ("ceph/gateways",)
+    read_corrections = lazy_hook("corrections")
     read_rebuild_steps = lazy_hook("rebuild.read")
     node_components = lazy_hook("node_components")
     topology_rows = lazy_hook("topology")

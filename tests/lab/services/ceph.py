@@ -7,6 +7,7 @@ import struct
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from tests.lab import disks
@@ -58,6 +59,9 @@ bluestore_fsck_on_mkfs = false
 """
 # The lab's keys have the old type, so with Ceph 20 it resembles an upgraded cluster.
 UPGRADED_CIPHERS = ("--auth-allowed-ciphers=aes,aes256k", "--auth-service-cipher=aes", "--auth-preferred-cipher=aes")
+# As the application's setup does on Debian 13
+MODULE_WORKAROUND_SOURCE = Path(__file__).parents[3] / "resources/ceph/lazy_bcrypt.py"
+MODULE_WORKAROUND = "/usr/share/ceph/mgr/bcrypt.py"
 UNLIMITED_RESTARTS = "[Service]\nStartLimitInterval=0\n"  # the units allow only three starts in 30 minutes
 
 
@@ -116,6 +120,8 @@ class Ceph(Service):
             tree.directory(f"/var/lib/ceph/{daemon}", owner=owner)
             tree.enable(f"ceph-{daemon}.target")
             tree.write(f"/etc/systemd/system/ceph-{daemon}@.service.d/lab.conf", UNLIMITED_RESTARTS)
+        if context.spec.system is NodeOS.DEBIAN13:
+            tree.copy(MODULE_WORKAROUND_SOURCE, MODULE_WORKAROUND)
 
     def write_files(self, context: Context, tree: OverlayTree) -> None:
         spec = context.spec

@@ -32,6 +32,7 @@ from nasclustergui.subsystems.ceph.backup.client_services import (
 from nasclustergui.subsystems.ceph.backup.disks import find_missing_osds, locate_osds
 from nasclustergui.subsystems.ceph.backup.model import MonitorData, SavedOsd
 from nasclustergui.subsystems.ceph.gateways.steps import gateway_service_definition
+from nasclustergui.subsystems.ceph.manager_modules.steps import module_workaround_step
 from nasclustergui.subsystems.ceph.rebuild.model import OsdDisk, usable_disk
 from nasclustergui.subsystems.ceph.rebuild.plans import activate_osd_step, start_daemon_step
 from nasclustergui.subsystems.ceph.rebuild.read import find_daemons_command, parse_disks
@@ -171,9 +172,10 @@ def _start_steps(
     command = Command(argv, stdin=json.dumps(list(data.setting_commands(monitors.values()))).encode())
     yield from target.progress.once("ceph-settings", _("Restore Ceph's central configuration"), admin, command)
     steps = [
-        start_daemon_step(node, "mgr", name)
+        step
         for node, saved in target.saved.items()
         for name in saved.facts.get("manager", ())
+        for step in (module_workaround_step(node), start_daemon_step(node, "mgr", name))
     ]
     for node, osds in located.items():
         for osd, disk in osds.items():

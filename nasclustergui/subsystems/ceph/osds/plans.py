@@ -14,7 +14,6 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_active
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph import commands
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, Osd
 from nasclustergui.subsystems.ceph.osds.checks import OsdHas, OsdOnNode, OsdStarted
@@ -25,12 +24,11 @@ from nasclustergui.subsystems.ceph.osds.safety import (
     require_osd,
     require_osd_node,
 )
-from nasclustergui.subsystems.ceph.steps import ceph_step
+from nasclustergui.subsystems.ceph.steps import ceph_step, restart_command
 from nasclustergui.subsystems.ceph.validation import check_range
 
 OSD_START_TIMEOUT = 600.0
 # The unit allows only three starts in 30 minutes.
-_RESTART = 'systemctl reset-failed "$1"; systemctl restart "$1"'
 
 
 def _osd_plan(osd: Osd, step: Step, cluster: str, *, icon: str, undo: str, consequences: Sequence[Consequence]) -> Plan:
@@ -171,7 +169,7 @@ def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool =
     step = Step(
         title=_("Restart {osd}").format(osd=osd.name),
         node=require_osd_node(osd),
-        command=shell(_RESTART, unit, timeout=OSD_START_TIMEOUT),
+        command=restart_command(unit, timeout=OSD_START_TIMEOUT),
         driver=DRIVER,
         risk=Risk.CAUTION,
         postconditions=(

@@ -35,6 +35,7 @@ _BANNER_PROBLEMS = (
     "ceph/rule/",
     "ceph/osd-contact/",
     "ceph/blocklist",
+    "ceph/manager-modules",
 )
 
 

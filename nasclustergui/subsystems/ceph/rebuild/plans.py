@@ -15,6 +15,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import CEPH, ServiceNodes
 from nasclustergui.subsystem.rebuild import RebuildStage, RebuildSteps, RebuildTarget, rebuild_obstacle
 from nasclustergui.subsystem.rebuild_refusals import left_to_administrator, require_address
+from nasclustergui.subsystems.ceph.manager_modules.steps import module_workaround_step
 from nasclustergui.subsystems.ceph.model import DRIVER, DaemonKind
 from nasclustergui.subsystems.ceph.osds.checks import OsdStarted
 from nasclustergui.subsystems.ceph.osds.plans import OSD_START_TIMEOUT
@@ -151,6 +152,7 @@ def _manager_steps(facts: CephRebuildFacts, target: RebuildTarget) -> Iterator[S
     replaced = [name for name in facts.former.managers if name not in facts.current.managers]
     for name in facts.current.managers or ([short_hostname(target)] if replaced else []):
         if f"ceph-mgr@{name}" not in facts.active_units:
+            yield module_workaround_step(target.machine.name)
             step = daemon_step(target.machine.name, name, "mgr", _("Create and start the manager"))
             expected = _("Ceph lists the manager {name}").format(name=name)
             yield step.with_postconditions(

@@ -20,6 +20,7 @@ from nasclustergui.machines.files import replace_file_step, with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.session.profile_driver import profile_step
 from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.ceph.manager_modules.steps import module_workaround_step
 from nasclustergui.subsystems.ceph.setup.model import (
     ADMIN_KEYRING,
     CONFIGURATION_FILE,
@@ -54,9 +55,7 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
     monitors = [] if profile.ceph.nodes else _initial_monitors(configuration, nodes)
     new_nodes = [node for node in nodes if node.name not in profile.ceph.nodes or not node.configuration]
     managers = (
-        daemon_step(node.name, node.hostname, "mgr", _("Create and start the manager"))
-        for node in monitors[:MANAGER_COUNT]
-        if "mgr" not in node.running_daemons
+        step for node in monitors[:MANAGER_COUNT] if "mgr" not in node.running_daemons for step in _manager_steps(node)
     )
     steps = (
         *_configuration_steps(facts, [node for node in nodes if not node.configuration], configuration),
@@ -167,6 +166,11 @@ def _monitor_step(node: CephSetupNode, keyring: LocalFile | None) -> Step:
     script = load_compact_script("ceph", "new_keyring.sh", "create_mon.sh", "start_daemon.sh")
     command = replace(shell(script, "mon", node.hostname, _key_origin(keyring), timeout=_TIMEOUT), stdin_file=keyring)
     return _start_step(node.name, _("Create and start the monitor"), command, f"ceph-mon@{node.hostname}")
+
+
+def _manager_steps(node: CephSetupNode) -> Iterator[Step]:
+    yield module_workaround_step(node.name)
+    yield daemon_step(node.name, node.hostname, "mgr", _("Create and start the manager"))
 
 
 def _key_origin(keyring: LocalFile | None) -> str:

@@ -37,6 +37,11 @@ def test_each_key_is_generated_once_by_the_first_node():
     assert key_sources(setup_steps(NODES[:3])) == 2 * [("node1", "new"), ("node2", "node1"), ("node3", "node1")]
 
 
+def test_managers_start_after_the_workaround_for_their_modules():
+    titles = [step.title for step in setup_steps(NODES) if step.node == "node2"]
+    assert "bcrypt.py" in titles[titles.index("Create and start the manager") - 1]
+
+
 def test_interrupted_setup_keeps_its_keys():
     begun = replace(
         NODES[1],
