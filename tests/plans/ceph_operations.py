@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.plan import Plan
 from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingKind, DiskSurvey, SurveyedDevice
 from nasclustergui.subsystems.ceph.flags import plans as flags
@@ -28,6 +29,8 @@ def examples() -> Iterator[Plan]:
     yield pools.plan_create_pool(state, PoolSpec("new", erasure_coding=ErasureCoding(2, 1), pg_count=32), CLUSTER)
     yield pools.plan_change_pool(state, "vms", PoolChanges(size=2, quota_bytes=GIB), CLUSTER)
     yield pools.plan_delete_pool(state, "backups", CLUSTER)
+    failover_pool = replace(state.pools[0], name=FAILOVER_POOL)
+    yield pools.plan_delete_pool(replace(state, pools=(failover_pool,)), FAILOVER_POOL, CLUSTER)
     yield images.plan_create_image(state, "vms/new", GIB, CLUSTER)
     yield images.plan_resize_image(state, "vms/web", 50 * GIB, CLUSTER)
     for plan_image in (images.plan_trash_image, images.plan_delete_image, snapshot_plans.plan_flatten):

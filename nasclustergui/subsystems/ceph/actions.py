@@ -6,6 +6,7 @@ from functools import partial
 
 from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.ceph.failover_volumes import failover_image_refusal
 from nasclustergui.subsystems.ceph.features import feature_tabs
 from nasclustergui.subsystems.ceph.flags.plans import plan_unmute_check
 from nasclustergui.subsystems.ceph.images.plans import plan_delete_image, plan_delete_trashed_image, plan_trash_image
@@ -96,6 +97,7 @@ def _pool_actions() -> list[RowAction]:
 
 def _image_actions() -> list[RowAction]:
     image_action = partial(RowAction, applies_to=lambda item: isinstance(item, RbdImage))
+    image_dialog = partial(image_action, unavailable_reason=lambda _state, image: failover_image_refusal(image.spec))
     snapshot_action = partial(RowAction, applies_to=lambda item: isinstance(item, ImageSnapshot))
     return [
         _table_action(
@@ -106,10 +108,10 @@ def _image_actions() -> list[RowAction]:
             keywords="new rbd",
             menu_group="create",
         ),
-        image_action("snapshot", _("Create snapshot…"), "camera", _dialog("images.dialogs:SnapshotImageDialog")),
-        image_action("map", _("Map…"), "plug", _dialog("images.dialogs:MapImageDialog")),
-        image_action("unmap", _("Unmap…"), "unplug", _dialog("images.dialogs:UnmapImageDialog")),
-        image_action("edit", _("Resize…"), "maximize", _dialog("images.dialogs:ResizeImageDialog")),
+        image_dialog("snapshot", _("Create snapshot…"), "camera", _dialog("images.dialogs:SnapshotImageDialog")),
+        image_dialog("map", _("Map…"), "plug", _dialog("images.dialogs:MapImageDialog")),
+        image_dialog("unmap", _("Unmap…"), "unplug", _dialog("images.dialogs:UnmapImageDialog")),
+        image_dialog("edit", _("Resize…"), "maximize", _dialog("images.dialogs:ResizeImageDialog")),
         image_action("flatten", _("Flatten…"), "layers", plan_flatten),
         image_action("usage", _("Measure usage"), "gauge"),
         snapshot_action("clone", _("Clone…"), "copy", _dialog("images.dialogs:CloneImageDialog")),

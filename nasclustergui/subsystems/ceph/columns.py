@@ -10,6 +10,7 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import DASH, NBSP, format_count, format_decimal
 from nasclustergui.subsystems.ceph import badges
+from nasclustergui.subsystems.ceph.failover_volumes import is_failover_image
 from nasclustergui.subsystems.ceph.model import (
     CephState,
     DaemonKind,
@@ -137,6 +138,8 @@ def image_badge(state: CephState, image: RbdImage) -> StatusBadge:
 def _image_remark(state: CephState, image: RbdImage) -> str:
     if error := state.image_stale_reason(image) or image.error:
         return error
+    if is_failover_image(image.spec):
+        return _("The disk of a failover volume. Its agents map it on one node at a time.")
     if image.is_locked and not state.mappings_of(image.spec):
         return _("Another client, such as a virtual machine, holds its lock.")
     return ""

@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import FailureEffect, FailureScenario, Harm, quorum_breaking_sets
 from nasclustergui.subsystems.ceph.availability import is_blocked, osd_ids_on, pool_availability
 from nasclustergui.subsystems.ceph.endpoints import pool_endpoint_key
+from nasclustergui.subsystems.ceph.failover_volumes import is_failover_image
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Osd, Pool
 from nasclustergui.subsystems.ceph.placement import single_hosts, spread_advice
 from nasclustergui.subsystems.ceph.service_impact import service_effects
@@ -160,8 +161,10 @@ def _manager_effects(state: CephState, scenario: FailureScenario) -> Iterator[Fa
 
 
 def _mapping_effects(state: CephState, scenario: FailureScenario) -> Iterator[FailureEffect]:
+    """Failover volumes are left out, since their agents map them where they are needed."""
     for host in state.hosts:
-        specs = sorted({mapping.spec for mapping in host.mappings} - set(host.rbdmap_images))
+        mapped = {mapping.spec for mapping in host.mappings if not is_failover_image(mapping.spec)}
+        specs = sorted(mapped - set(host.rbdmap_images))
         if specs and host.node in scenario.failed_nodes:
             title = _("{node} would not map {images} again after a reboot").format(
                 node=host.node, images=summarize_names(specs)

@@ -25,6 +25,7 @@ from nasclustergui.subsystems.ceph.cephfs.validation import (
     require_key,
     require_keys,
 )
+from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_key, check_not_fence
 from nasclustergui.subsystems.ceph.grants import key_grants
 from nasclustergui.subsystems.ceph.key_steps import delete_key_step
 from nasclustergui.subsystems.ceph.model import CephState
@@ -40,6 +41,7 @@ _EVICTION_TIMEOUT = 60.0
 def plan_create_key(state: CephState, name: str, location: str, cluster: str, *, is_writable: bool = True) -> Plan:
     check_new_name(name.removeprefix("client."))
     entity = entity_name(name)
+    check_not_failover_key(entity)
     file_system, path = parse_location(location)
     if pools := untagged_pools(state, require_file_system(state, file_system)):
         text = _("The key could mount CephFS {name}, but not read or write files in it.").format(name=file_system)
@@ -173,6 +175,7 @@ def plan_unblock_client(state: CephState, address: str, cluster: str) -> Plan:
     entry = next((entry for entry in state.blocklisted_clients if entry.address == address), None)
     if entry is None:
         raise NotFound(_("{address} is not on the blocklist.").format(address=printable(address)))
+    check_not_fence(state, entry)
     title = _("Remove {address} from the blocklist").format(address=address)
     removal = ("range", "rm") if entry.is_range else ("rm",)
     step = ceph_step(state, title, ("osd", "blocklist", *removal, address), risk=Risk.CAUTION)

@@ -12,6 +12,7 @@ from nasclustergui.core.units import format_count, format_size
 from nasclustergui.subsystems.ceph.cephfs.data_access import keys_without_data_access, tagging_advice, untagged_pools
 from nasclustergui.subsystems.ceph.cephfs.model import ROOT, CephFsDirectory, FileSystemContents
 from nasclustergui.subsystems.ceph.check_advice import advice_for
+from nasclustergui.subsystems.ceph.failover_volumes import is_fence
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
 
 # During these, a takeover can take hours or run out of memory, and Ceph 20 refuses `mds fail` and `fs fail`.
@@ -228,7 +229,8 @@ def _evicted_client_problems(state: CephState) -> Iterator[Problem]:
     own_hosts = {monitor.address for monitor in state.monitors}
     own_hosts.update(listener.host for daemon in state.daemons for listener in daemon.listeners)
     hostnames = {host_of(session.address): session.hostname for session in state.cephfs.sessions}
-    hosts = (host_of(entry.address) for entry in state.blocklisted_clients if ":0/" in entry.address)
+    evicted = (entry for entry in state.blocklisted_clients if not is_fence(state, entry))
+    hosts = (host_of(entry.address) for entry in evicted if ":0/" in entry.address)
     if names := sorted({hostnames.get(host) or host for host in hosts if host not in own_hosts}):
         yield Problem(
             key="ceph/evicted-clients",

@@ -6,6 +6,7 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.ceph.cephfs.model import ROOT, CephFsDirectory, CephFsKey, FileSystemContents
+from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_key
 from nasclustergui.subsystems.ceph.model import CephFileSystem, CephState
 
 SNAPSHOT_FOLDER = ".snap"
@@ -67,6 +68,7 @@ def require_keys(state: CephState) -> tuple[CephFsKey, ...]:
 
 def require_key(state: CephState, name: str) -> CephFsKey:
     """Return a key that is only for CephFS. Others, such as client.admin, are neither revealed nor deleted."""
+    check_not_failover_key(entity_name(name))
     require_keys(state)
     key = state.cephfs.key(entity_name(name))
     if key is None:

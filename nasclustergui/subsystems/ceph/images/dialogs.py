@@ -7,6 +7,7 @@ import time
 from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.ceph.form import CephDialogContext, CephForm
@@ -19,14 +20,18 @@ from nasclustergui.subsystems.ceph.images.plans import (
 )
 from nasclustergui.subsystems.ceph.images.snapshot_plans import plan_clone, plan_create_snapshot
 from nasclustergui.subsystems.ceph.images.validation import require_image, require_trashed_image
-from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.ceph.model import CephState, Pool
 from nasclustergui.subsystems.ceph.validation import check_new_name, format_exact_size, parse_bytes
 from nasclustergui.ui.widgets.parts import combo, side_by_side
 
 
+def _open_pools(state: CephState) -> list[Pool]:
+    return [pool for pool in state.pools if pool.name != FAILOVER_POOL]
+
+
 def _image_pools(state: CephState) -> list[tuple[str, str]]:
     """Return the choices for the pool of a new image. Raises InvalidInput if there are none."""
-    choices = [(pool.name, pool.name) for pool in state.pools if pool.can_hold_images]
+    choices = [(pool.name, pool.name) for pool in _open_pools(state) if pool.can_hold_images]
     if not choices:
         raise InvalidInput(_("Create a replicated pool with the application rbd first."))
     return choices
@@ -46,7 +51,7 @@ class CreateImageDialog(CephForm):
         self.name = QLineEdit()
         self.image_size = QLineEdit()
         self.pool = combo(pools)
-        data_pools = ((pool.name, pool.name) for pool in context.state.pools if can_hold_image_data(pool))
+        data_pools = ((pool.name, pool.name) for pool in _open_pools(context.state) if can_hold_image_data(pool))
         self.data_pool = combo(((_("The same pool"), ""), *data_pools))
         self.build_form(
             side_by_side(

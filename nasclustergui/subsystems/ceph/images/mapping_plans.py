@@ -21,6 +21,7 @@ from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
+from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_image
 from nasclustergui.subsystems.ceph.images.checks import (
     CanMap,
     CanMapExclusively,
@@ -42,6 +43,7 @@ def plan_map_image(
     state: CephState, spec: str, node: str, cluster: str, *, at_boot: bool = False, allow_other_clients: bool = False
 ) -> Plan:
     """Plan to map an image. Only with `allow_other_clients` may other machines be using it as well."""
+    check_not_failover_image(spec)
     require_image(state, spec)
     host = _require_host(state, node)
     steps = []
@@ -72,6 +74,7 @@ def plan_map_image(
 @rebuildable_from_fresh_state
 def plan_unmap_image(state: CephState, spec: str, node: str, cluster: str) -> Plan:
     """Plan to remove all of a node's mappings of an image and its snapshots, also for later boots."""
+    check_not_failover_image(spec)
     host = _require_host(state, node)
     steps = [_unmap_step(mapping) for mapping in host.mappings if mapping.spec == spec]
     if spec in host.rbdmap_images:

@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_image, check_not_failover_pool
 from nasclustergui.subsystems.ceph.images.checks import DeletableFromTrash, ImageDeletable, InTrash, NotInTrash
 from nasclustergui.subsystems.ceph.images.steps import (
     WHOLE_IMAGE_TIMEOUT,
@@ -36,6 +37,8 @@ from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_f
 @rebuildable_from_fresh_state
 def plan_create_image(state: CephState, spec: str, size: int, cluster: str, *, data_pool: str = "") -> Plan:
     pool, name = split_image_spec(state, spec)
+    check_not_failover_pool(pool.name)
+    check_not_failover_pool(data_pool, field="data_pool")
     check_new_name(name)
     if existing := state.image(spec):
         error = AlreadyInEffect if existing.size == size else NameTaken
@@ -81,6 +84,7 @@ def _overcommit_warning(state: CephState, pool: Pool, additional: int) -> Iterat
 
 @rebuildable_from_fresh_state
 def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, allow_shrink: bool = False) -> Plan:
+    check_not_failover_image(spec)
     image = require_image(state, spec)
     growth = size - (image.size or 0)
     if not growth:
@@ -115,6 +119,7 @@ def plan_resize_image(state: CephState, spec: str, size: int, cluster: str, *, a
 
 @rebuildable_from_fresh_state
 def plan_trash_image(state: CephState, spec: str, cluster: str) -> Plan:
+    check_not_failover_image(spec)
     image = require_image(state, spec)
     check_not_mapped(state, spec)
     check_not_full(require_pool(state, image.pool))
@@ -135,6 +140,7 @@ def plan_trash_image(state: CephState, spec: str, cluster: str) -> Plan:
 @rebuildable_from_fresh_state
 def plan_delete_image(state: CephState, spec: str, cluster: str) -> Plan:
     """Plan to delete an image and its snapshots without using the trash."""
+    check_not_failover_image(spec)
     image = require_image(state, spec, may_be_unreadable=True)
     check_not_mapped(state, spec)
     check_no_clones(state, spec)
@@ -158,6 +164,7 @@ def plan_restore_image(state: CephState, spec: str, cluster: str, *, new_name: s
     check_not_full(require_pool(state, image.pool))
     arguments = ["trash", "restore", f"{image.pool}/{image.id}"]
     if new_name not in ("", image.name):
+        check_not_failover_image(f"{image.pool}/{image.name}")  # Under its own name, its volume works again.
         check_new_name(new_name)
         arguments += ["--image", new_name]
     target = f"{image.pool}/{new_name or image.name}"
@@ -174,6 +181,7 @@ def plan_delete_trashed_image(state: CephState, spec: str, cluster: str) -> Plan
     """Plan to delete "POOL/ID" or "POOL/NAME" from the trash."""
     image = require_trashed_image(state, spec)
     former_spec = f"{image.pool}/{image.name}"
+    check_not_failover_image(former_spec)
     if state.image(former_spec) is None:  # rbd itself moves mapped images to the trash.
         check_not_mapped(state, former_spec)
     is_deletable = DeletableFromTrash(image.pool, image.id, former_spec)

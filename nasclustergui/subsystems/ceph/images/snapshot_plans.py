@@ -11,6 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_image, check_not_failover_pool
 from nasclustergui.subsystems.ceph.images.checks import HasNoClones, ImageHas
 from nasclustergui.subsystems.ceph.images.steps import (
     WHOLE_IMAGE_TIMEOUT,
@@ -37,6 +38,7 @@ from nasclustergui.subsystems.ceph.validation import check_new_name, check_not_f
 
 @rebuildable_from_fresh_state
 def plan_create_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
+    check_not_failover_image(spec)
     image, name = split_snapshot_spec(state, spec)
     check_new_name(name)
     if any(snapshot.name == name for snapshot in image.snapshots):
@@ -55,6 +57,7 @@ def plan_create_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
 
 @rebuildable_from_fresh_state
 def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
+    check_not_failover_image(spec)
     image, snapshot = require_snapshot(state, spec)
     check_not_mapped(state, image.spec)
     check_not_full(require_pool(state, image.pool))
@@ -80,6 +83,7 @@ def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
 
 @rebuildable_from_fresh_state
 def plan_delete_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
+    check_not_failover_image(spec)
     image, snapshot = require_snapshot(state, spec)
     if mappings := [mapping for mapping in state.mappings_of(image.spec) if mapping.snapshot == snapshot.name]:
         raise still_mapped_error(spec, mappings)
@@ -95,8 +99,10 @@ def plan_delete_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
 
 @rebuildable_from_fresh_state
 def plan_clone(state: CephState, spec: str, target: str, cluster: str) -> Plan:
+    check_not_failover_image(spec)
     _image, snapshot = require_snapshot(state, spec)
     pool, name = split_image_spec(state, target)
+    check_not_failover_pool(pool.name)
     check_new_name(name)
     if existing := state.image(target):
         error = AlreadyInEffect if existing.parent == spec else NameTaken
@@ -120,6 +126,7 @@ def plan_clone(state: CephState, spec: str, target: str, cluster: str) -> Plan:
 @rebuildable_from_fresh_state
 def plan_flatten(state: CephState, spec: str, cluster: str) -> Plan:
     """Plan to make the clone "POOL/IMAGE" independent of its parent."""
+    check_not_failover_image(spec)
     image = require_image(state, spec)
     if not image.parent:
         raise AlreadyInEffect(_("{image} is not a clone.").format(image=spec))

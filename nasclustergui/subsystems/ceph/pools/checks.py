@@ -4,18 +4,30 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from nasclustergui.core.check import Check
 from nasclustergui.core.errors import PlanOutdated
-from nasclustergui.core.i18n import _
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
+from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
+from nasclustergui.machines.scripts import shell
+from nasclustergui.remote.node import run_checked
+from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.failover_volumes import volumes_remain_error
 from nasclustergui.subsystems.ceph.images.checks import check_no_watchers, check_no_watchers_in_trash, query_if_exists
 from nasclustergui.subsystems.ceph.images.validation import dependent_clones_error
 from nasclustergui.subsystems.ceph.manager import CephManager
+from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_errors
 from nasclustergui.subsystems.ceph.validation import require_pool
 from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist_text, still_exists_text
+
+_CTDB_LOCK_OBJECT = "ctdb-lock"
+_CTDB_LOCK_NAME = "ctdb_reclock_mutex"
+_PRINT_CTDB_LOCK = r"[ ! -e /etc/ctdb/ctdb.conf ] || sed -nE 's/^\s*(cluster|recovery) lock\s*=//p' /etc/ctdb/ctdb.conf"
 
 
 def _read_pool(manager: CephManager, name: str, job: Job) -> dict[str, Any] | None:
@@ -78,6 +90,46 @@ class PoolUnused(Check[CephManager], precondition="pool.unused"):
                 for label, image in _read_all_images(manager, other.name, job):
                     _check_independent(label, image, pool.name)
         return ""
+
+
+@dataclass(frozen=True)
+class FailoverPoolUnused(Check[CephManager], precondition="pool.no_failover_volumes"):
+    """The failover volumes' pool has no image, and CTDB neither holds its cluster lock there nor would take it."""
+
+    def find_difference(self, manager: CephManager, step: Step, job: Job) -> str:
+        option = f"--pool={FAILOVER_POOL}"
+        names = list(manager.query_rbd("ls", option, job=job))
+        names += (entry["name"] for entry in manager.query_rbd("trash", "ls", "--all", option, job=job))
+        if names:
+            error = volumes_remain_error(names)
+            raise PlanOutdated(str(error), hint=error.hint)
+        if users := _nodes_with_lock_in_pool(manager, job) or _ctdb_lock_holders(manager, job):
+            text = _("CTDB has its cluster lock in pool {pool}, and would stop serving all shares. Used by: {users}.")
+            hint = _("Keep the pool for as long as “cluster lock” in /etc/ctdb/ctdb.conf names it.")
+            raise PlanOutdated(text.format(pool=FAILOVER_POOL, users=summarize_names(users)), hint=hint)
+        return ""
+
+
+def _nodes_with_lock_in_pool(manager: CephManager, job: Job) -> list[str]:
+    """This also finds a CTDB that is stopped. Raises NasError if a node cannot be read."""
+    command = shell(_PRINT_CTDB_LOCK).as_side_effect_free()
+    tasks = {name: partial(run_checked, manager.nodes[name], command) for name in manager.nodes}
+    return [name for name, result in gather_or_raise(tasks, job).items() if FAILOVER_POOL in result.stdout.split()]
+
+
+def _ctdb_lock_holders(manager: CephManager, job: Job) -> list[str]:
+    reader = manager.rbd_reader(job)
+    command = commands.rados(
+        reader.profile, f"--pool={FAILOVER_POOL}", "lock", "info", _CTDB_LOCK_OBJECT, _CTDB_LOCK_NAME
+    )
+    result = reader.node.run(command, job) if command else None
+    if result and result.status and "(2) " in result.stderr:  # There is no such object.
+        return []
+    if result is None or result.status:
+        text = _("It is unknown whether CTDB uses pool {pool}, because “rados lock info” failed.")
+        raise PlanOutdated(text.format(pool=FAILOVER_POOL), details=result.stderr if result else "")
+    with translate_parse_errors():
+        return [locker["addr"] for locker in parse_document(result.stdout)["lockers"]]
 
 
 def _check_images_unused(manager: CephManager, pool: str, job: Job) -> None:

@@ -9,14 +9,21 @@ from nasclustergui.core import units
 from nasclustergui.core.check import with_preconditions
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity, sort_by_severity
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.undo import cleanup_steps
+from nasclustergui.subsystems.ceph.failover_volumes import (
+    check_failover_pool_redundancy,
+    check_holds_no_failover_volumes,
+    check_may_have_quota,
+    check_not_failover_pool,
+)
 from nasclustergui.subsystems.ceph.images.validation import check_not_mapped, dependent_clones_error
 from nasclustergui.subsystems.ceph.model import CephState, DaemonKind, Pool
-from nasclustergui.subsystems.ceph.pools.checks import PoolAbsent, PoolActive, PoolHas, PoolUnused
+from nasclustergui.subsystems.ceph.pools.checks import FailoverPoolUnused, PoolAbsent, PoolActive, PoolHas, PoolUnused
 from nasclustergui.subsystems.ceph.pools.gateway_roles import contents_text, deletion_consequences
 from nasclustergui.subsystems.ceph.pools.model import (
     MAX_CHUNKS,
@@ -75,6 +82,7 @@ def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
 
 def _check_spec(spec: PoolSpec) -> None:
     check_new_name(spec.name)
+    check_not_failover_pool(spec.name, field="name")
     check_new_name(spec.application, field="application")
     if coding := spec.erasure_coding:
         check_range(coding.data_chunks, low=2, high=MAX_CHUNKS, label=_("Data chunks (k)"), field="data_chunks")
@@ -231,6 +239,7 @@ def _change_size(state: CephState, pool: Pool, changes: PoolChanges) -> _PlanPar
         min_size = pool.min_size if size == pool.size else default_min_size(size)
     if (size, min_size) == (pool.size, pool.min_size):
         return _PlanPart()
+    check_failover_pool_redundancy(pool, size=size, min_size=min_size)
     steps = []
     consequences = []
     if size != pool.size:
@@ -272,6 +281,8 @@ def _check_resizable(state: CephState, pool: Pool, size: int) -> None:
 def _change_quota(state: CephState, pool: str, key: str, *, old: int, new: int | None, used: int | None) -> _PlanPart:
     if new is None or new == old:
         return _PlanPart()
+    if new:
+        check_may_have_quota(pool, field="quota" if key == "max_bytes" else "objects")
     warnings = []
     if new and used is None:
         warnings.append(Consequence(Severity.WARN, _("The usage is unknown; writes stop if it exceeds the quota")))
@@ -299,7 +310,8 @@ def plan_delete_pool(state: CephState, name: str, cluster: str) -> Plan:
     pool = require_pool(state, name)
     _check_deletable(state, pool)
     title = _("Delete pool {pool}").format(pool=name)
-    allow = with_preconditions(_allow_deletion_step(state), PoolUnused(name))
+    checks = (FailoverPoolUnused(), PoolUnused(name)) if name == FAILOVER_POOL else (PoolUnused(name),)
+    allow = with_preconditions(_allow_deletion_step(state), *checks)
     delete = ceph_step(
         state, title, ("osd", "pool", "delete", name, name, "--yes-i-really-really-mean-it"), risk=Risk.DESTRUCTIVE
     )
@@ -349,6 +361,7 @@ def _check_deletable(state: CephState, pool: Pool) -> None:
             raise InvalidInput(text, hint=_("Stop the gateways of its zone first."))
     if pool.can_hold_images:
         require_image_list(state, pool.name)
+    check_holds_no_failover_volumes(state, pool.name)
     prefix = f"{pool.name}/"
     for host in state.hosts:
         for spec in (*(mapping.spec for mapping in host.mappings), *host.rbdmap_images):
