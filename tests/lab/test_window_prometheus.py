@@ -25,6 +25,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.remote.procfs import ProcReading, parse_reading, to_sample
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.monitoring.alerts.failover_rules import failover_rules
 from nasclustergui.subsystems.monitoring.alerts.rule_plans import plan_save_rule
 from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.silence_plans import plan_silence
@@ -390,6 +391,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
         "disk-self-test",
         "disks-unknown",
         "etcd-no-quorum",
+        *(rule.name for rule in failover_rules()),
         "import-failed",
         "probe-failed",
         "probes-unknown",

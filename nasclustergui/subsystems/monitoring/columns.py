@@ -38,6 +38,8 @@ _BUILTIN_MEASURES = {
     "disk-fills": N_("Disk usage forecast for 3 days (%)"),
     "bricks-unknown": N_("Age of the brick status (s)"),
     "disks-unknown": N_("Age of the disk status (s)"),
+    "failover-agent-silent": N_("Age of the failover volume's status (s)"),
+    "failover-volume-space": N_("Failover volume usage (%)"),
 }
 # The conditions of those that test whether something is up
 _BUILTIN_CONDITIONS = {
@@ -57,6 +59,11 @@ _BUILTIN_CONDITIONS = {
     "virtual-ip-down": N_("Virtual IP on no node for {time}"),
     "snapshot-failed": N_("Snapshot schedule failed for {time}"),
     "import-failed": N_("Import failed for {time}"),
+    "failover-volume-down": N_("Failover volume on no node for {time}"),
+    "failover-volume-stuck": N_("Failover volume not released for {time}"),
+    "failover-volume-full": N_("Failover volume full for {time}"),
+    "failover-volume-metadata": N_("Failover volume short of metadata space for {time}"),
+    "failover-pool-space": N_("Ceph short of space for failover volumes for {time}"),
     "backup-failed": N_("Backup or drill failed for {time}"),
     "backup-overdue": N_("Backup or drill overdue for {time}"),
     "backup-missing": N_("Last backup missing for {time}"),

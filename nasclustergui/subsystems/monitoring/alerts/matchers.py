@@ -11,6 +11,8 @@ A silence names problems by prefixes of their keys:
     balancer/address/NAME           A problem of a virtual IP
     backup/JOB/KIND                 A problem of a backup job
     share/import/SHARE/NODE         A failed import
+    share/failover/VOLUME/KIND      A problem of a failover volume; the KIND “node” is followed by the node
+    share/failover-pool/space       Ceph has too little room for the failover volumes
 """
 
 from __future__ import annotations
@@ -19,6 +21,7 @@ import re
 
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
+from nasclustergui.subsystems.monitoring.alerts.failover_rules import AGENT_RULES, VOLUME_SPACE_RULES
 from nasclustergui.subsystems.monitoring.alerts.rules import DISK_HEALTH_RULES, UPS_POWER_FAILURES
 from nasclustergui.subsystems.monitoring.labels import labels_of_problem_key
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
@@ -43,6 +46,9 @@ _RULES_WITHOUT_NODE = (
     "ups-on-battery",
     "ups-fault",
     *_BACKUP_RULES,
+    "failover-volume-down",
+    "failover-pool-space",
+    *VOLUME_SPACE_RULES,
 )
 _UPS_PROBLEMS_WITHOUT_ALERT = ("read", "unprotected", "runtime", "threshold")
 _BRICK_PROBLEMS = {"", "set", "down", "server-quorum", "unknown"}  # Problem kinds of a volume with offline bricks
@@ -93,6 +99,14 @@ def alert_labels(key: str) -> dict[str, str]:
             return {**_LABELS_OF_BACKUP_PROBLEM[kind], "backup": job}
         case ["share", "import", share, node]:
             return {"alertname": "import-failed", "share": share, NODE_LABEL: node}
+        case ["share", "failover", volume, "unavailable"]:
+            return {"alertname": "failover-volume-down", "volume": volume}
+        case ["share", "failover", volume, "space"]:
+            return {"alertname": VOLUME_SPACE_RULES[0], "volume": volume}
+        case ["share", "failover", volume, "node", node]:
+            return {"alertname": AGENT_RULES[0], "volume": volume, NODE_LABEL: node}
+        case ["share", "failover-pool", "space"]:
+            return {"alertname": "failover-pool-space"}
     return {}
 
 
@@ -115,10 +129,13 @@ def matcher_sets(silence: Silence) -> list[list[str]]:
 
 
 def _all_alert_labels(key: str) -> list[dict[str, str]]:
-    """The problem of a disk has one key, whichever rule reports its fault."""
+    """Some problems, such as that of a disk, have one key, whichever rule reports the fault."""
     labels = alert_labels(key)
     if key.startswith("nodes/") and "device" in labels:
         return [labels | {"alertname": rule} for rule in DISK_HEALTH_RULES]
+    for rules in (AGENT_RULES, VOLUME_SPACE_RULES):
+        if key.startswith("share/") and labels.get("alertname") in rules:
+            return [labels | {"alertname": rule} for rule in rules]
     return [labels]
 
 
@@ -131,5 +148,6 @@ def _label_sets(silence: Silence) -> list[dict[str, str]]:
     excluded = set(_RULES_WITHOUT_NODE if silence.nodes else ())
     if silence.severity is not None and silence.severity < Severity.CRITICAL:
         excluded.add("virtual-ip-down")  # A virtual IP without a standby has the same key as one that no node holds
+        excluded.add("failover-volume-full")  # Likewise, a volume that is nearly full and one that is full
     label_sets = (labels for key in keys if not is_about_one_disk(key) for labels in _all_alert_labels(key))
     return [labels for labels in label_sets if labels and labels["alertname"] not in excluded]

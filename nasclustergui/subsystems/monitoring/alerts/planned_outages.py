@@ -16,8 +16,8 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 
-NODE_RULES = ("node-silent", "brick-down", "bricks-unknown", "probes-unknown")
-CLUSTER_RULES = (*NODE_RULES, "etcd-no-quorum", "virtual-ip-down", "probe-failed")
+NODE_RULES = ("node-silent", "brick-down", "bricks-unknown", "probes-unknown", "failover-agent-silent")
+CLUSTER_RULES = (*NODE_RULES, "etcd-no-quorum", "virtual-ip-down", "probe-failed", "failover-volume-down")
 NODE_SILENCE_SECONDS = 3600
 # An alert outlasts its cause until the nodes have probed again, and Prometheus has scraped and evaluated that.
 RESOLVE_SECONDS = 120

@@ -12,6 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.metrics import NodeMetricsSample
 from nasclustergui.machines.health import DISK_FULL_PERCENT, MEMORY_FULL_PERCENT
+from nasclustergui.subsystems.monitoring.alerts.failover_rules import failover_rules
 from nasclustergui.subsystems.monitoring.labels import SeriesIdentity
 from nasclustergui.subsystems.monitoring.metrics import FILESYSTEM_FILTER, NODE_LABEL, node_metrics
 from nasclustergui.subsystems.monitoring.model import Alert, AlertRule, Labels
@@ -337,6 +338,7 @@ def prometheus_only_rules() -> dict[str, AlertRule]:
             for_seconds=60,
             note=_("The import's last pass or verification failed or was interrupted."),
         ),
+        *failover_rules(),
         AlertRule(
             "disk-full",
             "fullest_percent",

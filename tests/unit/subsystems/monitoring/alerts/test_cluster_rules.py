@@ -1,4 +1,4 @@
-"""The collectors, rules and silences for split-brain, the etcd quorum and virtual IPs."""
+"""The collectors, rules and silences for split-brain, the etcd quorum, virtual IPs and failover volumes."""
 
 from __future__ import annotations
 
@@ -11,10 +11,13 @@ import pytest
 
 from nasclustergui.core.events import Severity
 from nasclustergui.machines.details.smart import DiskFault
+from nasclustergui.subsystems.monitoring.alerts import failover_rules
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
 from nasclustergui.subsystems.monitoring.model import Silence
+from nasclustergui.subsystems.share.failover.health import LOW_METADATA_BYTES
+from nasclustergui.subsystems.share.size_limits.usage import NEARLY_FULL_PERCENT
 from tests.support.node_scripts import node_script
 
 UP = 'up{node="a"}'
@@ -55,6 +58,24 @@ def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
         for probe, results in results_by_probe.items()
         for number, result in enumerate(results)
     }
+
+
+def agent(node: str, *, volume: str = "x", reports: str = "0+60x30", **values: int) -> dict[str, str]:
+    """Return the series of a failover volume's agent, and its node's clock."""
+    labels = f'{{job="node",node="{node}",volume="{volume}"}}'
+    return {
+        f'node_time_seconds{{job="node",node="{node}"}}': "0+60x30",
+        f"nascluster_failover_volume_reported_timestamp_seconds{labels}": reports,
+        **{f"nascluster_failover_volume_{name}{labels}": f"{value}x30" for name, value in values.items()},
+    }
+
+
+STANDBY = agent("a", mounted=0, stuck=0)
+FROZEN = "60x30"
+REMOVED = "0 60 stale"
+NODE_DOWN = {'node_time_seconds{job="node",node="b"}': REMOVED}
+ONE_VOLUME = agent("a", available_bytes=60, pool_available_bytes=100)
+OTHER_VOLUME = agent("b", volume="y", available_bytes=60, pool_available_bytes=100)
 
 
 @pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is not installed")
@@ -98,6 +119,36 @@ def probe_series(**results_by_probe: tuple[int, ...]) -> dict[str, str]:
         pytest.param("disk-errors", {PENDING_SECTORS: "60x30"}, True, id="pending sectors"),
         pytest.param("ups-on-battery", {UPS_DISCHARGING: "1x30"}, True, id="OL DISCHRG"),
         pytest.param("ups-fault", {UPS_DISCHARGING: "1x30"}, False, id="a power failure alerts once"),
+        pytest.param("failover-volume-down", STANDBY | agent("b", mounted=1), False, id="mounted"),
+        pytest.param("failover-volume-down", STANDBY | agent("b", mounted=0), True, id="mounted nowhere"),
+        pytest.param(
+            "failover-volume-down", STANDBY | agent("b", volume="y", mounted=1), True, id="another is mounted"
+        ),
+        pytest.param("failover-volume-down", agent("b", reports=FROZEN, mounted=1), True, id="once mounted"),
+        pytest.param("failover-volume-down", agent("b", reports=REMOVED), False, id="deleted volume is not down"),
+        pytest.param("failover-volume-stuck", STANDBY | agent("b", stuck=1), True, id="stuck"),
+        pytest.param("failover-volume-stuck", STANDBY | agent("b", reports=FROZEN, stuck=1), False, id="once stuck"),
+        pytest.param("failover-agent-silent", STANDBY | agent("b"), False, id="agents report"),
+        pytest.param("failover-agent-silent", agent("b", reports=FROZEN), True, id="agent hangs"),
+        pytest.param("failover-agent-silent", STANDBY | agent("b", reports=REMOVED), True, id="agent was stopped"),
+        pytest.param("failover-agent-silent", agent("b", reports=REMOVED), False, id="deleted volume has no agents"),
+        pytest.param(
+            "failover-agent-silent", STANDBY | agent("b", reports=REMOVED) | NODE_DOWN, False, id="agent's node is down"
+        ),
+        pytest.param("failover-volume-space", agent("a", size_bytes=100, available_bytes=14), True, id="86 %"),
+        pytest.param("failover-volume-space", agent("a", size_bytes=100, available_bytes=16), False, id="84 %"),
+        pytest.param("failover-volume-full", agent("a", available_bytes=0), True, id="full volume"),
+        pytest.param("failover-volume-full", agent("a", available_bytes=4096), False, id="one block left"),
+        pytest.param(
+            "failover-volume-full",
+            agent("a", available_bytes=0) | agent("b", reports=FROZEN, available_bytes=4096),
+            True,
+            id="a former holder saw free space",
+        ),
+        pytest.param("failover-volume-metadata", agent("a", metadata_available_bytes=31 << 20), True, id="31 MiB"),
+        pytest.param("failover-volume-metadata", agent("a", metadata_available_bytes=33 << 20), False, id="33 MiB"),
+        pytest.param("failover-pool-space", ONE_VOLUME, False, id="one volume fits"),
+        pytest.param("failover-pool-space", ONE_VOLUME | OTHER_VOLUME, True, id="two volumes do not fit"),
         pytest.param("etcd-no-quorum", {UP: "1x30"}, False, id="no etcd"),
         pytest.param("etcd-no-quorum", {LEADER: "1 1"}, True, id="all members are gone"),
         pytest.param(
@@ -147,6 +198,21 @@ def test_silences_cover_the_cluster_rules() -> None:
     address = Silence("", ("balancer/address/web",))
     assert matcher_sets(address) == [['alertname="virtual-ip-down"', 'vrrp_instance="web"']]
     assert matcher_sets(address._replace(severity=Severity.WARN)) == []
+
+
+def test_silences_cover_the_rules_of_failover_volumes() -> None:
+    def rules(key: str, **fields: object) -> list[str]:
+        return [matchers[0].split('"')[1] for matchers in matcher_sets(Silence("", (key,))._replace(**fields))]
+
+    keys = ("failover/x/unavailable", "failover/x/space", "failover/x/node/a", "failover-pool/space")
+    covered = {rule for key in keys for rule in rules(f"share/{key}")}
+    assert covered == {rule.name for rule in failover_rules.failover_rules()}
+    assert "failover-volume-full" not in rules("share/failover/x/space", severity=Severity.WARN)
+
+
+def test_failover_volumes_have_the_same_limits_as_in_the_application() -> None:
+    assert failover_rules.NEARLY_FULL_PERCENT == NEARLY_FULL_PERCENT
+    assert failover_rules.LOW_METADATA_BYTES == LOW_METADATA_BYTES
 
 
 def test_minor_disk_faults_are_those_of_the_judge() -> None:

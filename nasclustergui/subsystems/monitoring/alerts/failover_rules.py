@@ -1,0 +1,98 @@
+"""The alert rules for failover volumes. See resources/failover/nascluster_volume/status.py for their metrics."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
+from nasclustergui.subsystems.monitoring.model import AlertRule
+
+NEARLY_FULL_PERCENT = 85
+LOW_METADATA_BYTES = 32 << 20
+AGENT_RULES = ("failover-volume-stuck", "failover-agent-silent")
+VOLUME_SPACE_RULES = ("failover-volume-space", "failover-volume-metadata", "failover-volume-full")
+_SILENT_SECONDS = 120  # An agent reports every ten seconds.
+_AGENT = f"{NODE_LABEL}, volume"
+_REPORT_TIME = "nascluster_failover_volume_reported_timestamp_seconds"
+
+
+def _report_age(report_time: str) -> str:
+    """By the node's own clock. A node that is down has no value."""
+    node_time = f"max by ({NODE_LABEL}) (node_time_seconds)"
+    return f"{node_time} - on ({NODE_LABEL}) group_right () max by ({_AGENT}) ({report_time})"
+
+
+def _current(metric: str) -> str:
+    """Select the values of running agents, since the last report outlives a hang or a power cut."""
+    return f"nascluster_failover_volume_{metric} and on ({_AGENT}) ({_report_age(_REPORT_TIME)} < {_SILENT_SECONDS})"
+
+
+def _of_volume(metric: str) -> str:
+    return f"max by (volume) ({_current(metric)})"
+
+
+_MOUNTED_QUERY = f"{_of_volume('mounted')} or 0 * max by (volume) ({_REPORT_TIME})"
+# A stopped agent removes its report. Unless the volume was deleted, other nodes still have theirs.
+_REPORT_AGE_QUERY = f"({_report_age(f'last_over_time({_REPORT_TIME}[1d])')}) and on (volume) {_REPORT_TIME}"
+_USAGE_QUERY = f"100 * (1 - {_of_volume('available_bytes')} / {_of_volume('size_bytes')})"
+_POOL_SHORTFALL_QUERY = f"sum({_of_volume('available_bytes')}) - min({_current('pool_available_bytes')})"
+
+
+def failover_rules() -> Iterator[AlertRule]:
+    yield AlertRule(
+        "failover-volume-down",
+        query=_MOUNTED_QUERY,
+        fires_above=False,
+        threshold=1,
+        for_seconds=180,
+        severity=Severity.CRITICAL,
+        note=_("No node reports the failover volume as mounted. Check Ceph, CTDB and the volume's agents."),
+    )
+    yield AlertRule(
+        "failover-volume-stuck",
+        query=f"max by ({_AGENT}) ({_current('stuck')})",
+        threshold=0,
+        for_seconds=300,
+        note=_("The node cannot release the failover volume, so it cannot take it over again. Reboot the node."),
+    )
+    yield AlertRule(
+        "failover-agent-silent",
+        query=_REPORT_AGE_QUERY,
+        threshold=_SILENT_SECONDS,
+        for_seconds=180,
+        note=_("The failover volume's agent on this node no longer reports. Check nascluster-volume@VOLUME.service."),
+    )
+    yield AlertRule(
+        "failover-volume-space",
+        query=_USAGE_QUERY,
+        threshold=NEARLY_FULL_PERCENT,
+        clear_threshold=NEARLY_FULL_PERCENT - 2,
+        for_seconds=60,
+        note=_("The failover volume is nearly full. Grow it, or delete files."),
+    )
+    yield AlertRule(
+        "failover-volume-full",
+        query=_of_volume("available_bytes"),
+        fires_above=False,
+        threshold=1,
+        for_seconds=60,
+        severity=Severity.CRITICAL,
+        note=_("The failover volume is full, and clients cannot write. Grow it, or delete files."),
+    )
+    yield AlertRule(
+        "failover-volume-metadata",
+        query=_of_volume("metadata_available_bytes"),
+        fires_above=False,
+        threshold=LOW_METADATA_BYTES,
+        for_seconds=300,
+        note=_("The failover volume is short of space for its metadata. Grow it, or delete files."),
+    )
+    yield AlertRule(
+        "failover-pool-space",
+        query=_POOL_SHORTFALL_QUERY,
+        threshold=0,
+        for_seconds=300,
+        note=_("Ceph cannot hold all that the failover volumes may still write. Replace failed disks, or add OSDs."),
+    )
