@@ -27,6 +27,8 @@ from nasclustergui.cluster.update.plans import UpdateFacts, plan_update_cluster
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem.rebuild import NodeIdentity, RebuildTarget
+from nasclustergui.subsystems.ceph.manager_modules.plans import plan_repair_manager_modules
+from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.plans import plan_rebuild_quorum
 from nasclustergui.subsystems.consul.subsystem import CONSUL
@@ -198,6 +200,8 @@ def _set_up_smb(state: ClusterState, _subject: str) -> Plan:
 
 def _update_cluster(state: ClusterState, _subject: str) -> Plan:
     corrections = []
+    if ceph := state.state_of(CEPH):
+        corrections.append(partial(plan_repair_manager_modules, ceph))
     if pool := state.state_of(GLUSTER):
         corrections.append(partial(plan_install_guard, pool))
         corrections += (partial(plan_start_comparisons, volume, pool) for volume in pool.volumes)

@@ -51,7 +51,7 @@ def test_all_plans_can_be_run_and_exported():
     for plan in examples():
         assert to_script(plan, profile)
         for step in plan.steps:
-            assert step.precondition in ("", *CephManager.check_table.preconditions)
+            assert set(step.precondition.split()) <= set(CephManager.check_table.preconditions)
             for condition in (*step.postconditions, *step.undo_postconditions):
                 assert condition.verifier in ("command", "follow", *CephManager.check_table.postconditions)
 

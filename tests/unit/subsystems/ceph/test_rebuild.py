@@ -17,6 +17,7 @@ def test_a_replacement_removes_each_lost_daemon_after_creating_its_successor():
         "Create the data directory of the monitor",
         "Remove the monitor node3",
         "Start and enable ceph-mon@node5",
+        "Write /usr/share/ceph/mgr/bcrypt.py, if the manager needs it",
         "Create and start the manager",
         "Delete the key of the manager node3",
         "Rename the CRUSH host node3 to node5",
