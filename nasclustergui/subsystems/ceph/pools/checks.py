@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.core.check import Check
 from nasclustergui.core.errors import PlanOutdated
-from nasclustergui.core.failover_volumes import FAILOVER_POOL
+from nasclustergui.core.failover_volumes import CTDB_LOCK_OBJECT, FAILOVER_POOL
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather_or_raise
@@ -25,7 +25,6 @@ from nasclustergui.subsystems.ceph.parse import parse_document, translate_parse_
 from nasclustergui.subsystems.ceph.validation import require_pool
 from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist_text, still_exists_text
 
-_CTDB_LOCK_OBJECT = "ctdb-lock"
 _CTDB_LOCK_NAME = "ctdb_reclock_mutex"
 _PRINT_CTDB_LOCK = r"[ ! -e /etc/ctdb/ctdb.conf ] || sed -nE 's/^\s*(cluster|recovery) lock\s*=//p' /etc/ctdb/ctdb.conf"
 
@@ -120,7 +119,7 @@ def _nodes_with_lock_in_pool(manager: CephManager, job: Job) -> list[str]:
 def _ctdb_lock_holders(manager: CephManager, job: Job) -> list[str]:
     reader = manager.rbd_reader(job)
     command = commands.rados(
-        reader.profile, f"--pool={FAILOVER_POOL}", "lock", "info", _CTDB_LOCK_OBJECT, _CTDB_LOCK_NAME
+        reader.profile, f"--pool={FAILOVER_POOL}", "lock", "info", CTDB_LOCK_OBJECT, _CTDB_LOCK_NAME
     )
     result = reader.node.run(command, job) if command else None
     if result and result.status and "(2) " in result.stderr:  # There is no such object.

@@ -16,17 +16,14 @@ VOLUME_SPACE_RULES = ("failover-volume-space", "failover-volume-metadata", "fail
 _SILENT_SECONDS = 120  # An agent reports every ten seconds.
 _AGENT = f"{NODE_LABEL}, volume"
 _REPORT_TIME = "nascluster_failover_volume_reported_timestamp_seconds"
-
-
-def _report_age(report_time: str) -> str:
-    """By the node's own clock. A node that is down has no value."""
-    node_time = f"max by ({NODE_LABEL}) (node_time_seconds)"
-    return f"{node_time} - on ({NODE_LABEL}) group_right () max by ({_AGENT}) ({report_time})"
+# By the node's own clock. A node that is down has no value. A report stays until its volume is deleted.
+_NODE_TIME = f"max by ({NODE_LABEL}) (node_time_seconds)"
+_REPORT_AGE = f"{_NODE_TIME} - on ({NODE_LABEL}) group_right () max by ({_AGENT}) ({_REPORT_TIME})"
 
 
 def _current(metric: str) -> str:
     """Select the values of running agents, since the last report outlives a hang or a power cut."""
-    return f"nascluster_failover_volume_{metric} and on ({_AGENT}) ({_report_age(_REPORT_TIME)} < {_SILENT_SECONDS})"
+    return f"nascluster_failover_volume_{metric} and on ({_AGENT}) ({_REPORT_AGE} < {_SILENT_SECONDS})"
 
 
 def _of_volume(metric: str) -> str:
@@ -34,8 +31,6 @@ def _of_volume(metric: str) -> str:
 
 
 _MOUNTED_QUERY = f"{_of_volume('mounted')} or 0 * max by (volume) ({_REPORT_TIME})"
-# A stopped agent removes its report. Unless the volume was deleted, other nodes still have theirs.
-_REPORT_AGE_QUERY = f"({_report_age(f'last_over_time({_REPORT_TIME}[1d])')}) and on (volume) {_REPORT_TIME}"
 _USAGE_QUERY = f"100 * (1 - {_of_volume('available_bytes')} / {_of_volume('size_bytes')})"
 _POOL_SHORTFALL_QUERY = f"sum({_of_volume('available_bytes')}) - min({_current('pool_available_bytes')})"
 
@@ -59,7 +54,7 @@ def failover_rules() -> Iterator[AlertRule]:
     )
     yield AlertRule(
         "failover-agent-silent",
-        query=_REPORT_AGE_QUERY,
+        query=_REPORT_AGE,
         threshold=_SILENT_SECONDS,
         for_seconds=180,
         note=_("The failover volume's agent on this node no longer reports. Check nascluster-volume@VOLUME.service."),

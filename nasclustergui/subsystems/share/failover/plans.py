@@ -38,7 +38,7 @@ from nasclustergui.subsystems.share.setup.steps import unused_addresses_step
 
 _LOCKED_RESOURCES = ("share", f"ceph/pools/{FAILOVER_POOL}")
 # Without its definition, the agent releases the volume before it ends.
-_REMOVE_AGENT = """rm -f -- "$1" && systemctl disable --now "$2" || exit
+_REMOVE_AGENT = """rm -f -- "$1" && systemctl disable --now "$2" && rm -f -- "$4" || exit
 [ ! -d "$3" ] || { chattr -i "$3" 2>/dev/null; rmdir "$3"; }"""
 _LACKS_IMAGE = 'images=$(rbd ls "$1") && ! echo "$images" | grep -xF -- "$2"'
 
@@ -220,7 +220,8 @@ def plan_delete_failover_volume(facts: FailoverFacts, name: str) -> Plan:
 def _agent_removal_steps(nodes: Sequence[str], name: str) -> Iterator[Step]:
     path = steps.definition_path(name)
     unit = agent_unit(name)
-    command = shell(_REMOVE_AGENT, path, unit, failover_mount_point(name), timeout=steps.CEPH_TIMEOUT)
+    metrics = f"/var/lib/prometheus/node-exporter/nascluster-volume-{name}.prom"
+    command = shell(_REMOVE_AGENT, path, unit, failover_mount_point(name), metrics, timeout=steps.CEPH_TIMEOUT)
     for node in nodes:
         step = Step(_("Unmount the volume and remove its definition"), node, command, driver="nodes", risk=Risk.CAUTION)
         yield step.with_postconditions(unit_is_stopped(unit), files_deleted_postcondition(path))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from ipaddress import IPv4Interface
 
-from nasclustergui.core.failover_volumes import FAILOVER_CEPH_USER, FAILOVER_POOL
+from nasclustergui.core.failover_volumes import CTDB_LOCK_OBJECT, FAILOVER_CEPH_USER, FAILOVER_POOL
 from nasclustergui.core.internal_names import CLUSTER_LOCK
 from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit
@@ -48,7 +48,8 @@ _MOUNT_CHECK = """\
 ExecStartPre=/bin/mountpoint -q {mount_point}
 """
 _CEPH_LOCK = (
-    f"!/usr/libexec/ctdb/ctdb_mutex_ceph_rados_helper ceph client.{FAILOVER_CEPH_USER} {FAILOVER_POOL} ctdb-lock"
+    "!/usr/libexec/ctdb/ctdb_mutex_ceph_rados_helper "
+    f"ceph client.{FAILOVER_CEPH_USER} {FAILOVER_POOL} {CTDB_LOCK_OBJECT}"
 )
 
 

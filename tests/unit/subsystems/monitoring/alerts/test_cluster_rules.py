@@ -129,8 +129,7 @@ OTHER_VOLUME = agent("b", volume="y", available_bytes=60, pool_available_bytes=1
         pytest.param("failover-volume-stuck", STANDBY | agent("b", stuck=1), True, id="stuck"),
         pytest.param("failover-volume-stuck", STANDBY | agent("b", reports=FROZEN, stuck=1), False, id="once stuck"),
         pytest.param("failover-agent-silent", STANDBY | agent("b"), False, id="agents report"),
-        pytest.param("failover-agent-silent", agent("b", reports=FROZEN), True, id="agent hangs"),
-        pytest.param("failover-agent-silent", STANDBY | agent("b", reports=REMOVED), True, id="agent was stopped"),
+        pytest.param("failover-agent-silent", agent("b", reports=FROZEN), True, id="agent hangs or was stopped"),
         pytest.param("failover-agent-silent", agent("b", reports=REMOVED), False, id="deleted volume has no agents"),
         pytest.param(
             "failover-agent-silent", STANDBY | agent("b", reports=REMOVED) | NODE_DOWN, False, id="agent's node is down"
