@@ -23,7 +23,6 @@ from nasclustergui.core.recipe import build_plan, with_steps_of_chained_plans
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver, PlanChecker, PlanCloser, PlanObserver, StepCheck
 from nasclustergui.execution.guard import ClusterLockGuard, NullLockHandle
-from nasclustergui.execution.plan_run import PlanRun, PlanRunRecorder, initial_outcomes
 from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
 
 CLOSING_LOCK_TIMEOUT = 120.0  # seconds
@@ -124,6 +123,8 @@ class Executor:
                 hint lists what was done.
             Cancelled: If the job is cancelled.
         """
+        from nasclustergui.execution.plan_run import initial_outcomes
+
         self.require_runnable(plan, typed_confirmation=typed_confirmation)
         all_outcomes = [] if outcomes is None else outcomes
         all_outcomes[:] = initial_outcomes(plan)
@@ -178,6 +179,8 @@ class Executor:
 
         Return the recipe (the planning function and its arguments) of the plan that follows it, or None.
         """
+        from nasclustergui.execution.plan_run import PlanRun, PlanRunRecorder, initial_outcomes
+
         outcomes[:] = initial_outcomes(plan)
         hold = (
             self._guard.acquire(plan, job, wait_lock)
@@ -229,6 +232,8 @@ class Executor:
 
         Raises InvalidInput if the plan does not match this cluster, or if a driver refuses it.
         """
+        from nasclustergui.execution.plan_run import initial_outcomes
+
         plan = with_steps_of_chained_plans(plan)
         self._check_matches_cluster(plan)
         if not self.profile.is_recording:

@@ -20,7 +20,6 @@ from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command
-from nasclustergui.subsystems.backup.driver import wait_for_run
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample, read_exclusion_sample
 from nasclustergui.subsystems.backup.model import BackupNode, BackupState, RepositorySummary
 from nasclustergui.subsystems.backup.read import parse_node, read_repository, run_explained
@@ -115,6 +114,8 @@ class BackupManager(Manager[BackupState]):
         return ()
 
     def wait_for_task(self, step: Step, job: Job) -> None:
+        from nasclustergui.subsystems.backup.driver import wait_for_run
+
         self.invalidate_cache()
         wait_for_run(self.nodes[step.node], step, job)
 

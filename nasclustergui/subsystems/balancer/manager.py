@@ -23,7 +23,6 @@ from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.certificates import parse_expiry, read_expiry_command
 from nasclustergui.subsystems.balancer.commands import ConfigVersion
 from nasclustergui.subsystems.balancer.config_check import ConfigCheck
-from nasclustergui.subsystems.balancer.driver import TASK_WAITERS
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
 from nasclustergui.subsystems.balancer.following.read import read_prerequisites
 from nasclustergui.subsystems.balancer.listeners import canonical_ip, host_part
@@ -184,6 +183,8 @@ class BalancerManager(Manager[BalancerState]):
 
     def wait_for_task(self, step: Step, job: Job) -> None:
         """Monitor the effect of the step's command, if the step names a function for that."""
+        from nasclustergui.subsystems.balancer.driver import TASK_WAITERS
+
         if step.background_task:
             TASK_WAITERS[step.background_task](self.read, step, job)
 

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import format_decimal, format_duration, format_percent
-from nasclustergui.subsystems.scaling.history import PolicyPreview
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngineStatus, ScalingPolicy, ScalingState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.scaling.history import PolicyPreview
 
 
 class PolicyRow(NamedTuple):

@@ -17,15 +17,9 @@ from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
-from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
-from nasclustergui.subsystems.share.benchmark.commands import measured_phase
-from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
-from nasclustergui.subsystems.share.failover.tuning import is_tuning, report_tuning
 from nasclustergui.subsystems.share.model import NewRestriction, ShareState
 from nasclustergui.subsystems.share.nfs.model import NfsState
 from nasclustergui.subsystems.share.nfs.read import read_nfs
-from nasclustergui.subsystems.share.permissions.commands import is_propagation
-from nasclustergui.subsystems.share.permissions.driver import run_propagation
 from nasclustergui.subsystems.share.read import POLL_TIMEOUT, READ_TIMEOUT, SambaReader
 from nasclustergui.subsystems.share.size_limits.read import read_usage
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
@@ -88,7 +82,12 @@ class ShareManager(Manager[ShareState]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a command on the node. Raises CommandFailed or a NodeError."""
+        from nasclustergui.subsystems.share.benchmark.commands import measured_phase
+        from nasclustergui.subsystems.share.benchmark.driver import run_benchmark
         from nasclustergui.subsystems.share.domain.errors import domain_error
+        from nasclustergui.subsystems.share.failover.tuning import is_tuning, report_tuning
+        from nasclustergui.subsystems.share.permissions.commands import is_propagation
+        from nasclustergui.subsystems.share.permissions.driver import run_propagation
 
         if is_propagation(command):
             return run_propagation(self.nodes[node], command, job)
@@ -111,6 +110,7 @@ class ShareManager(Manager[ShareState]):
         return self.nodes
 
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
+        from nasclustergui.subsystems.share.announcements.read import read_announcer_facts
         from nasclustergui.subsystems.share.domain.model import DomainFacts
         from nasclustergui.subsystems.share.domain.read import read_domain_facts
         from nasclustergui.subsystems.share.failover.read import FailoverFacts, read_failover_facts

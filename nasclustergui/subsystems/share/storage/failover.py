@@ -9,7 +9,6 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.failover.consequences import address_consequence, preview_consequence
 from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
@@ -48,6 +47,8 @@ class FailoverStorage(ShareStorage):
 
     def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
         """A top-level directory becomes a subvolume, so that it can have snapshots and a limit of its own."""
+        from nasclustergui.subsystems.share.failover.consequences import address_consequence, preview_consequence
+
         volume = self.state.require_failover_volume(self.volume)
         holder = self.state.node(volume.holder)
         if holder is None:
