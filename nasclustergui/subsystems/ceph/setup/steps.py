@@ -69,6 +69,12 @@ def ceph_setup_steps(profile: Profile, facts: CephSetupFacts, selected: Sequence
     return LifecycleSteps(steps, tuple(_consequences(monitors)))
 
 
+def planned_fsid(profile: Profile, facts: CephSetupFacts, selected: Sequence[str]) -> str:
+    """Return the ID that the cluster has after `ceph_setup_steps`. Raises InvalidInput."""
+    nodes = [node for name in selected for node in facts.nodes if node.name == name]
+    return _setting(_existing_configuration(profile, facts) or _new_configuration(nodes), "fsid")
+
+
 def _check_nodes(facts: CephSetupFacts, selected: Sequence[CephSetupNode]) -> None:
     for node in selected:
         if (node.configuration or node.has_daemon_data) and not node.has_app_generated_config:
