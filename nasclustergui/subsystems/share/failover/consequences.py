@@ -14,6 +14,11 @@ _MEMORY_PER_PART = 4_000_000_000  # For the system, and for each OSD. A machine 
 _SLOW_LINK_MEGABITS = 1000
 
 
+def recommended_memory(osd_count: int) -> int:
+    """Return the bytes that a node should have."""
+    return _MEMORY_PER_PART * (1 + osd_count)
+
+
 def durability_consequence() -> Consequence:
     text = _(
         "If its node crashes, files that were closed without a flush can be missing or incomplete, without an error. "
@@ -39,7 +44,7 @@ def address_consequence(address: str, siblings: Sequence[str] = ()) -> Consequen
 
 def expectation_consequences(pool: PoolFacts, nodes: Mapping[str, HolderFacts]) -> Iterator[Consequence]:
     for name, node in nodes.items():
-        needed = _MEMORY_PER_PART * (1 + sum(disk.host == name for disk in pool.disks))
+        needed = recommended_memory(sum(disk.host == name for disk in pool.disks))
         if 0 < node.memory < needed:
             text = _(
                 "It has {memory}, and should have 4 GB plus 4 GB for each OSD. Under pressure, the volume can hang."
