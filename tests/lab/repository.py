@@ -1,5 +1,7 @@
 """The apt repository from which bare nodes install Debian 13's packages. It is built once and cached."""
 
+from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 from tests.lab import roots
@@ -14,15 +16,21 @@ PACKAGE_GROUPS = (
     "ctdb ethtool fio nfs-ganesha nfs-ganesha-gluster nfs-ganesha-vfs samba samba-vfs-glusterfs samba-vfs-modules",
     "python3-samba rclone rsync",
 )
+CEPH_GROUP = "btrfs-progs ceph-common ceph-mgr ceph-mon ceph-osd ceph-volume python3-rados python3-rbd"
 
 
-def ensure_repository() -> Path:
-    """Return the directory of the repository, after building it if it is not cached."""
-    return roots.build_once(roots.cache_path("repository", (*roots.BARE_PACKAGES, *PACKAGE_GROUPS)), _build)
+def ensure_repository(*, with_ceph: bool = False) -> Path:
+    """Return the directory of the repository, after building it if it is not cached.
+
+    Ceph's packages take long to repack, so they are in a repository that only the labs that need them build.
+    """
+    groups = (*PACKAGE_GROUPS, CEPH_GROUP) if with_ceph else PACKAGE_GROUPS
+    directory = roots.cache_path("ceph-repository" if with_ceph else "repository", (*roots.BARE_PACKAGES, *groups))
+    return roots.build_once(directory, partial(_build, groups))
 
 
-def _build(target: Path, lock: int) -> None:
+def _build(groups: Sequence[str], target: Path, lock: int) -> None:
     root = roots.ensure_root(roots.NodeOS.BARE)
     source = f"deb [signed-by={roots.KEYRING}] {roots.debian_mirror()} trixie main"
-    argv = ["sh", str(BUILD_SCRIPT), str(target), str(root), source, *PACKAGE_GROUPS]
+    argv = ["sh", str(BUILD_SCRIPT), str(target), str(root), source, *groups]
     roots.run_build("the package repository", argv, lock)

@@ -52,6 +52,7 @@ class Spec:
         shares: Run Samba and CTDB on the joined nodes, with a volume, a share and a user. NFS-Ganesha is installed.
         shares_installed: Provide the same programs and volume, but configure nothing.
         rbd_stand_in: Install a stand-in for the kernel's RBD client, which failover volumes need.
+            Bare nodes can then also install Ceph.
         failover_volume: Add the failover volume "fast". This implies Debian 13, Ceph on all nodes and the stand-in.
         shell: root's login shell, which every SSH command starts.
         os: What the nodes boot, a value of `roots.NodeOS`.

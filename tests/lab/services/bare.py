@@ -25,6 +25,8 @@ DROP_INS = {
     "chrony": UNCONDITIONAL + "[Service]\nType=simple\nExecStart=\nExecStart=!/usr/sbin/chronyd -n -x\n",
     "systemd-timesyncd": UNCONDITIONAL + "[Service]\nAmbientCapabilities=\n",
     "docker": f'[Service]\nEnvironment="DOCKER_OPTS={docker.OPTIONS}" GOMAXPROCS=1\n',
+    # The default scheduler benchmarks each disk, and the default threads use much CPU time when idle.
+    "ceph-osd@": '[Service]\nEnvironment="CEPH_ARGS=--osd_op_queue=wpq --osd_op_num_shards=1"\n',
 }
 
 
@@ -36,7 +38,8 @@ class Repository(Service):
 
     def prepare(self, spec: Spec) -> None:
         server = [sys.executable, "-m", "http.server", "--protocol=HTTP/1.1", f"--bind={HUB_ADDRESS}", str(PORT)]
-        start_on_hub(spec.paths, [*server, f"--directory={ensure_repository()}"], spec.paths.root / "repository.log")
+        directory = ensure_repository(with_ceph=spec.rbd_stand_in)
+        start_on_hub(spec.paths, [*server, f"--directory={directory}"], spec.paths.root / "repository.log")
 
     def install(self, context: Context, tree: OverlayTree) -> None:
         tree.write("/etc/apt/sources.list", f"deb [trusted=yes] http://{HUB_ADDRESS}:{PORT} ./\n")
