@@ -11,6 +11,14 @@ awk '$1 == "MemTotal:" { print "@memory-kib", $2 }' /proc/meminfo
 df -Pk / /usr /var/lib /var/cache 2>/dev/null | awk 'NR > 1 { print "@free-kib", $4, $6 }'
 print_owner "$1" /etc/hosts "$(uname -n)"
 grep -qsx base "$2" && echo "@set-up yes"
+grep -qsx failover-volume "$2" && echo "@failover-volume yes"
+[ -e /etc/ceph/ceph.conf ] && echo "@ceph-configuration yes"
+for directory in /var/lib/ceph/osd/ceph-*; do
+  [ -e "$directory/block" ] || continue
+  unit=ceph-osd@${directory##*-}
+  systemctl --quiet is-active "$unit" && state=active || state=inactive
+  lsblk --inverse --raw --noheadings --paths --output NAME "$directory/block" 2>/dev/null | sed "s/^/@osd $unit $state /"
+done
 # cloud-init's templates put a comment with this setting at the top of the file.
 grep -qs '^#.*manage_etc_hosts' /etc/hosts && [ ! -e /etc/cloud/cloud-init.disabled ] && echo "@generated-hosts yes"
 find /etc/systemd/system /run/systemd/system -maxdepth 1 -name '*.service' -lname /dev/null -printf '@masked %f\n' 2>/dev/null

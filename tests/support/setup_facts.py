@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from ipaddress import IPv4Interface
 from typing import Any
 
 from nasclustergui.cluster.setup.checks.model import CheckReport, MachineSurvey
-from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription, ServicesDescription
+from nasclustergui.cluster.setup.description import (
+    ClusterDescription,
+    FailoverVolumeDescription,
+    MachineDescription,
+    ServicesDescription,
+)
 from nasclustergui.cluster.setup.model import (
     SetupFacts,
     SetupMachineFacts,
@@ -20,13 +26,17 @@ from nasclustergui.machines.block_devices.model import DiskFinding, DiskFindingK
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, PackageManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
+from nasclustergui.subsystems.ceph.setup.model import CephSetupFacts, CephSetupNode
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts, EtcdNodeFacts, EtcdNodeSpec
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState, NodeLogSetup
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState
+from nasclustergui.subsystems.share.failover.facts import HolderFacts
+from nasclustergui.subsystems.share.setup.model import SmbNodeFacts, SmbSetupFacts
 
 ALL_SERVICES = ServicesDescription("data", "10.0.0.100/24", swarm=True, prometheus=True, logs=True)
 ONLY_VOLUME = ServicesDescription("data")
+FAILOVER_VOLUME = FailoverVolumeDescription("fast", "10.0.0.210")
 BLANK_DISK = SurveyedDevice("/dev/sdb", 1 << 40, serial="S1", findings=(DiskFinding(DiskFindingKind.ZEROS),))
 
 
@@ -49,7 +59,7 @@ def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:
     return SetupFacts(
         description,
         CheckReport(machines={node.name: MachineSurvey(node.name, node.host) for node in nodes}),
-        machines=tuple(_fresh_machine(node, services) for node in nodes),
+        machines=tuple(_fresh_machine(node, description) for node in nodes),
         etcd=BootstrapFacts(description.ssh_only_profile, etcd_nodes),
         balancer=balancer if services.virtual_ip else None,
         docker=DockerState() if services.swarm else None,
@@ -58,10 +68,38 @@ def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:
     )
 
 
-def _fresh_machine(node: MachineDescription, services: ServicesDescription) -> SetupMachineFacts:
+def failover_facts(volume: FailoverVolumeDescription = FAILOVER_VOLUME) -> SetupFacts:
+    """Return the machines of `fresh_facts`, described with a failover volume."""
+    facts = fresh_facts(ServicesDescription())
+    description = replace(facts.description, failover_volume=volume)
+    ceph_nodes = (
+        CephSetupNode(node.name, node.host, hostname="debian", boot_id=node.name)
+        for node in description.storage_machines
+    )
+    smb_nodes = {
+        node.name: SmbNodeFacts(
+            node.name,
+            node.host,
+            interfaces={IPv4Interface(f"{node.host}/24"): "eth0"},
+            packages=PackageFacts(PackageManager.APT, {}),
+            vfs_packages=("samba-vfs-glusterfs",),
+            holder=HolderFacts("debian-13"),
+        )
+        for node in description.machines
+    }
+    return replace(
+        facts,
+        description=description,
+        machines=tuple(_fresh_machine(node, description) for node in description.machines),
+        ceph=CephSetupFacts(tuple(ceph_nodes)),
+        smb=SmbSetupFacts(description.ssh_only_profile, smb_nodes),
+    )
+
+
+def _fresh_machine(node: MachineDescription, description: ClusterDescription) -> SetupMachineFacts:
     return SetupMachineFacts(
         description=node,
-        chosen_parts=chosen_parts(services, node.role),
+        chosen_parts=chosen_parts(description, node.role),
         address=node.host,
         storage_address=node.host,
         system=SystemFacts(hostnames=frozenset({"debian"})),

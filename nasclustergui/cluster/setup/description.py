@@ -21,7 +21,7 @@ class MachineDescription:
     Attributes:
         name: The node name, which also becomes the machine's host name. Lower case.
         host: How this workstation reaches it: an address, a host name or an alias from ~/.ssh/config.
-        disks: The blank disks that become bricks, each as a device path or a serial number.
+        disks: The blank disks that become bricks or OSDs, each as a device path or a serial number.
         address: The IP address at which the other nodes reach it. If empty, the one that the SSH connection arrives at.
         fingerprint: The expected SSH host key, as "SHA256:…". If empty, the user confirms an unknown key.
         user: Overrides the cluster's SSH user, as `port` does the port.
@@ -84,12 +84,29 @@ class ServicesDescription:
 
 
 @dataclass(frozen=True)
+class FailoverVolumeDescription:
+    """A failover volume with clustered SMB, stored in Ceph on the machines' disks.
+
+    Attributes:
+        address: The floating address at which clients reach it.
+        size: Such as "500GB". If empty, as much as Ceph can hold.
+        keep_ceph_timeouts: Do not shorten Ceph's timeouts, even if its disks are fast.
+    """
+
+    name: str = ""
+    address: str = ""
+    size: str = ""
+    keep_ceph_timeouts: bool = False
+
+
+@dataclass(frozen=True)
 class ClusterDescription:
     """Everything that the setup needs to know. It contains no secrets.
 
     Attributes:
         name: The name of the cluster and of its profile.
         time_servers: NTP servers. If empty, the distribution's defaults.
+        failover_volume: If set, the cluster gets Ceph and this volume instead of GlusterFS.
     """
 
     name: str
@@ -100,6 +117,16 @@ class ClusterDescription:
     ssh: SshDefaults = field(default_factory=SshDefaults)
     storage: StorageDescription = field(default_factory=StorageDescription)
     services: ServicesDescription = field(default_factory=ServicesDescription)
+    failover_volume: FailoverVolumeDescription | None = None
+
+    @property
+    def uses_gluster(self) -> bool:
+        return self.failover_volume is None
+
+    @property
+    def smb_addresses(self) -> tuple[str, ...]:
+        """The floating addresses of clustered SMB, with either kind of storage."""
+        return (self.failover_volume.address,) if self.failover_volume else self.services.smb_addresses
 
     @property
     def managers(self) -> tuple[MachineDescription, ...]:
@@ -107,7 +134,7 @@ class ClusterDescription:
 
     @property
     def storage_machines(self) -> tuple[MachineDescription, ...]:
-        """The managers and workers, which form the GlusterFS pool."""
+        """The managers and workers, which form the GlusterFS pool or the Ceph cluster."""
         return tuple(machine for machine in self.machines if machine.role is not NodeRole.COMPUTE_ONLY)
 
     @property
@@ -118,3 +145,6 @@ class ClusterDescription:
 
     def machine(self, name: str) -> MachineDescription:
         return next(machine for machine in self.machines if machine.name == name)
+
+    def runs_ceph_on(self, name: str) -> bool:
+        return not self.uses_gluster and self.machine(name).role is not NodeRole.COMPUTE_ONLY

@@ -12,13 +12,14 @@ from typing import Any
 
 from nasclustergui.cluster.setup.description import (
     ClusterDescription,
+    FailoverVolumeDescription,
     MachineDescription,
     ServicesDescription,
     StorageDescription,
     default_role,
 )
 from nasclustergui.cluster.setup.description_syntax import KeyPath, LineError, Setting, parse_settings, shorten
-from nasclustergui.cluster.setup.description_validation import description_errors
+from nasclustergui.cluster.setup.description_validation import description_errors, needs_gluster_error
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.home_paths import expand_home, starts_at_home
 from nasclustergui.core.i18n import _
@@ -42,6 +43,7 @@ KEY_TYPES: Mapping[str, Mapping[str, type]] = {
         "logs": bool,
         "smb_addresses": tuple,
     },
+    "failover_volume": {"name": str, "address": str, "size": str, "keep_ceph_timeouts": bool},
     "nodes": {
         "name": str,
         "host": str,
@@ -55,7 +57,13 @@ KEY_TYPES: Mapping[str, Mapping[str, type]] = {
         "jump": str,
     },
 }
-_HEADERS = {"ssh": "[ssh]", "storage": "[storage]", "services": "[services]", "nodes": "[[nodes]]"}
+_HEADERS = {
+    "ssh": "[ssh]",
+    "storage": "[storage]",
+    "services": "[services]",
+    "nodes": "[[nodes]]",
+    "failover_volume": "[failover_volume]",
+}
 
 
 def example_description() -> str:
@@ -102,7 +110,12 @@ def _parse(text: str) -> ClusterDescription:
     if not lines:
         raise LineError(1, _("The file has no settings."), hint=_("“nasclustergui setup --example” prints an example."))
     description = _build_description(sections)
-    for error in description_errors(description):
+    errors = list(description_errors(description))
+    if not description.uses_gluster and sections["storage",].get(
+        "snapshots"
+    ):  # Only the file tells it from the default.
+        errors.append(needs_gluster_error("storage.snapshots"))
+    for error in errors:
         candidates = (error.field, error.field.partition(".")[0], f"{error.field}[0]")
         line = next((lines[field] for field in candidates if field in lines), 1)
         raise LineError(line, str(error), hint=error.hint, field=error.field)
@@ -195,11 +208,13 @@ def _build_description(sections: dict[KeyPath, dict[str, Any]]) -> ClusterDescri
             values["role"] = default_role(managers)
             managers += 1
     sections[()].setdefault("name", "")
+    failover = sections.get(("failover_volume",))
     return ClusterDescription(
         machines=tuple(MachineDescription(**values) for values in nodes),
         ssh=SshDefaults(**sections["ssh",]),
         storage=StorageDescription(**sections["storage",]),
         services=ServicesDescription(**sections["services",]),
+        failover_volume=None if failover is None else FailoverVolumeDescription(**failover),
         **sections[()],
     )
 
@@ -210,10 +225,12 @@ def write_description(path: Path, description: ClusterDescription) -> None:
 
 
 def format_description(description: ClusterDescription) -> str:
+    failover = description.failover_volume
     sections = {
         "ssh": _section_data("ssh", description.ssh),
         "storage": _section_data("storage", description.storage),
         "services": _section_data("services", description.services),
+        "failover_volume": _section_data("failover_volume", failover) if failover else {},
         "nodes": [_section_data("nodes", machine) for machine in description.machines],
     }
     return format_toml(_section_data("", description) | {name: data for name, data in sections.items() if data})

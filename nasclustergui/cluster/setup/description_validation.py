@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from ipaddress import IPv4Network, ip_interface, ip_network
 
-from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
+from nasclustergui.cluster.setup.description import ClusterDescription, FailoverVolumeDescription, MachineDescription
 from nasclustergui.cluster.setup.description_syntax import shorten
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -15,6 +15,7 @@ from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.profile_validation import is_host, profile_errors
 from nasclustergui.subsystems.gluster.client_access import MAX_CLIENT_PATTERNS, address_patterns
 from nasclustergui.subsystems.gluster.names import check_volume_name
+from nasclustergui.subsystems.share.failover.validation import parse_volume_size, validate_volume_name
 from nasclustergui.subsystems.share.setup.validation import parse_addresses
 
 MIN_MACHINES = 3
@@ -118,12 +119,17 @@ def disk_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
             elif disk in seen:
                 yield _error(field, _("“{value}” is listed twice."), disk)
             seen.add(disk)
+    if not description.uses_gluster and sum(bool(machine.disks) for machine in description.machines) < REPLICA_COUNT:
+        yield InvalidInput(_("A failover volume needs a disk in each of 3 machines."), field="failover_volume")
 
 
 def service_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
     for server in description.time_servers:
         if not is_host(server):
             yield _error("time_servers", _("“{value}” is not a valid time server."), server)
+    if description.failover_volume:
+        yield from _check_gluster_options(description)
+        yield from _check_failover_volume(description, description.failover_volume)
     if description.services.volume:
         yield from _check_volume(description)
     if description.services.virtual_ip:
@@ -131,6 +137,48 @@ def service_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
     if description.services.smb_addresses:
         yield from _check_smb(description)
     yield from _check_client_networks(description.storage.client_networks or ())
+
+
+def needs_gluster_error(field: str) -> InvalidInput:
+    text = _("{key} needs GlusterFS, which a cluster with a failover volume does not get.")
+    hint = _("Remove either this key or the section [failover_volume].")
+    return InvalidInput(text.format(key=field.partition(".")[2]), field=field, hint=hint)
+
+
+def _check_gluster_options(description: ClusterDescription) -> Iterator[InvalidInput]:
+    storage = description.storage
+    is_chosen = {
+        "storage.network": bool(storage.network),
+        "storage.client_networks": storage.client_networks is not None,
+        "storage.thin_lvm": bool(storage.thin_lvm),
+        "storage.tls": storage.tls,
+        "services.volume": bool(description.services.volume),
+        "services.smb_addresses": bool(description.services.smb_addresses),
+    }
+    return (needs_gluster_error(field) for field in is_chosen if is_chosen[field])
+
+
+def _check_failover_volume(
+    description: ClusterDescription, volume: FailoverVolumeDescription
+) -> Iterator[InvalidInput]:
+    if not volume.name:
+        yield InvalidInput(_("Enter a name for the volume."), field="failover_volume.name")
+    else:
+        try:
+            validate_volume_name(volume.name)
+        except InvalidInput as error:
+            yield InvalidInput(str(error), field="failover_volume.name", hint=error.hint)
+    if volume.address:
+        yield from _check_floating_addresses(description, (volume.address,), "failover_volume.address")
+    else:
+        text = _("The volume needs a floating address of its own.")
+        hint = _("Enter an unused address in the clients' network.")
+        yield InvalidInput(text, field="failover_volume.address", hint=hint)
+    if volume.size:
+        try:
+            parse_volume_size(volume.size)
+        except InvalidInput as error:
+            yield InvalidInput(str(error), field="failover_volume.size", hint=error.hint)
 
 
 def _check_client_networks(networks: tuple[str, ...]) -> Iterator[InvalidInput]:
@@ -155,13 +203,19 @@ def _check_smb(description: ClusterDescription) -> Iterator[InvalidInput]:
     field = "services.smb_addresses"
     if not services.volume:
         yield InvalidInput(_("Clustered SMB requires the setup to create a first volume."), field=field)
+    yield from _check_floating_addresses(description, services.smb_addresses, field)
+
+
+def _check_floating_addresses(
+    description: ClusterDescription, texts: tuple[str, ...], field: str
+) -> Iterator[InvalidInput]:
     try:
-        addresses = parse_addresses(services.smb_addresses)
+        addresses = parse_addresses(texts)
     except InvalidInput as error:
         yield InvalidInput(str(error), field=field)
         return
     taken = {address for machine in description.machines for address in (machine.host, machine.address)}
-    taken.add(services.virtual_ip.partition("/")[0])
+    taken.add(description.services.virtual_ip.partition("/")[0])
     for address in sorted(taken.intersection(map(str, addresses))):
         yield _error(field, _("“{value}” is listed twice."), address, _("Choose an unused address."))
 

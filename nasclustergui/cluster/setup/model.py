@@ -9,18 +9,20 @@ from enum import StrEnum
 from nasclustergui.cluster.administrators.model import KeyAdmission
 from nasclustergui.cluster.power.ups.model import UpsExtension
 from nasclustergui.cluster.setup.checks.model import CheckReport
-from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription, ServicesDescription
+from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.core.plan import Step
 from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts
 from nasclustergui.subsystems.balancer.model import BalancerState
+from nasclustergui.subsystems.ceph.setup.model import CephSetupFacts
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts
 from nasclustergui.subsystems.gluster.tls.read import TlsSurvey
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.monitoring.model import MonitoringState
+from nasclustergui.subsystems.share.failover.facts import PoolFacts
 from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 
 PROFILE_DRIVER = "profile-merge"
@@ -31,17 +33,19 @@ COMPLETED_FILE = "/var/lib/nascluster/setup-completed"
 class SetupPart(StrEnum):
     """A part of the setup that can be chosen by itself. The values are stored in `COMPLETED_FILE`."""
 
-    BASE = "base"  # names, time, etcd, heartbeat and the GlusterFS pool
+    BASE = "base"  # names, time, etcd, heartbeat and the GlusterFS pool, if there is one
     VOLUME = "volume"
     VIRTUAL_IP = "virtual-ip"
     SWARM = "swarm"
     PROMETHEUS = "prometheus"
     LOGS = "logs"
     SMB = "smb"
+    FAILOVER_VOLUME = "failover-volume"  # with Ceph and clustered SMB
 
 
-def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPart, ...]:
+def chosen_parts(description: ClusterDescription, role: NodeRole) -> tuple[SetupPart, ...]:
     """Return the parts that concern a machine with this role."""
+    services = description.services
     choices = {
         SetupPart.BASE: True,
         SetupPart.VOLUME: bool(services.volume) and role is not NodeRole.COMPUTE_ONLY,
@@ -50,6 +54,7 @@ def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPa
         SetupPart.PROMETHEUS: services.prometheus,
         SetupPart.LOGS: services.logs,
         SetupPart.SMB: bool(services.smb_addresses) and role is not NodeRole.COMPUTE_ONLY,
+        SetupPart.FAILOVER_VOLUME: not description.uses_gluster and role is not NodeRole.COMPUTE_ONLY,
     }
     return tuple(part for part, is_chosen in choices.items() if is_chosen)
 
@@ -137,6 +142,7 @@ class SetupFacts:
     Attributes:
         existing_profile: The stored profile, or None for a new cluster.
         ssh_key_steps: The steps that install the user's SSH key on machines that needed the password.
+        ceph_pool: The OSDs and images that an interrupted setup has left.
     """
 
     description: ClusterDescription
@@ -150,6 +156,8 @@ class SetupFacts:
     monitoring: MonitoringState | None = None
     logs: LogCollectionState | None = None
     smb: SmbSetupFacts | None = None
+    ceph: CephSetupFacts | None = None
+    ceph_pool: PoolFacts = field(default_factory=PoolFacts)
     ups: UpsExtension = field(default_factory=UpsExtension)
     administrator_keys: KeyAdmission = field(default_factory=KeyAdmission)
     gluster_tls: TlsSurvey = field(default_factory=TlsSurvey)
@@ -178,8 +186,25 @@ class SetupFacts:
         return len(self.machines_needing(SetupPart.VOLUME)) == len(self.storage_machines)
 
     @property
+    def has_failover_volume(self) -> bool:
+        """Whether an earlier run has completed it."""
+        return any(SetupPart.FAILOVER_VOLUME in machine.system.completed_entries for machine in self.machines)
+
+    @property
+    def machines_needing_ceph(self) -> tuple[SetupMachineFacts, ...]:
+        """The machines that join Ceph or get further OSDs."""
+        if self.description.uses_gluster:
+            return ()
+        return tuple(
+            machine
+            for machine in self.storage_machines
+            if SetupPart.FAILOVER_VOLUME in machine.pending_parts or machine.pending_disks
+        )
+
+    @property
     def uses_gluster_tls(self) -> bool:
-        return self.description.storage.tls or self.pool_member.system.requires_gluster_tls
+        is_required = self.description.uses_gluster and self.pool_member.system.requires_gluster_tls
+        return self.description.storage.tls or is_required
 
     @property
     def uses_round_trips(self) -> bool:

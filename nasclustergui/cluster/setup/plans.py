@@ -18,9 +18,11 @@ from nasclustergui.cluster.setup.model import (
 from nasclustergui.cluster.setup.profile import merge_profiles, profile_from_description
 from nasclustergui.cluster.setup.session import ProfileMerged
 from nasclustergui.cluster.setup.steps.balancer import balancer_steps
+from nasclustergui.cluster.setup.steps.ceph import ceph_steps
 from nasclustergui.cluster.setup.steps.client_access import access_consequences, admit_steps, reject_late_restriction
 from nasclustergui.cluster.setup.steps.disks import disk_specs
 from nasclustergui.cluster.setup.steps.encryption import encryption_consequences, reject_late_tls, tls_steps
+from nasclustergui.cluster.setup.steps.failover_volume import failover_steps, reject_other_storage
 from nasclustergui.cluster.setup.steps.firewall import firewall_consequences, open_ports_steps
 from nasclustergui.cluster.setup.steps.gluster import glusterd_steps, pool_steps, volume_steps
 from nasclustergui.cluster.setup.steps.monitoring import log_steps, prometheus_steps
@@ -62,6 +64,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
     """
     name = facts.description.name
     _reject_unknown_members(facts)
+    reject_other_storage(facts)
     reject_late_restriction(facts)
     reject_late_tls(facts)
     admissions = tuple(admit_steps(facts))
@@ -80,6 +83,8 @@ def plan_setup(facts: SetupFacts) -> Plan:
         prometheus_steps,
         log_steps,
         smb_steps,
+        ceph_steps,
+        failover_steps,
     )
     services = [plan(facts) for plan in planners]
     steps = (
@@ -108,13 +113,14 @@ def plan_setup(facts: SetupFacts) -> Plan:
         *(consequence for service in services for consequence in service.consequences),
     )
     title = _("Extend cluster {name}") if facts.cluster_exists else _("Set up cluster {name}")
+    storage_resources = ("gluster",) if facts.description.uses_gluster else ("ceph", "share")
     return Plan(
         title=title.format(name=name),
         cluster=name,
         steps=steps,
         consequences=sort_by_severity(dict.fromkeys(consequences)),
         undo_text=_("The setup cannot be undone as a whole. Nodes, volumes and services can be removed one by one."),
-        locked_resources=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
+        locked_resources=("node", *storage_resources, "etcd", "balancer", "docker", "monitoring"),
         cancel_effect_text=_("If you cancel, completed steps are kept. Run the setup again to continue."),
         icon="plus",
         takes_cluster_lock=facts.cluster_exists,
@@ -161,7 +167,8 @@ def _machine_steps(facts: SetupFacts, machine: SetupMachineFacts) -> Iterator[St
     yield from brick_disk_steps(machine.disk_survey, disk_specs(facts, machine))
     if SetupPart.BASE in machine.pending_parts:
         yield from time_steps(machine.name, machine.system, facts.description.time_servers)
-        yield from map(_with_shown_input, glusterd_steps(machine))
+        if facts.description.uses_gluster:
+            yield from map(_with_shown_input, glusterd_steps(machine))
         if machine.system.lacks_needrestart_exclusions:
             yield exclusions_step(machine.name)
     yield from docker_steps(machine)
@@ -210,4 +217,7 @@ def _machine_consequences(facts: SetupFacts) -> Iterator[Consequence]:
         text = _("These nodes stay in the cluster, but /etc/hosts and the firewalls are not updated for them.")
         yield Consequence(Severity.WARN, title, text)
     if len(new_machines) < len(facts.machines) and any(machine.pending_disks for machine in new_machines):
-        yield Consequence(Severity.OK, _("Its disks become available for bricks"), _("Existing volumes are unchanged."))
+        title = _("Its disks become available for bricks")
+        if not facts.description.uses_gluster:
+            title = _("Its disks add room for failover volumes")
+        yield Consequence(Severity.OK, title, _("Existing volumes are unchanged."))

@@ -21,7 +21,7 @@ def profile_from_description(description: ClusterDescription, existing: Profile 
     balancers = [machine.name for machine in description.managers] if description.services.virtual_ip else []
     if existing is not None and existing.balancers:
         balancers = [name for name in balancers if existing.node(name) is None]
-    return replace(description.ssh_only_profile, balancers=tuple(balancers))
+    return replace(description.ssh_only_profile, balancers=tuple(balancers), gluster=description.uses_gluster)
 
 
 def with_current_roles(description: ClusterDescription, existing: Profile) -> ClusterDescription:

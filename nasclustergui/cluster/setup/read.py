@@ -32,6 +32,7 @@ from nasclustergui.machines.packages import read_packages
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
+from nasclustergui.subsystems.ceph.setup.read import read_setup_facts as read_ceph_facts
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.bootstrap.model import EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
@@ -40,6 +41,7 @@ from nasclustergui.subsystems.gluster.model import MANAGED_OPTION
 from nasclustergui.subsystems.gluster.tls.read import read_tls_survey
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.share.failover.read import read_pool_facts
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
 _READ_OPTIONS = """cd /var/lib/glusterd/vols || exit
@@ -69,7 +71,18 @@ def read_setup_facts(
     if facts.uses_gluster_tls:
         nodes = {machine.name: session.nodes[machine.name] for machine in facts.machines}
         facts = replace(facts, gluster_tls=read_tls_survey(nodes, session.profile, job))
+    if facts.machines_needing_ceph:
+        facts = _with_ceph(facts, session, job)
     return _with_services(facts, session, job)
+
+
+def _with_ceph(facts: SetupFacts, session: SetupSession, job: Job) -> SetupFacts:
+    addresses = {machine.name: machine.address for machine in facts.storage_machines}
+    facts = replace(facts, ceph=read_ceph_facts(session.nodes, addresses, job))
+    admin_nodes = session.profile.ceph.nodes
+    if admin_nodes and not facts.has_failover_volume:
+        return replace(facts, ceph_pool=read_pool_facts(session.nodes[admin_nodes[0]], job))
+    return facts
 
 
 def _read_machine(
@@ -80,7 +93,7 @@ def _read_machine(
     system = read_system_facts(node, job)
     return SetupMachineFacts(
         description=machine,
-        chosen_parts=chosen_parts(session.description.services, machine.role),
+        chosen_parts=chosen_parts(session.description, machine.role),
         address=survey.address,
         storage_address=survey.storage_address or survey.address,
         system=system,
@@ -140,6 +153,7 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         SetupPart.PROMETHEUS: lambda inner: session.require_manager(MONITORING).read(inner),
         SetupPart.LOGS: partial(read_log_collection, session.nodes),
         SetupPart.SMB: partial(read_smb_facts, session),
+        SetupPart.FAILOVER_VOLUME: partial(read_smb_facts, session),
     }
     session.invalidate_cache()
     states = gather_or_raise({part: read for part, read in readers.items() if facts.machines_needing(part)}, job)
@@ -151,5 +165,5 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         docker=states.get(SetupPart.SWARM),
         monitoring=states.get(SetupPart.PROMETHEUS),
         logs=states.get(SetupPart.LOGS),
-        smb=states.get(SetupPart.SMB),
+        smb=states.get(SetupPart.SMB) or states.get(SetupPart.FAILOVER_VOLUME),
     )

@@ -26,7 +26,11 @@ from nasclustergui.local import profiles
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import description_file
 from nasclustergui.local.profile_toml import parse_profile
+from nasclustergui.session.profile_driver import ProfileEdit
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.ceph.manager import CephManager
+from nasclustergui.subsystems.ceph.model import DRIVER as CEPH_DRIVER
+from nasclustergui.subsystems.share.failover.session import provide_share_driver
 
 
 class SetupSession(Session):
@@ -48,6 +52,16 @@ class SetupSession(Session):
         self.file = file
         self.drivers.builtin[PROFILE_DRIVER] = ProfileMergeDriver(self)
         self.machine_locks = MachineLocks(self.user)
+        # The plan needs these drivers before it has listed their nodes in the profile.
+        self._ceph_driver = None if description.uses_gluster else CephManager(self)
+        if self._ceph_driver is not None:
+            self.drivers.builtin[CEPH_DRIVER] = self._ceph_driver
+            provide_share_driver(self)
+
+    def change_profile(self, change: ProfileEdit) -> None:
+        super().change_profile(change)
+        if self._ceph_driver is not None:
+            self._ceph_driver.apply_profile(self.profile)
 
     def lock_machines(self, job: Job, *, unreachable: Collection[str], wait_seconds: float = 0.0) -> None:
         """Keep other setups off the machines. Call it before reading them. Raises LockHeld."""
@@ -62,6 +76,8 @@ class SetupSession(Session):
 
     def close(self) -> None:
         self.machine_locks.release()
+        if self._ceph_driver is not None:
+            self._ceph_driver.close()
         super().close()
 
 

@@ -42,13 +42,14 @@ def require_described_disk(description: ClusterDescription, target: str) -> tupl
 
 
 def reject_used_disks(facts: SetupFacts, file: str) -> None:
-    """Raise InvalidInput if disks hold data, with the commands that wipe them. Bricks are not suggested for that."""
+    """Raise InvalidInput if disks hold data, with the commands that wipe them. Bricks and OSDs are not wiped."""
     findings = []
     hints = []
     for machine in facts.machines:
         for name in machine.pending_disks:
             device = machine.disk_survey.require_device(name)
-            if device.state is DeviceState.HAS_DATA:
+            is_osd = device.path in facts.report.machines[machine.name].osds_by_disk
+            if device.state is DeviceState.HAS_DATA and not is_osd:
                 text = _("{disk} on {node} is not blank: {contents}.")
                 findings.append(text.format(disk=device.path, node=machine.name, contents=describe_contents(device)))
                 command = shlex.join(("nasclustergui", "setup", file, "--wipe", f"{machine.name}:{name}"))

@@ -57,7 +57,7 @@ class SetupWorkflow:
         self._setup_lock = ExitStack()
 
     def inspect(self, description: ClusterDescription, job: Job) -> SetupInspection:
-        """Check the machines without the storage network and the services, which are chosen later."""
+        """Check the machines without the storage and the services, which are chosen later."""
         with closing(SetupSession(_machines_only(description), self._credentials)) as session:
             report = self._check(session, job)
             job.report_progress(_("Looking for blank disks…"))
@@ -131,4 +131,4 @@ class SetupWorkflow:
 
 
 def _machines_only(description: ClusterDescription) -> ClusterDescription:
-    return replace(description, storage=StorageDescription(), services=ServicesDescription())
+    return replace(description, storage=StorageDescription(), services=ServicesDescription(), failover_volume=None)

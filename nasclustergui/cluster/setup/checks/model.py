@@ -105,6 +105,14 @@ class ClusterOwner:
 
 
 @dataclass(frozen=True)
+class OsdUnit:
+    """The systemd unit of one of the machine's OSDs."""
+
+    unit: str
+    is_active: bool
+
+
+@dataclass(frozen=True)
 class MachineSurvey:
     """One machine as the checks found it.
 
@@ -117,6 +125,9 @@ class MachineSurvey:
         programs_by_port: The program that listens on each TCP port.
         is_member: Whether it belongs to the described cluster, whose setup may be unfinished.
         is_set_up: Whether a run of the setup has completed it. Later runs do not repair it.
+        has_failover_volume: Whether a run has completed it with a failover volume instead of GlusterFS.
+        missing_drivers: Which of the kernel modules that a failover volume needs it lacks.
+        osds_by_disk: The OSD on each disk that has one, by device path.
         cloud_init_manages_hosts: Whether cloud-init rewrites /etc/hosts at every boot.
         brick_port_range: The first and the last port that glusterd may give to a brick.
         resolved_names: The addresses to which it resolves the machines' names.
@@ -141,6 +152,10 @@ class MachineSurvey:
     owner: ClusterOwner | None = None
     is_member: bool = False
     is_set_up: bool = False
+    has_failover_volume: bool = False
+    missing_drivers: tuple[str, ...] = ()
+    has_ceph_configuration: bool = False
+    osds_by_disk: Mapping[str, OsdUnit] = field(default_factory=dict)
     cloud_init_manages_hosts: bool = False
     masked_units: frozenset[str] = frozenset()
     brick_port_range: tuple[int, int] = DEFAULT_BRICK_PORTS

@@ -19,23 +19,31 @@ from nasclustergui.core.profile import NodeRole
 from nasclustergui.machines.firewall.model import FirewallKind
 from nasclustergui.machines.joining.model import PortStatus
 
+_FAILOVER_PORTS = {3300: "ceph-mon", 6789: "ceph-mon", 4379: "ctdbd"}
+_OSD_PORT_RANGE = (6800, 7568)
+
 
 def virtual_ip_of(description: ClusterDescription) -> str:
     """Return the virtual IP without its prefix length, or ""."""
     return str(ip_interface(description.services.virtual_ip).ip) if description.services.virtual_ip else ""
 
 
-def core_ports(role: NodeRole) -> dict[int, str]:
-    """Return the TCP ports of GlusterFS and etcd on a node, each with the program that will listen on it."""
-    ports = {} if role is NodeRole.COMPUTE_ONLY else {GLUSTERD_PORT: "glusterd"}
+def core_ports(description: ClusterDescription, role: NodeRole) -> dict[int, str]:
+    """Return the TCP ports of the storage and etcd on a node, each with the program that will listen on it."""
+    storage_ports = {GLUSTERD_PORT: "glusterd"} if description.uses_gluster else _FAILOVER_PORTS
+    ports = {} if role is NodeRole.COMPUTE_ONLY else storage_ports
     return ports | {ETCD_CLIENT_PORT: "etcd", ETCD_PEER_PORT: "etcd"} if role is NodeRole.MANAGER else ports
 
 
-def ports_to_probe(machine: MachineSurvey, role: NodeRole) -> dict[int, str]:
-    """Return the core ports and both ends of the range from which each brick gets a random port."""
-    return core_ports(role) | dict.fromkeys(
-        () if role is NodeRole.COMPUTE_ONLY else machine.brick_port_range, "glusterfsd"
-    )
+def ports_to_probe(description: ClusterDescription, machine: MachineSurvey) -> dict[int, str]:
+    """Return the core ports and both ends of the range from which each brick or OSD gets its ports."""
+    role = description.machine(machine.name).role
+    ports = core_ports(description, role)
+    if role is NodeRole.COMPUTE_ONLY:
+        return ports
+    if description.uses_gluster:
+        return ports | dict.fromkeys(machine.brick_port_range, "glusterfsd")
+    return ports | dict.fromkeys(_OSD_PORT_RANGE, "ceph-osd")
 
 
 def _optional_ports(description: ClusterDescription, role: NodeRole) -> dict[int, str]:
@@ -56,7 +64,7 @@ def check_ports(
     description: ClusterDescription, machine: MachineSurvey, _others: Sequence[MachineSurvey]
 ) -> Iterator[CheckResult]:
     role = description.machine(machine.name).role
-    for port, program in (core_ports(role) | _optional_ports(description, role)).items():
+    for port, program in (core_ports(description, role) | _optional_ports(description, role)).items():
         listener = machine.programs_by_port.get(port, program)
         if not listener.startswith(program):
             text = _("Port {port} is in use by {program}").format(port=port, program=listener or "?")

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from nasclustergui.cluster.setup.checks.failover import check_foreign_ceph
 from nasclustergui.cluster.setup.checks.model import CheckReport, CheckResult, MachineSurvey
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.command import Command
@@ -66,6 +67,7 @@ def check_leftovers(
         )
     else:
         yield from _check_foreign_services(machine)
+        yield from check_foreign_ceph(description, machine)
         yield CheckResult(Severity.OK, _("No configuration of an earlier cluster was found"))
 
 

@@ -14,6 +14,7 @@ from nasclustergui.cluster.setup.checks.model import (
     InterfaceAddress,
     MachineSurvey,
     NetworkPathStatus,
+    OsdUnit,
 )
 from nasclustergui.cluster.setup.checks.network import ports_to_probe, virtual_ip_of
 from nasclustergui.cluster.setup.checks.ownership import OWNER_FILE, is_member
@@ -65,7 +66,8 @@ def check_machines(
 
 
 def survey_machine(description: ClusterDescription, node: Node, job: Job) -> MachineSurvey:
-    script = resource_text("setup", "owner.sh") + resource_text("setup", "survey.sh")
+    script = resource_text("failover", "node_facts.sh")
+    script += resource_text("setup", "owner.sh") + resource_text("setup", "survey.sh")
     command = shell(script, OWNER_FILE, COMPLETED_FILE).as_side_effect_free()
     survey = parse_machine_survey(node.name, node.run(command, job))
     storage = survey.address_in(description.storage.network) if description.storage.network else None
@@ -97,6 +99,7 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
     try:
         free_space = (line.partition(" ") for line in tags["free-kib"])
         listeners = (line.partition(" ") for line in tags.get("listener", ()))
+        osds = (line.split() for line in tags.get("osd", ()))
         base_port, max_port = DEFAULT_BRICK_PORTS
         return MachineSurvey(
             node,
@@ -109,6 +112,10 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
             programs_by_port={int(port): program for port, _space, program in listeners},
             owner=_parse_owner(tags["owner"], node) if "owner" in tags else None,
             is_set_up="set-up" in tags,
+            has_failover_volume="failover-volume" in tags,
+            missing_drivers=tuple(tags.get("missing-driver", ())),
+            has_ceph_configuration="ceph-configuration" in tags,
+            osds_by_disk={disk: OsdUnit(unit, is_active=state == "active") for unit, state, disk in osds},
             cloud_init_manages_hosts="generated-hosts" in tags,
             masked_units=frozenset(unit.removesuffix(".service") for unit in tags.get("masked", ())),
             brick_port_range=(int(tags.get("base-port", [base_port])[-1]), int(tags.get("max-port", [max_port])[-1])),
@@ -133,7 +140,7 @@ def _test_network(
             payload_sizes[target.ip] = source.mtu - _HEADER_BYTES[ip_address(target.ip).version]
             ports += [
                 (target.ip, port)
-                for port, program in ports_to_probe(other, description.machine(other.name).role).items()
+                for port, program in ports_to_probe(description, other).items()
                 if target.ip == (other.address if program == "etcd" else other.storage_address or other.address)
             ]
     virtual_ip = virtual_ip_of(description)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from statistics import mode
 
 from nasclustergui.cluster.membership.join.checks import CLOCK_SKEW_CRITICAL_SECONDS, CLOCK_SKEW_WARNING_SECONDS
+from nasclustergui.cluster.setup.checks.failover import check_holder, check_osd_memory
 from nasclustergui.cluster.setup.checks.model import CheckResult, MachineSurvey
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
@@ -45,6 +46,7 @@ def check_distribution(
             text,
             _("Install the same release everywhere, so that GlusterFS and etcd have the same version."),
         )
+    yield from check_holder(description, machine)
     yield from _check_units(description, machine)
     yield CheckResult(Severity.OK, name)
 
@@ -53,8 +55,9 @@ def _check_units(description: ClusterDescription, machine: MachineSurvey) -> Ite
     """Warn of services that the setup could not start, and of stopped ones that it will not start again."""
     role = description.machine(machine.name).role
     has_balancer = bool(description.services.virtual_ip) and role is NodeRole.MANAGER
+    uses_gluster = description.uses_gluster and not machine.has_failover_volume
     is_needed = {
-        "glusterd": role is not NodeRole.COMPUTE_ONLY,
+        "glusterd": uses_gluster and role is not NodeRole.COMPUTE_ONLY,
         "etcd": role is NodeRole.MANAGER,
         HEARTBEAT_UNIT: True,
         "systemd-timesyncd": "ntp" not in machine.tools,
@@ -106,7 +109,7 @@ def describe_hardware(machine: MachineSurvey) -> str:
 
 
 def check_sizing(
-    _description: ClusterDescription, machine: MachineSurvey, _others: Sequence[MachineSurvey]
+    description: ClusterDescription, machine: MachineSurvey, _others: Sequence[MachineSurvey]
 ) -> Iterator[CheckResult]:
     if machine.cores < RECOMMENDED_CORES or machine.memory_bytes < RECOMMENDED_MEMORY:
         yield CheckResult(
@@ -114,6 +117,7 @@ def check_sizing(
             describe_hardware(machine),
             _("For production, give each machine 4 cores and 8 GB of memory."),
         )
+    yield from check_osd_memory(description, machine)
     for mount_point, free in machine.free_bytes_by_mount.items():
         values = {"free": format_size(free), "path": mount_point}
         remedy = _("Free up space. Packages, etcd and logs should have 10 GiB.")

@@ -25,7 +25,7 @@ def is_restricted(facts: SetupFacts) -> bool:
 
 
 def gluster_port_rules(facts: SetupFacts, machine: SetupMachineFacts) -> tuple[PortRule, ...]:
-    if not machine.is_storage:
+    if not (machine.is_storage and facts.description.uses_gluster):
         return ()
     is_new = SetupPart.BASE in machine.pending_parts
     if not is_restricted(facts):
@@ -65,7 +65,7 @@ def reject_late_restriction(facts: SetupFacts) -> None:
 
 def access_consequences(facts: SetupFacts) -> Iterator[Consequence]:
     new_machines = [machine for machine in facts.machines_needing(SetupPart.BASE) if machine.is_storage]
-    if not new_machines:
+    if not (new_machines and facts.description.uses_gluster):
         return
     open_text = _("Anyone who can reach these ports can mount a volume, unless its auth.allow option restricts access.")
     if not is_restricted(facts) and facts.uses_gluster_tls:

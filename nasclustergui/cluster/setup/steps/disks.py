@@ -19,7 +19,9 @@ from nasclustergui.machines.block_devices.model import (
 
 
 def disk_specs(facts: SetupFacts, machine: SetupMachineFacts) -> tuple[BrickDiskSpec, ...]:
-    """Return the machine's disks that no run has completed. Raises InvalidInput if one does not exist."""
+    """Return the machine's disks for bricks that no run has completed. Raises InvalidInput if one does not exist."""
+    if not facts.description.uses_gluster:
+        return ()
     survey = machine.disk_survey
     chosen = facts.description.storage.thin_lvm
     is_thin = not thin_lvm_obstacle(facts) if chosen is None else chosen

@@ -9,7 +9,7 @@ from nasclustergui.cluster.setup.model import SetupFacts, SetupPart
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.plan import Consequence, Step, bullet_list
 from nasclustergui.subsystems.gluster.tls.node_steps import (
     certificate_steps,
     new_node_steps,
@@ -42,6 +42,15 @@ def tls_steps(facts: SetupFacts) -> Iterator[Step]:
 
 def encryption_consequences(facts: SetupFacts) -> Iterator[Consequence]:
     if facts.cluster_exists:
+        return
+    if not facts.description.uses_gluster:
+        items = (
+            _("Ceph, and so all files between the nodes, even those of encrypted shares"),
+            _("The disks"),
+            _("SMB, unless the share or the client requires encryption"),
+            _("CTDB, metrics and collected logs between the nodes"),
+        )
+        yield Consequence(Severity.INFO, _("What is not encrypted"), bullet_list(items))
         return
     if facts.uses_gluster_tls:
         text = _("Only machines with a certificate from the cluster's CA can mount a volume.")

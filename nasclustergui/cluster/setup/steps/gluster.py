@@ -53,6 +53,8 @@ def pool_steps(facts: SetupFacts) -> Iterator[Step]:
     The GlusterFS driver may run a command on any node. That is wrong while each is still a pool of its own, so these
     steps are plain commands.
     """
+    if not facts.description.uses_gluster:
+        return
     member = facts.pool_member
     peers = member.system.peer_uuids
     joining = [

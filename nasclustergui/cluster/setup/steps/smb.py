@@ -12,7 +12,7 @@ from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 
 def smb_steps(facts: SetupFacts) -> LifecycleSteps:
     """Plan for the pool and the first volume that the earlier steps will produce."""
-    if facts.smb is None:
+    if facts.smb is None or not facts.machines_needing(SetupPart.SMB):
         return LifecycleSteps()
     services = facts.description.services
     volumes = dict(facts.smb.volumes)

@@ -22,6 +22,8 @@ _ACTIVATE = "activate-on-create"
 
 def snapshot_steps(facts: SetupFacts) -> LifecycleSteps:
     """Schedule snapshots if the setup creates the volume. A volume of an existing cluster is left alone."""
+    if not facts.description.uses_gluster:
+        return LifecycleSteps()
     if not all_disks_are_thin(facts):
         return LifecycleSteps(consequences=tuple(_plain_disk_consequences(facts)))
     volume = facts.description.services.volume

@@ -1,0 +1,77 @@
+"""From bare Debian 13 machines to a share on a failover volume, without GlusterFS. The tests run in order."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from nasclustergui.console.exit_codes import Exit
+from tests.lab.cluster import Lab
+from tests.lab.new_cluster import MANAGERS, Workstation
+from tests.lab.procs import wait_until
+from tests.lab.services import ceph
+from tests.lab.services.failover_volume import ADDRESS, VOLUME
+from tests.lab.services.shares import SHARE, SMB_PASSWORD, SMB_USER
+from tests.lab.smb_cluster import smbclient
+from tests.lab.test_packages import changed
+from tests.lab.test_setup_services import ONLY_SSH
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {"nodes": 4, "bare": True, "blank_disks": 1, "disk_mb": ceph.OSD_MB, "rbd_stand_in": True}
+FAILOVER_VOLUME = {"name": VOLUME, "address": ADDRESS, "keep_ceph_timeouts": True}
+NEW_NODE = 4
+
+
+@pytest.fixture(scope="module")
+def workstation(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Workstation:
+    return Workstation(cluster, tmp_path_factory.mktemp("workstation"))
+
+
+def change(workstation: Workstation, *words: str) -> None:
+    result = workstation.run(*words, "--yes")
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
+def test_interrupted_setup_is_continued_and_serves_a_share(
+    cluster: Lab, workstation: Workstation, tmp_path: Path
+) -> None:
+    cluster.sh(2, "apt-get update && apt-get install -y nftables", timeout=300)
+    cluster.exec(2, "tee", "/etc/nftables.conf", text=ONLY_SSH)
+    cluster.sh(2, "systemctl enable --now nftables")
+    workstation.describe(MANAGERS, failover_volume={**FAILOVER_VOLUME, "size": "1TB"})
+    assert "at most 8.0" in workstation.setup("--yes", status=Exit.INVALID)["error"]
+
+    workstation.describe(MANAGERS, failover_volume=FAILOVER_VOLUME)
+    with changed(cluster, "systemctl mask ctdb", "systemctl unmask ctdb"):
+        assert "ctdb" in workstation.setup("--yes", status=Exit.FAILED)["error"]
+    continued = workstation.setup("--yes")
+    assert not [step["title"] for step in continued["steps"] if "OSD" in step["title"]]
+    assert workstation.setup("--yes")["changed"] is False
+    assert cluster.sh(1, "command -v glusterfs glusterd", check=False).stdout == ""
+
+    password = tmp_path / "password"
+    password.write_text(SMB_PASSWORD)
+    change(workstation, "share", "user", "create", SMB_USER, f"--password-file={password}")
+    change(workstation, "share", "create", SHARE, VOLUME)
+    file = tmp_path / "report"
+    file.write_text("written before")
+    result = smbclient(cluster, ADDRESS, f"put {file} report")
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
+def test_added_machine_can_hold_the_volume(cluster: Lab, workstation: Workstation) -> None:
+    workstation.describe((*MANAGERS, "worker"))
+    assert "instead of GlusterFS" in workstation.setup("--yes", status=Exit.INVALID)["error"]
+
+    workstation.describe((*MANAGERS, "worker"), failover_volume=FAILOVER_VOLUME)
+    workstation.setup("--yes")
+    ceph.wait_until_clean(cluster.spec)
+    assert ceph.query(cluster.spec, "osd", "stat")["num_up_osds"] == NEW_NODE
+    if cluster.exec(NEW_NODE, "mountpoint", f"/srv/failover/{VOLUME}", check=False).returncode:
+        change(workstation, "failover-volume", "move", VOLUME, f"nas{NEW_NODE}")
+    assert wait_until(lambda: "written before" in smbclient(cluster, ADDRESS, "get report -").stdout, 60, pause=2)
+
+
+def test_cluster_is_healthy(workstation: Workstation) -> None:
+    workstation.wait_until_healthy()
