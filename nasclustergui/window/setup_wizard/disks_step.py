@@ -1,14 +1,15 @@
-"""The fourth step: the disks to format as bricks. None is selected until the user does so."""
+"""The fourth step: the disks to format as bricks or OSDs. None is selected until the user does so."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QAbstractButton, QCheckBox, QLayout
 
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
+from nasclustergui.cluster.setup.description_validation import disk_errors
 from nasclustergui.cluster.setup.thin_lvm import why_not_thin
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput, NasError
@@ -16,10 +17,12 @@ from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.text import describe_contents, state_label, thin_lvm_notice
+from nasclustergui.subsystems.ceph.osds.disk_plans import MIN_OSD_BYTES
 from nasclustergui.ui.widgets.parts import (
     FLEXIBLE_SPACE,
     Label,
     Panel,
+    as_widget,
     button,
     clear_layout,
     col,
@@ -55,13 +58,20 @@ class DisksStep(WizardStep):
         self.thin_check.clicked.connect(self._choose_thin)
         self._chosen_thin: bool | None = None  # None leaves the decision to the setup.
         self._thin_unavailable = ""
-        introduction = _("The selected disks are formatted with XFS. A disk that holds data must be wiped first.")
+        self._uses_gluster = True
+        self._thin_option = as_widget(col(self.thin_check, self._thin_note, gap=2))
         heading = row(stretched(self.total), self.select_all_button)
-        self.build_layout(
-            introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), FLEXIBLE_SPACE
-        )
+        self.build_layout(self._introduction_text(), heading, self._cards, self._thin_option, FLEXIBLE_SPACE)
+
+    def _introduction_text(self) -> str:
+        if self._uses_gluster:
+            return _("The selected disks are formatted with XFS. A disk that holds data must be wiped first.")
+        return _("The selected disks become Ceph's OSDs. A disk that holds data must be wiped first.")
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+        self._uses_gluster = description.uses_gluster
+        self.introduction.set_text(self._introduction_text())
+        self._thin_option.setVisible(self._uses_gluster)
         clear_layout(self._cards)
         self.choices = []
         supports_thin = True
@@ -76,7 +86,8 @@ class DisksStep(WizardStep):
                 lacking_module.append(machine.name)
             supports_thin &= survey.supports_thin
             notes = [] if survey.devices else [Label(note, "caption", "text_secondary", wrap=True)]
-            rows = self._add_machine(machine, survey)
+            checked = inspection.report.machines.get(machine.name)
+            rows = self._add_machine(machine, survey, checked.osds_by_disk if checked and checked.is_member else ())
             self._cards.addWidget(
                 Panel(col(Label(machine.name, "strong"), *notes, *rows, gap=4, margins=(14, 10, 14, 10)))
             )
@@ -100,7 +111,9 @@ class DisksStep(WizardStep):
         self.thin_check.setEnabled(self.thin_check.isChecked() or not (reason and self._thin_unavailable))
         self._thin_note.set_text(reason or thin_lvm_notice())
 
-    def _add_machine(self, machine: MachineDescription, survey: DiskSurvey) -> list[QLayout]:
+    def _add_machine(
+        self, machine: MachineDescription, survey: DiskSurvey, osd_disks: Collection[str]
+    ) -> list[QLayout]:
         """Add the machine's disks, and those that the description names although they are missing."""
         rows = []
         described = {}
@@ -111,17 +124,23 @@ class DisksStep(WizardStep):
                 choice = DiskChoice(machine.name, name, QCheckBox(_("Missing disk")), size=0, problem=str(error))
                 rows.append(self._add_choice(choice, str(error), is_selected=True))
         for device in survey.devices:
-            is_usable = device in survey.blank_devices or device.state in (DeviceState.PREPARED, DeviceState.UNFINISHED)
+            is_osd = device.path in osd_disks and device.state is not DeviceState.BLANK
+            if self._uses_gluster:
+                is_prepared = device.state in (DeviceState.PREPARED, DeviceState.UNFINISHED)
+                is_usable = is_prepared or device in survey.blank_devices
+            else:
+                is_usable = is_osd or (device.state is DeviceState.BLANK and device.size >= MIN_OSD_BYTES)
             problem = _("{disk} on {node} cannot be used.").format(disk=device.path, node=machine.name)
             check = QCheckBox(f"{device.path} · {format_size(device.size)}")
             name = described.get(device.path, device.stable_name)
             choice = DiskChoice(
                 machine.name, name, check, size=device.size, problem="" if is_usable else problem, disk=(survey, device)
             )
-            rows.append(self._add_choice(choice, _details(device, is_usable), is_selected=device.path in described))
+            details = _details(device, is_usable=is_usable, is_osd=is_osd)
+            rows.append(self._add_choice(choice, details, is_selected=device.path in described, can_wipe=not is_osd))
         return rows
 
-    def _add_choice(self, choice: DiskChoice, details: str, *, is_selected: bool) -> QLayout:
+    def _add_choice(self, choice: DiskChoice, details: str, *, is_selected: bool, can_wipe: bool = False) -> QLayout:
         self.choices.append(choice)
         choice.check.setAccessibleName(f"{choice.node}: {choice.check.text()}")
         choice.check.setAccessibleDescription(details)
@@ -131,7 +150,7 @@ class DisksStep(WizardStep):
         choice.check.toggled.connect(self._show_thin)
         role = "critical" if is_selected and choice.problem else "text_secondary"
         description = row(stretched(Label(details, "caption", role, wrap=True)))
-        if choice.disk:
+        if choice.disk and can_wipe:
             survey, device = choice.disk
             if device.state is DeviceState.HAS_DATA:
                 description.addWidget(self._wipe_button(survey, device))
@@ -167,12 +186,16 @@ class DisksStep(WizardStep):
             len(selected),
         )
         text = text.format(n=len(selected), size=format_size(sum(choice.size for choice in selected)))
-        self.total.set_text(text if selected else _("No disks selected. You can also prepare them later."))
-        return [InvalidInput(choice.problem) for choice in selected if choice.problem]
+        if not selected and self._uses_gluster:
+            text = _("No disks selected. You can also prepare them later.")
+        self.total.set_text(text)
+        return [*(InvalidInput(choice.problem) for choice in selected if choice.problem), *disk_errors(description)]
 
 
-def _details(device: SurveyedDevice, is_usable: bool) -> str:
+def _details(device: SurveyedDevice, *, is_usable: bool, is_osd: bool) -> str:
     state = state_label(device.state)
-    if not is_usable:
+    if is_osd:
+        state = _("OSD of this cluster")
+    elif not is_usable:
         state = _("Too small") if device.state is DeviceState.BLANK else f"{state}: {describe_contents(device)}"
     return " · ".join(filter(None, (state, device.model, device.serial)))

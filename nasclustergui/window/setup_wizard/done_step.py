@@ -61,7 +61,7 @@ class DoneStep(WizardStep):
         networks = () if description.storage.tls else description.storage.client_networks
         self._mount_note.set_text(_mount_instruction(networks))
         self._mount.setVisible(bool(volume))
-        self.first_steps.show_smb_addresses(description.services.smb_addresses)
+        self.first_steps.show_smb_addresses(description.smb_addresses)
 
     def _choose_folder(self) -> None:
         if folder := QFileDialog.getExistingDirectory(self, _("Back up the certificate authority")):

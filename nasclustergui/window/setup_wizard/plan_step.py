@@ -61,17 +61,21 @@ def _summary(description: ClusterDescription) -> Iterator[tuple[str, str]]:
             role_title(role),
             summarize_names(machine.name for machine in description.machines if machine.role is role),
         )
-    yield _("Disks for bricks"), str(sum(len(machine.disks) for machine in description.machines))
+    disk_count = sum(len(machine.disks) for machine in description.machines)
+    yield _("Disks for bricks") if description.uses_gluster else _("Disks for OSDs"), str(disk_count)
+    if volume := description.failover_volume:
+        yield _("Failover volume (preview)"), ", ".join(filter(None, (volume.name, volume.size)))
     yield _("Storage network"), description.storage.network
     yield _("First volume"), services.volume
     if description.storage.client_networks is not None:
         yield _("Client networks"), ", ".join(description.storage.client_networks) or _("Only the nodes")
     yield _("TLS for GlusterFS"), _("On") if description.storage.tls else ""
     yield _("Virtual IP"), services.virtual_ip
-    yield _("Clustered SMB"), ", ".join(services.smb_addresses)
+    yield _("Clustered SMB"), ", ".join(description.smb_addresses)
     optional = {
         _("Docker Swarm"): services.swarm,
         _("Prometheus"): services.prometheus,
         _("Log collection"): services.logs,
     }
-    yield _("Services"), ", ".join(("GlusterFS", "etcd", *(name for name, is_chosen in optional.items() if is_chosen)))
+    storage = "GlusterFS" if description.uses_gluster else "Ceph"
+    yield _("Services"), ", ".join((storage, "etcd", *(name for name, is_chosen in optional.items() if is_chosen)))

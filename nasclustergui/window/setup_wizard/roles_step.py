@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from PySide6.QtWidgets import QComboBox, QGridLayout, QLineEdit
 
 from nasclustergui.cluster.nodes.rows import role_title
+from nasclustergui.cluster.setup.checks.failover import check_holder
 from nasclustergui.cluster.setup.checks.model import MachineSurvey
 from nasclustergui.cluster.setup.checks.system import describe_hardware
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.cluster.setup.description_validation import machine_errors, role_errors
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -30,6 +31,7 @@ from nasclustergui.ui.widgets.parts import (
     combo,
 )
 from nasclustergui.window.setup_wizard.step import WizardStep
+from nasclustergui.window.setup_wizard.storage_choice import StorageChoice
 
 
 class RoleEditors:
@@ -68,6 +70,11 @@ class RolesStep(WizardStep):
         self.tolerance = Banner(DisplayState.INFO, title="")
         self.network = QComboBox()
         hint = _("GlusterFS then uses only this network, so the clients that mount volumes need access to it too.")
+        network_field = Field(_("Storage network"), self.network, hint)
+        self._surveys: Mapping[str, MachineSurvey] = {}
+        self.storage = StorageChoice()
+        self.storage.gluster.toggled.connect(network_field.setVisible)
+        self.storage.gluster.toggled.connect(self.edited)
         introduction = _(
             "Managers run etcd, store data and run containers. Workers store data and run containers. "
             "Edge nodes only run containers. 3 managers and 2 workers are recommended."
@@ -76,12 +83,14 @@ class RolesStep(WizardStep):
             introduction,
             Panel(self._grid),
             self.tolerance,
-            Field(_("Storage network"), self.network, hint),
+            self.storage,
+            network_field,
             FLEXIBLE_SPACE,
         )
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
-        surveys = inspection.report.machines
+        surveys = self._surveys = inspection.report.machines
+        self.storage.show_description(description)
         clear_layout(self._grid)
         for column, title in enumerate((_("Machine"), _("Role"), _("Rack"), _("Address"))):
             self._grid.addWidget(Label(title, "label", "text_secondary"), 0, column)
@@ -104,19 +113,27 @@ class RolesStep(WizardStep):
 
     def apply_to(self, description: ClusterDescription) -> ClusterDescription:
         machines = tuple(self.editors[machine.name].apply_to(machine) for machine in description.machines)
-        return replace(
-            description, machines=machines, storage=replace(description.storage, network=self.network.currentData())
-        )
+        description = self.storage.apply_to(replace(description, machines=machines))
+        network = self.network.currentData() if description.uses_gluster else ""
+        return replace(description, storage=replace(description.storage, network=network))
 
     def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
         errors = [*role_errors(description), *machine_errors(description)]
         if errors:
             self.tolerance.set_message(DisplayState.CRITICAL, str(errors[0]), errors[0].hint)
         else:
-            self._show_tolerance(description.managers)
-        return errors
+            self._show_tolerance(description)
+        obstacles = list(self._holder_errors(description))
+        self.storage.show_obstacle(join_sentences(str(obstacles[0]), obstacles[0].hint) if obstacles else "")
+        return [*errors, *obstacles]
 
-    def _show_tolerance(self, managers: Sequence[MachineDescription]) -> None:
+    def _holder_errors(self, description: ClusterDescription) -> Iterator[InvalidInput]:
+        for machine in description.machines:
+            for result in check_holder(description, self._surveys[machine.name]):
+                yield InvalidInput(f"{machine.name}: {result.text}.", hint=result.remedy)
+
+    def _show_tolerance(self, description: ClusterDescription) -> None:
+        managers = description.managers
         tolerated = (len(managers) - 1) // 2
         title = ngettext(
             "etcd survives the failure of {n} manager", "etcd survives the failure of {n} managers", tolerated
@@ -129,6 +146,8 @@ class RolesStep(WizardStep):
             text = _("etcd does not survive the failure of rack {rack}. Spread the managers over 3 racks if you can.")
         elif "" in racks:
             text = _("Enter racks, so that the copies of your data can be placed in different ones.")
+            if not description.uses_gluster:
+                text = ""
         else:
             text = _("etcd also survives the failure of any one rack.")
         self.tolerance.set_message(state, title.format(n=tolerated), text.format(rack=rack))

@@ -14,10 +14,10 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.setup.validation import split_addresses
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, col, row, stretched
+from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, row, stretched
+from nasclustergui.window.setup_wizard.failover_form import FailoverVolumeForm
 from nasclustergui.window.setup_wizard.step import WizardStep, mark_invalid_fields
-
-DEFAULT_VOLUME = "data"
+from nasclustergui.window.setup_wizard.storage_choice import DEFAULT_VOLUME
 
 
 class ServicesStep(WizardStep):
@@ -58,11 +58,9 @@ class ServicesStep(WizardStep):
             "services.virtual_ip": virtual_ip,
             "time_servers": time_servers,
         }
-        self.build_layout(
-            _(
-                "GlusterFS, etcd and time synchronization are always set up. "
-                "The services below can also be added later."
-            ),
+        self.failover = FailoverVolumeForm()
+        self.failover.edited.connect(self.edited)
+        gluster_options = col(
             self._option(self.volume_check, _("Keeps 3 copies of every file, on different machines."), volume),
             self._option(
                 self.restrict_check,
@@ -73,6 +71,13 @@ class ServicesStep(WizardStep):
                 self.tls_check, _("Protects files between the nodes, at some cost in speed. Mounts need a certificate.")
             ),
             self._option(self.smb_check, _("Serves Windows shares at addresses that move if a node fails."), smb),
+            gap=14,
+        )
+        self._gluster_options = as_widget(gluster_options)
+        self.build_layout(
+            _introduction_text(uses_gluster=True),
+            self.failover,
+            self._gluster_options,
             self._option(
                 self.virtual_ip_check,
                 _("One address for your web UI and API that moves to another manager if one fails."),
@@ -100,8 +105,12 @@ class ServicesStep(WizardStep):
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
         services = description.services
+        self.introduction.set_text(_introduction_text(uses_gluster=description.uses_gluster))
+        self._gluster_options.setVisible(description.uses_gluster)
+        self.failover.show_description(description, inspection)
         self.volume_check.setChecked(bool(services.volume))
-        if self.suggests_volume and sum(bool(machine.disks) for machine in description.machines) >= REPLICA_COUNT:
+        has_disks = sum(bool(machine.disks) for machine in description.machines) >= REPLICA_COUNT
+        if self.suggests_volume and has_disks and description.uses_gluster:
             self.volume_check.setChecked(True)
             self.suggests_volume = False
         self.volume.setText(services.volume or DEFAULT_VOLUME)
@@ -119,6 +128,7 @@ class ServicesStep(WizardStep):
         manager = inspection.report.machines[description.managers[0].name]
         if address := manager.find_interface_address(manager.address):
             self.virtual_ip.setPlaceholderText(_("An unused address in {network}").format(network=address.network))
+            self.failover.address.setPlaceholderText(self.virtual_ip.placeholderText())
             self.smb_addresses.setPlaceholderText(_("Unused addresses in {network}").format(network=address.network))
             self._prefix_length = address.network.partition("/")[2]
 
@@ -139,16 +149,28 @@ class ServicesStep(WizardStep):
             description,
             storage=replace(description.storage, client_networks=networks, tls=self.tls_check.isChecked()),
             services=services,
+            failover_volume=None if description.uses_gluster else self.failover.volume(),
             time_servers=tuple(self.time_servers.text().replace(",", " ").split()),
         )
 
     def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
-        errors = list(service_errors(description))
+        errors = [*service_errors(description), *self.failover.size_errors(description)]
         if self.volume_check.isChecked() and not description.services.volume:
             errors.append(InvalidInput(_("Enter a name for the volume.")))
         if self.virtual_ip_check.isChecked() and not description.services.virtual_ip:
             errors.append(InvalidInput(_("Enter the virtual IP.")))
         if self.smb_check.isChecked() and not description.services.smb_addresses:
             errors.append(InvalidInput(_("Enter the floating addresses.")))
-        mark_invalid_fields(self._fields, errors)
+        mark_invalid_fields(self._fields | self.failover.fields, errors)
         return errors
+
+
+def _introduction_text(*, uses_gluster: bool) -> str:
+    if uses_gluster:
+        return _(
+            "GlusterFS, etcd and time synchronization are always set up. The services below can also be added later."
+        )
+    return _(
+        "Ceph, the failover volume, clustered SMB, etcd and time synchronization are always set up. "
+        "The other services can also be added later."
+    )

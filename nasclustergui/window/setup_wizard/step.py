@@ -24,7 +24,8 @@ class WizardStep(QWidget):
         self.title = title
 
     def build_layout(self, introduction: str, *items: LayoutItem) -> None:
-        top = [Label(introduction, "body", "text_secondary", wrap=True)] if introduction else []
+        self.introduction = Label(introduction, "body", "text_secondary", wrap=True)
+        top = [self.introduction] if introduction else []
         self.setLayout(col(*top, *items, gap=14, margins=(24, 16, 24, 16)))
 
     def on_enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:

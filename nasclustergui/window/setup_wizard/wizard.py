@@ -164,7 +164,7 @@ class SetupWizard(DialogFrame):
             self.show_step(self.steps[self.steps.index(self.step) + 1])
 
     def _open_with_action(self, action: str) -> None:
-        request = FirstStepRequest(self.description.name, action, self.description.services.smb_addresses)
+        request = FirstStepRequest(self.description.name, action, self.description.smb_addresses)
         self.first_step_requested.emit(request)
         self._go_forward()
 

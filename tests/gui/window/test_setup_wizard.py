@@ -11,8 +11,14 @@ import pytest
 from PySide6.QtWidgets import QApplication, QFileDialog
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.setup.checks.model import OsdUnit
 from nasclustergui.cluster.setup.checks.report import build_report
-from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription, StorageDescription
+from nasclustergui.cluster.setup.description import (
+    ClusterDescription,
+    FailoverVolumeDescription,
+    ServicesDescription,
+    StorageDescription,
+)
 from nasclustergui.cluster.setup.description_file import read_description, write_description
 from nasclustergui.cluster.setup.drafts import list_drafts
 from nasclustergui.cluster.setup.lock import acquire_setup_lock
@@ -292,3 +298,59 @@ def test_used_disk_can_be_selected_after_a_confirmed_wipe(
 
     qtbot.waitUntil(lambda: wizard.disks_step.choices[0].check.isEnabled())
     assert workflow.wipe_disk.call_args.kwargs == {"typed_confirmation": "node1:sdb"}
+
+
+def test_failover_volume_takes_the_place_of_glusterfs(
+    qtbot: QtBot, wizard: SetupWizard, workflow: Mock, output: Path
+) -> None:
+    go_to(qtbot, wizard, wizard.roles_step)
+    assert wizard.roles_step.storage.gluster.isChecked()
+    wizard.roles_step.storage.failover.click()
+    assert not wizard.roles_step.network.isVisible()
+    go_to(qtbot, wizard, wizard.disks_step)
+    assert wizard.status.text() == "A failover volume needs a disk in each of 3 machines."
+    assert not wizard.disks_step.thin_check.isVisible()
+    wizard.disks_step.select_all_button.click()
+    go_to(qtbot, wizard, wizard.services_step)
+    assert not wizard.services_step.tls_check.isVisible()
+    assert wizard.status.text() == "The volume needs a floating address of its own."
+    form = wizard.services_step.failover
+    form.address.setText("192.0.2.210")
+    form.volume_size.setText("4TB")
+    assert "at most 3.4" in wizard.status.text()
+    form.volume_size.setText("1TB")
+    wizard.grab().save(str(output / "setup-failover-volume.png"))
+    run_plan(qtbot, wizard)
+    qtbot.waitUntil(lambda: wizard.step is wizard.done_step and not list_drafts())
+    volume = FailoverVolumeDescription("data", "192.0.2.210", "1TB")
+    assert workflow.propose.call_args.args[0] == replace(with_disks("4711"), failover_volume=volume)
+    assert wizard.done_step.first_steps.smb_line.text() == r"\\192.0.2.210"
+    assert not wizard.done_step.mount_line.isVisible()
+
+
+def test_kernel_without_rbd_leaves_only_glusterfs(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+    workflow.inspect.return_value = inspection_of(report_with(survey(2, missing_drivers=("rbd",))))
+    go_to(qtbot, wizard, wizard.roles_step)
+    wizard.roles_step.storage.failover.click()
+    assert wizard.status.text().startswith("node2: The kernel lacks the module rbd")
+    wizard.back_button.click()
+    qtbot.waitUntil(lambda: wizard.job is None)
+    go_to(qtbot, wizard, wizard.roles_step)
+    wizard.roles_step.storage.gluster.click()
+    go_to(qtbot, wizard, wizard.plan_step)
+    assert workflow.propose.call_args.args[0] == replace(DESCRIPTION, storage=ONLY_NODES)
+
+
+def test_osd_of_a_loaded_description_stays_and_cannot_be_wiped(
+    qtbot: QtBot, wizard: SetupWizard, workflow: Mock
+) -> None:
+    member = survey(1, is_member=True, osds_by_disk={"/dev/sdb": OsdUnit("ceph-osd@0", is_active=True)})
+    inspection = inspection_of(report_with(member))
+    used = replace(survey_of(disk_output("sdb", "data")), node="node1")
+    workflow.inspect.return_value = replace(inspection, disks={**inspection.disks, "node1": used})
+    volume = FailoverVolumeDescription("fast", "192.0.2.210", keep_ceph_timeouts=True)
+    description = replace(with_disks("/dev/sdb"), failover_volume=volume)
+    wizard.files.loaded.emit(description)
+    go_to(qtbot, wizard, wizard.plan_step)
+    assert not [button for button in wizard.disks_step.findChildren(Button) if button.text() == "Wipe…"]
+    assert workflow.propose.call_args.args[0] == description

@@ -1,0 +1,64 @@
+"""The choice between GlusterFS and a failover volume."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from PySide6.QtWidgets import QLayout, QRadioButton, QWidget
+
+from nasclustergui.cluster.setup.description import ClusterDescription, FailoverVolumeDescription, StorageDescription
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.parts import Label, col
+
+DEFAULT_VOLUME = "data"
+
+
+class StorageChoice(QWidget):
+    def __init__(self) -> None:
+        super().__init__()
+        self.gluster = QRadioButton("GlusterFS")
+        self.failover = QRadioButton(_("Failover volume (preview)"))
+        self._obstacle = Label("", "caption", "critical", wrap=True)
+        gluster_text = _("All nodes serve the files. With snapshots, backups and NFS, but slow with small files.")
+        failover_text = _(
+            "One node at a time serves SMB shares from Ceph. Fast with small files and large folders, "
+            "but without snapshots, backups and NFS."
+        )
+        self.setLayout(
+            col(
+                Label(_("Storage"), "label", "text_secondary"),
+                _option(self.gluster, gluster_text),
+                _option(self.failover, failover_text),
+                self._obstacle,
+                gap=6,
+            )
+        )
+        self.gluster.setChecked(True)
+        self.show_obstacle("")
+
+    def show_description(self, description: ClusterDescription) -> None:
+        (self.gluster if description.uses_gluster else self.failover).setChecked(True)
+
+    def show_obstacle(self, text: str) -> None:
+        self._obstacle.set_text(text)
+        self._obstacle.setVisible(bool(text))
+
+    def apply_to(self, description: ClusterDescription) -> ClusterDescription:
+        """Return the description with the chosen storage. A change drops the settings of the other kind."""
+        if self.gluster.isChecked() == description.uses_gluster:
+            return description
+        if self.gluster.isChecked():
+            return replace(description, storage=StorageDescription(client_networks=()), failover_volume=None)
+        return replace(
+            description,
+            storage=StorageDescription(),
+            services=replace(description.services, volume="", smb_addresses=()),
+            failover_volume=FailoverVolumeDescription(DEFAULT_VOLUME),
+        )
+
+
+def _option(button: QRadioButton, explanation: str) -> QLayout:
+    button.setAccessibleDescription(explanation)
+    note = col(Label(explanation, "caption", "text_secondary", wrap=True), margins=(theme.px(24), 0, 0, 0))
+    return col(button, note, gap=0)
