@@ -8,7 +8,7 @@ from unittest.mock import Mock
 
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.setup.description import ServicesDescription, StorageDescription
+from nasclustergui.cluster.setup.description import FailoverVolumeDescription, ServicesDescription, StorageDescription
 from nasclustergui.cluster.setup.workflow import SetupProposal, SetupWorkflow
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.job import Job
@@ -43,3 +43,10 @@ def setup_wizards(window: QWidget | None, jobs: JobRunner) -> Iterator[SetupWiza
         wizard.done_step.show_cluster(wizard.description, proposal)
         wizard.show_step(wizard.steps[index])
         yield wizard
+    wizard = SetupWizard(jobs, SecretStore(), window)
+    wizard.description = replace(
+        DESCRIPTION, machines=machines, failover_volume=FailoverVolumeDescription("web", "192.0.2.210")
+    )
+    wizard.inspection = inspection_of(report)
+    wizard.show_step(wizard.services_step)
+    yield wizard
