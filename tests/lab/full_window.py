@@ -85,7 +85,8 @@ class FullWindow:
 
         def online() -> bool:
             state = self.controller.state
-            return state.state_of(GLUSTER) is not None and all(node.online for node in state.nodes.nodes)
+            has_volumes = not state.profile.gluster or state.state_of(GLUSTER) is not None
+            return has_volumes and all(node.online for node in state.nodes.nodes)
 
         self.wait(online, "all nodes online", seconds)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -31,6 +32,10 @@ def workstation(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Works
 def change(workstation: Workstation, *words: str) -> None:
     result = workstation.run(*words, "--yes")
     assert result.returncode == 0, result.stdout + result.stderr
+
+
+def serves_report(lab: Lab) -> bool:
+    return "written before" in smbclient(lab, ADDRESS, "get report -", seconds=15).stdout
 
 
 def test_interrupted_setup_is_continued_and_serves_a_share(
@@ -70,8 +75,14 @@ def test_added_machine_can_hold_the_volume(cluster: Lab, workstation: Workstatio
     assert ceph.query(cluster.spec, "osd", "stat")["num_up_osds"] == NEW_NODE
     if cluster.exec(NEW_NODE, "mountpoint", f"/srv/failover/{VOLUME}", check=False).returncode:
         change(workstation, "failover-volume", "move", VOLUME, f"nas{NEW_NODE}")
-    assert wait_until(lambda: "written before" in smbclient(cluster, ADDRESS, "get report -").stdout, 60, pause=2)
+    assert wait_until(partial(serves_report, cluster), 60, pause=2)
 
 
-def test_cluster_is_healthy(workstation: Workstation) -> None:
+def test_cluster_is_healthy_also_after_a_power_cut(cluster: Lab, workstation: Workstation) -> None:
+    workstation.wait_until_healthy()
+    for n in cluster.spec.numbers:
+        cluster.poweroff(n)
+    for n in cluster.spec.numbers:
+        cluster.poweron(n)
+    assert wait_until(partial(serves_report, cluster), 240, pause=3)
     workstation.wait_until_healthy()
