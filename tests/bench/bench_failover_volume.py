@@ -20,7 +20,7 @@ from tests.lab.cluster import Lab
 from tests.lab.delay import delayed_links
 from tests.lab.failover_cluster import CEPH_LAB, Writer, holder, wait_until_recovered
 from tests.lab.requirements import unavailable_reason
-from tests.lab.services.failover_volume import ADDRESS, VOLUME
+from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.smb_cluster import floating_addresses_on, run_app
 from tests.tools.stale_labs import process_lab_name
 
@@ -123,9 +123,12 @@ def loss_with_slow_osds(lab: Lab) -> Figure:
     writer = Writer(lab, FAILOVER.name, flushes=False, interval=0.02, repetitions=50_000)
     n = holder(lab, VOLUME)
     with ExitStack() as power_cut:
-        with delayed_links(lab, SLOW_DELAY_SECONDS), writer:
-            time.sleep(WRITE_SECONDS)
-            power_cut.enter_context(without_power(lab, n))
+        with writer:
+            writer.wait_for_writes()
+            lab.exec(n, "sync", "--file-system", MOUNT_POINT)  # Its folder must survive.
+            with delayed_links(lab, SLOW_DELAY_SECONDS):
+                time.sleep(WRITE_SECONDS)
+                power_cut.enter_context(without_power(lab, n))
         with writing(Writer(lab, FAILOVER.name, flushes=True)):
             lost = writer.lost_files()
     lost_mib, written_mib = (writer.size_of(names) / 2**20 for names in (lost, writer.acknowledged_at))
