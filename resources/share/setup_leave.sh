@@ -6,7 +6,7 @@ systemctl disable --now ctdb smbd
 for file in /etc/nascluster-volumes/*.json; do
   [ ! -e "$file" ] || { systemctl disable --now "nascluster-volume@$(basename "$file" .json)" && rm "$file"; }
 done
-rm -f /etc/ceph/ceph.client.nascluster-volumes.keyring
+rm -f /etc/ceph/ceph.client.nascluster-volumes.keyring /var/lib/prometheus/node-exporter/nascluster-volume-*.prom
 for file in /etc/ctdb/nodes /etc/ctdb/public_addresses; do
   [ ! -e $file ] || mv $file $file.removed
 done

@@ -35,7 +35,7 @@ CEPH_LAB = {
 }
 RECOVERY_SECONDS = 480
 REPOSITORY = Path(__file__).parents[2]
-WRITER = REPOSITORY / "tests/faults/scripts/failover_writer.py"
+WRITER = REPOSITORY / "tests/lab/scripts/failover_writer.py"
 
 
 def running_nodes(lab: Lab) -> list[int]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -37,6 +38,7 @@ POLL_TIMEOUT = 5.0
 READ_TIMEOUT = 15.0
 _SCRIPT_ALLOWANCE = 8.0
 _STATUS_PARTS = ("status", "sessions")
+_DOCSTRING = re.compile(r'^ *""".*?"""\n', re.MULTILINE | re.DOTALL)
 _EARLIER_STATUS_DIGESTS = ("a2e0cf4061c6326f", "520eb7ef0d5cb500", "c0e1ee1a4b94342c")
 _EARLIER_CONFIG_DIGESTS = ("6b15d4e8566039e7",)
 
@@ -44,8 +46,12 @@ _EARLIER_CONFIG_DIGESTS = ("6b15d4e8566039e7",)
 @cache
 def node_script(part: Part) -> str:
     """Return the script that reads the part, with the modules that it imports."""
-    script = resource_text("share", "samba_status.py" if part in _STATUS_PARTS else "snapshot.py")
-    return bundle_script(script, {"samba_tools": resource_text("share", "samba_tools.py")})
+    tools = resource_text("share", "samba_tools.py")
+    if part not in _STATUS_PARTS:
+        return bundle_script(resource_text("share", "snapshot.py"), {"samba_tools": tools})
+    # It is sent with every poll, so it goes without its docstrings.
+    script = _DOCSTRING.sub("", resource_text("share", "samba_status.py"))
+    return bundle_script(script, {"samba_tools": _DOCSTRING.sub("", tools)})
 
 
 def query_node(

@@ -85,6 +85,7 @@ INCOMPLETE_GROUPS = {
         "ceph fs snapshot",
         "ceph s3 key",
         "ceph s3 rule",
+        "failover-volume",
     ),
     "Listed by `ceph image list`": ("ceph trash", "ceph snapshot"),
 }
@@ -223,7 +224,12 @@ def test_earlier_name_has_the_same_handler_and_arguments(earlier: str, current: 
 
 def test_every_released_command_leads_to_a_listed_one() -> None:
     unlisted = {name for name in released()["commands"] if name and find_parser(name) not in LISTED.values()}
-    assert unlisted == {"cluster replacement-step", "monitoring silence end", "monitoring tell"}
+    assert unlisted == {
+        "cluster node-list-step",
+        "cluster replacement-step",
+        "monitoring silence end",
+        "monitoring tell",
+    }
     for earlier, current in {
         "monitoring silence end": "monitoring silence delete",
         "monitoring tell": "monitoring receiver set",

@@ -36,6 +36,7 @@ LIST_COMMANDS = {
     "Node": "node list",
     "Volume": "gluster volume list",
     "SMB share": "share list",
+    "Failover volume": "failover-volume list",
     "NFS export": "share nfs list",
     "Load balancer": "balancer list",
     "Pool": "ceph pool list",

@@ -57,6 +57,7 @@ from nasclustergui.subsystems.scaling import drift as scaling_drift
 from nasclustergui.subsystems.scaling import plans as scaling
 from nasclustergui.subsystems.share.announcements.steps import setup_steps as announcement_steps
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
+from nasclustergui.subsystems.share.failover.steps import agent_installation_steps
 from nasclustergui.subsystems.share.file_import.plans import plan_create_import
 from nasclustergui.subsystems.share.file_import.read import read_import_facts
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
@@ -154,6 +155,7 @@ CHANGES: dict[NodeProgram, Callable[[], Iterable[Step]]] = {
     catalog.ANNOUNCEMENTS: lambda: announcement_steps("node1", None),
     catalog.DNS_RENEWAL: lambda: dns_renewal_steps(["node1"]),
     catalog.NFS_EVENTS: lambda: plan_setup_nfs(nfs.NOT_SET_UP, nfs.setup_facts(), "lab").steps,
+    catalog.FAILOVER_AGENT: lambda: agent_installation_steps("node1"),
     catalog.FILE_IMPORT: create_import,
     catalog.BACKUP_RUNNER: prepare_backup_node,
     catalog.BACKEND_SYNC_AGENT: follow_service,
