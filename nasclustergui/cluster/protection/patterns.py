@@ -30,15 +30,15 @@ def excludes_folder(patterns: Sequence[str], source: BackupSource) -> bool:
 
 def excludes_all_files(patterns: Sequence[str], volume: str, files: Sequence[str]) -> bool:
     """Return whether there are files, and each is left out."""
-    return bool(files) and _count_excluded(patterns, volume, files) == len(files)
+    return bool(files) and all(_excludes_file(patterns, volume, file) for file in files)
 
 
 def excludes_most_files(patterns: Sequence[str], volume: str, files: Sequence[str]) -> bool:
-    return 2 * _count_excluded(patterns, volume, files) > len(files)
+    return 2 * sum(_excludes_file(patterns, volume, file) for file in files) > len(files)
 
 
-def _count_excluded(patterns: Sequence[str], volume: str, files: Sequence[str]) -> int:
-    return sum(_excludes(patterns, PurePosixPath(volume, file), is_folder=False) for file in files)
+def _excludes_file(patterns: Sequence[str], volume: str, file: str) -> bool:
+    return _excludes(patterns, PurePosixPath(volume, file), is_folder=False)
 
 
 def _excludes(patterns: Sequence[str], entry: PurePosixPath, *, is_folder: bool) -> bool:

@@ -246,7 +246,7 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         "admin users": _format_list(spec.admins),
         ENCRYPTION: "required" if spec.require_encryption else "",
         SIZE_LIMIT: str(spec.size_limit or ""),
-        SYNC_ALWAYS: "yes" if spec.flush_writes else "no" if SYNC_ALWAYS in share.inherited_parameters else "",
+        SYNC_ALWAYS: _sync_always(share, flush_writes=spec.flush_writes),
         **_optional(_MACOS, enabled=spec.macos),
         **_optional(_AUDIT, enabled=spec.audit),
     }
@@ -265,6 +265,12 @@ def _vfs_modules(share: SmbShare, spec: ShareSpec) -> list[str]:
     if spec.audit != current.audit:
         modules = _with_module(modules, "full_audit", enabled=spec.audit)
     return modules
+
+
+def _sync_always(share: SmbShare, *, flush_writes: bool) -> str:
+    if flush_writes:
+        return "yes"
+    return "no" if SYNC_ALWAYS in share.inherited_parameters else ""
 
 
 def _optional(parameters: Mapping[str, str], *, enabled: bool) -> Mapping[str, str]:

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
 from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, StorageFeature
 
 FILE_ID_MODULE = "fileid"
-# btrfs numbers its devices anew with each mount, so a file's ID could equal that of a file on another node. Despite its
+# btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its
 # name, this adds the node to the ID and disables no lock: all clients of the volume are on one node.
 _FILE_ID_PARAMETERS = {"fileid:algorithm": "next_module", "fileid:nolock_all_inodes": "yes"}
 _CREATE_SUBVOLUME = 'mountpoint "$1" >&2 && umask 022 && { [ -e "$2" ] || btrfs subvolume create "$2"; }'
