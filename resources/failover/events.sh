@@ -20,6 +20,11 @@ case $1 in
             sleep 0.1
         done
         ;;
+    ipreallocated) # A node that has returned may have drawn the clients, and CTDB announces only what it has moved.
+        ip -o -4 address show | while read -r _number interface _family address _details; do
+            [ ! -e "$addresses/${address%/*}" ] || timeout 5 ctdb gratarp "${address%/*}" "$interface"
+        done
+        ;;
     releaseip) rm -f "$addresses/$3" ;;
 esac
 exit 0

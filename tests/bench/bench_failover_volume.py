@@ -1,6 +1,7 @@
 """A share on a failover volume, beside one on GlusterFS in the same cluster, and a single server.
 
 The nodes use the stand-in for the kernel's RBD client, whose requests pass through user space.
+Ceph gets the timeouts for fast disks, although the lab's loop devices claim to be hard disks.
 """
 
 from __future__ import annotations
@@ -13,12 +14,13 @@ from statistics import median
 
 from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings, ShareWorkload
 from nasclustergui.subsystems.share.benchmark.text import rate_text, workload_title
+from nasclustergui.subsystems.share.failover.local_locks import LOCAL_LOCK_PARAMETERS
 from tests.bench.measure import Figure
-from tests.bench.share_servers import FAILOVER, OURS, PLAIN, measure_in_turns, start_failover_servers
+from tests.bench.share_servers import FAILOVER, OURS, PLAIN, ShareServer, measure_in_turns, start_failover_servers
 from tests.faults.failover.events import without_power
 from tests.lab.cluster import Lab
 from tests.lab.delay import delayed_links
-from tests.lab.failover_cluster import CEPH_LAB, Writer, holder, wait_until_recovered
+from tests.lab.failover_cluster import CEPH_LAB, Writer, holder, set_ceph_timeouts, wait_until_recovered
 from tests.lab.requirements import unavailable_reason
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.smb_cluster import floating_addresses_on, run_app
@@ -54,16 +56,39 @@ def run() -> Iterator[Figure]:
 
 
 def rates(lab: Lab) -> Iterator[Figure]:
-    servers = [replace(server, has_nfs=False) for server in (FAILOVER, OURS, PLAIN)]
-    results = measure_in_turns(lab, servers, SETTINGS, ROUNDS)
+    """The goals are for a cluster without GlusterFS shares, whose nodes keep Samba's locks to themselves."""
+    ours, gluster, plain = (replace(server, has_nfs=False) for server in (FAILOVER, OURS, PLAIN))
+    beside = median_rates(lab, ours, gluster, plain)
+    with local_locks(lab):
+        alone = median_rates(lab, ours, plain) | {gluster: beside[gluster]}
     for workload in ShareWorkload:
-        ours, gluster, plain = (median(run["smb"][workload] for run in runs) for runs in results.values())
-        title = workload_title(workload)
-        detail = " / ".join(rate_text(workload, rate) for rate in (ours, gluster, plain))
         goals = GOALS.get(workload, (0, 0))
-        for peer, rate, goal in zip(("GlusterFS", "single server"), (gluster, plain), goals, strict=True):
-            figure = Figure(f"{title} / {peer}", f"{ours / rate:.2f} ×", f"≥ {goal} ×", ours >= goal * rate, detail)
+        for name, peer, goal in zip(("GlusterFS", "single server"), (gluster, plain), goals, strict=True):
+            rate, peer_rate = (alone[server][workload] for server in (ours, peer))
+            detail = f"{rate_text(workload, rate)} / {rate_text(workload, peer_rate)}; "
+            detail += f"{beside[ours][workload] / beside[peer][workload]:.2f} × beside GlusterFS shares"
+            title = f"{workload_title(workload)} / {name}"
+            figure = Figure(title, f"{rate / peer_rate:.2f} ×", f"≥ {goal} ×", rate >= goal * peer_rate, detail)
             yield figure if goal else figure.without_goal()
+
+
+def median_rates(lab: Lab, *servers: ShareServer) -> dict[ShareServer, dict[ShareWorkload, float]]:
+    return {
+        server: {workload: median(run["smb"][workload] for run in runs) for workload in ShareWorkload}
+        for server, runs in measure_in_turns(lab, servers, SETTINGS, ROUNDS).items()
+    }
+
+
+@contextmanager
+def local_locks(lab: Lab) -> Iterator[None]:
+    """The GlusterFS share must not be used meanwhile."""
+    for name, value in LOCAL_LOCK_PARAMETERS.items():
+        lab.exec(1, "net", "conf", "setparm", "global", name, value)
+    lab.exec(1, "systemctl", "restart", "smbd")
+    yield
+    for name in LOCAL_LOCK_PARAMETERS:
+        lab.exec(1, "net", "conf", "delparm", "global", name)
+    lab.exec(1, "systemctl", "restart", "smbd")
 
 
 def flushing_writers(lab: Lab, interval: float) -> tuple[Writer, Writer]:
@@ -99,6 +124,7 @@ def flushed_files(lab: Lab) -> Figure:
 
 
 def outages(lab: Lab) -> Iterator[Figure]:
+    set_ceph_timeouts(lab, short=True)
     mover = Writer(lab, FAILOVER.name, flushes=True)
     with writing(mover):
         run_app(lab, "failover-volume", "move", VOLUME, "--yes")

@@ -56,6 +56,7 @@ def build_parser() -> argparse.ArgumentParser:
         help=f"draw faults for two failover volumes (default: {failover.DEFAULT_DRAWS})",
     )
     add("--fault", nargs="+", choices=FAILOVER_EVENTS, default=[], metavar="NAME", help="run these: %(choices)s")
+    add("--short-timeouts", action="store_true", help="give Ceph the timeouts for fast disks, instead of its own")
     return parser
 
 
@@ -124,7 +125,10 @@ def run_failover_campaign(options: argparse.Namespace) -> bool:
         print(*events, sep="\n")
         return True
     lab_name = options.keep or Campaign().lab_name
-    return failover.run_campaign(events, lab_name, options.output or FAILOVER_RESULTS, keeps_lab=bool(options.keep))
+    output = options.output or FAILOVER_RESULTS
+    return failover.run_campaign(
+        events, lab_name, output, keeps_lab=bool(options.keep), has_short_timeouts=options.short_timeouts
+    )
 
 
 def main() -> int:

@@ -118,6 +118,7 @@ def _add_up(up: argparse.ArgumentParser) -> None:
     up.add_argument("--guests", type=int, default=0, metavar="N", help="add N QEMU guests with DRBD, LVM and rbd")
     up.add_argument("--drbd", dest="guests", action="store_const", const=2, help="the same as --guests 2")
     up.add_argument("--guest-gluster", action="store_true", help="run glusterd on the guests")
+    up.add_argument("--guest-holders", action="store_true", help="give the guests Debian 13, Ceph and Samba")
     up.add_argument("--whole-machine", action="store_true", help="add a QEMU machine with GRUB to a bare lab")
     up.add_argument("--no-peer", dest="peer", action="store_false", help="do not form a GlusterFS pool")
 

@@ -72,7 +72,7 @@ class Lab:
         if lab.spec.whole_machine:
             ensure_server_image()
         elif lab.guests:
-            ensure_image()
+            ensure_image(lab.spec)
         with locking.locked(lab.paths):
             left = cleanup.leftovers(lab.paths)
             if left:

@@ -90,8 +90,17 @@ class DomainController:
     def stop(self) -> None:
         self.lab.exec(self.n, "systemctl", "stop", "samba-ad-dc", timeout=_TIMEOUT)
 
-    def smbclient(self, user: str, address: str, share: str, commands: str, *, kerberos: bool = False) -> Completed:
-        """Connect from the workstation to the server NAS at this address."""
+    def smbclient(
+        self,
+        user: str,
+        address: str,
+        share: str,
+        commands: str,
+        *,
+        kerberos: bool = False,
+        server: str = "nas.lab.test",
+    ) -> Completed:
+        """Connect from the workstation to the server at this address."""
         account = f"{user}@{REALM}" if kerberos else f"{WORKGROUP}\\{user}"
         return self.lab.hub(
             *(
@@ -99,7 +108,7 @@ class DomainController:
                 f"KRB5_CONFIG={self._client_config}",
                 "KRB5CCNAME=MEMORY:",
                 "smbclient",
-                f"//nas.{REALM.lower()}/{share}",
+                f"//{server}/{share}",
             ),
             f"--ip-address={address}",
             f"--user={account}%{PASSWORDS[user]}",

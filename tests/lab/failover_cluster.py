@@ -13,6 +13,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Self
 
+from nasclustergui.subsystems.share.failover.tuning import SHORT_TIMEOUTS
 from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.paths import LabError
@@ -36,6 +37,10 @@ CEPH_LAB = {
 RECOVERY_SECONDS = 480
 REPOSITORY = Path(__file__).parents[2]
 WRITER = REPOSITORY / "tests/lab/scripts/failover_writer.py"
+
+
+def possible_holders(lab: Lab) -> range:
+    return lab.spec.guest_numbers if lab.spec.guest_holders else lab.spec.joined_numbers
 
 
 def running_nodes(lab: Lab) -> list[int]:
@@ -66,6 +71,12 @@ def create_volume_on_first_node(lab: Lab) -> None:
         run_app(lab, "failover-volume", "move", VOLUME, "node1", "--yes")
 
 
+def set_ceph_timeouts(lab: Lab, *, short: bool) -> None:
+    """The plan keeps Ceph's own, since the lab's loop devices may claim to be hard disks."""
+    changes = (f"set global {name} {value}" if short else f"rm global {name}" for name, value in SHORT_TIMEOUTS.items())
+    ceph.run_commands(lab.spec, *(f"config {change}" for change in changes))
+
+
 def agent_logs(lab: Lab, lines: int = 25) -> str:
     script = f"journalctl -q -o short-precise -n {lines} -u 'nascluster-volume@*'; timeout 5 ctdb status | grep -v hash"
     return "\n".join(lab.sh(n, script, check=False).stdout for n in running_nodes(lab))
@@ -79,13 +90,14 @@ def agent_phases(lab: Lab, n: int) -> list[str]:
 
 def wait_until_recovered(lab: Lab) -> None:
     """Wait until every node could hold the volumes again."""
+    nodes = possible_holders(lab)
 
     def has_recovered() -> bool:
         try:
-            volumes = zip_longest(*(agent_phases(lab, n) for n in lab.spec.numbers), fillvalue="")
-            expected = ("mounted", *["standby"] * (lab.spec.nodes - 1))
+            volumes = zip_longest(*(agent_phases(lab, n) for n in nodes), fillvalue="")
+            expected = ("mounted", *["standby"] * (len(nodes) - 1))
             is_settled = {tuple(sorted(phases)) for phases in volumes} == {expected}
-            return is_settled and all(ctdb_is_healthy(lab.spec, n) for n in lab.spec.numbers)
+            return is_settled and all(ctdb_is_healthy(lab.spec, n) for n in nodes)
         except LabError:  # A node is still booting.
             return False
 
@@ -111,11 +123,11 @@ def unfenced_mappings(lab: Lab, volume: str) -> list[str]:
     clients = [client for n in nodes for client in lab.sh(n, script, check=False).stdout.split()]
     if len(clients) < 2:
         return clients
-    blocklist = _blocklist(lab)
-    return [client for client in clients if client not in blocklist]
+    fenced = blocklist(lab)
+    return [client for client in clients if client not in fenced]
 
 
-def _blocklist(lab: Lab) -> list[str]:
+def blocklist(lab: Lab) -> list[str]:
     results = (lab.sh(n, "timeout 20 ceph osd blocklist ls", check=False) for n in running_nodes(lab))
     return next((result.stdout for result in results if result.returncode == 0), "").split()
 
@@ -126,16 +138,16 @@ def unblock_mounts(lab: Lab) -> None:
     The nodes share one kernel, in which a btrfs that hangs while it writes its superblock blocks every btrfs mount.
     """
     has_hung_mount = "ps -C mount -o etimes= | awk '$1 > 5 { found = 1 } END { exit !found }'"
-    if all(lab.sh(n, has_hung_mount, check=False).returncode for n in running_nodes(lab)):
+    if lab.spec.guest_holders or all(lab.sh(n, has_hung_mount, check=False).returncode for n in running_nodes(lab)):
         return
     script = """for file in /sys/bus/rbd/devices/*/client_addr; do
             id=$(basename "${file%/*}")
             case " $1 " in *" $(cat "$file") "*) pkill -KILL -f "^[^ ]*stand-in-rbd-file .*/$id/image$";; esac
         done"""
-    blocklist = " ".join(_blocklist(lab))
+    fenced = " ".join(blocklist(lab))
     for n, status in zip(lab.spec.all_numbers, lab.status(), strict=True):
-        if blocklist and status.on:
-            lab.exec(n, "sh", "-c", script, "sh", blocklist, check=False)
+        if fenced and status.on:
+            lab.exec(n, "sh", "-c", script, "sh", fenced, check=False)
 
 
 class Writer:

@@ -28,7 +28,7 @@ def text(spec: Spec) -> str:
         lines += ["", "[[nodes]]", f"name = {_quoted(node_name(n))}", f"host = {_quoted(node_address(n))}"]
     if spec.ceph:
         lines += ["", "[ceph]", f"nodes = [{', '.join(_quoted(node_name(n)) for n in spec.ceph_numbers)}]"]
-    if spec.guests > 1:
+    if spec.guests > 1 and not spec.guest_holders:
         lines += ["", "[drbd]", f"nodes = [{', '.join(_quoted(node_name(n)) for n in spec.guest_numbers)}]"]
     if spec.k3s:
         servers = [node_name(n) for n in range(1, spec.k3s_servers + 1)]

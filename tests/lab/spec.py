@@ -62,6 +62,7 @@ class Spec:
         storage_network: Connect the nodes by a second network.
         guests: Number of further nodes that are QEMU guests, with DRBD, LVM and rbd. With guests, `nodes` may be 0.
         guest_gluster: Run glusterd on the guests, outside the pool.
+        guest_holders: Boot the guests with Debian 13, Ceph and Samba, so that they can hold failover volumes.
         whole_machine: In a bare lab, make the only guest a Debian 13 machine that boots from its own disk.
     """
 
@@ -103,6 +104,7 @@ class Spec:
     storage_network: bool = False
     guests: int = 0
     guest_gluster: bool = False
+    guest_holders: bool = False
     whole_machine: bool = False
 
     def __post_init__(self) -> None:

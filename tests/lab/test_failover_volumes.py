@@ -10,7 +10,7 @@ import json
 import pytest
 
 from tests.lab.cluster import Lab
-from tests.lab.failover_cluster import Writer, agent_phases, file_system_errors, holder, mounting_nodes
+from tests.lab.failover_cluster import Writer, agent_phases, blocklist, file_system_errors, holder, mounting_nodes
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
@@ -33,10 +33,6 @@ def listed(lab: Lab) -> dict[str, dict]:
     return {volume["name"]: volume for volume in json.loads(result.stdout)}
 
 
-def blocklist(lab: Lab) -> str:
-    return lab.exec(1, "ceph", "osd", "blocklist", "ls").stdout.strip()
-
-
 def test_only_the_holder_has_the_files(office: Lab) -> None:
     n = holder(office, VOLUME)
     assert listed(office)[VOLUME]["holder"] == f"node{n}"
@@ -54,7 +50,7 @@ def test_move_and_growth_lose_nothing_and_fence_nobody(office: Lab) -> None:
         writer.wait_for_writes()
         run_app(office, "failover-volume", "grow", VOLUME, "3GB", "--yes")
         writer.wait_for_writes()
-    assert (writer.lost_files(), blocklist(office)) == ([], "")
+    assert (writer.lost_files(), blocklist(office)) == ([], [])
     assert f"{3 << 20} blocks of size 1024" in smbclient(office, ADDRESS, "ls", share=FAST_SHARE).stdout
 
 
@@ -109,6 +105,6 @@ def test_fence_of_a_frozen_holder_is_lifted_once_it_has_cleaned_up(office: Lab) 
         finally:
             office.thaw(n)
             office.plug(n)
-        assert wait_until(lambda: blocklist(office) == "", 480, pause=5)
+        assert wait_until(lambda: not blocklist(office), 480, pause=5)
         writer.wait_for_writes()
     assert (writer.lost_files(), file_system_errors(office, VOLUME)) == ([], "")

@@ -5,15 +5,30 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from nasclustergui.core.command import Secret
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.domain.model import DomainLogin
+from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover import move_plans, plans
 from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
-from tests.support.failover_states import ADDRESS, GIVEN_UP, HEALTHY, LOCAL_LOCKS, PROJECTS, SIZE, WITHOUT_SHARE, facts
+from tests.support.failover_states import (
+    ADDRESS,
+    GIVEN_UP,
+    HEALTHY,
+    IN_DOMAIN,
+    LOCAL_LOCKS,
+    PROJECTS,
+    REGISTERED,
+    SIZE,
+    WITHOUT_SHARE,
+    facts,
+)
 from tests.support.shares import OFFICE
 
+LOGIN = DomainLogin("Administrator", Secret("domain-password"))
 SPEC = FailoverVolumeSpec("fast", SIZE, ADDRESS)
 
 
@@ -27,5 +42,7 @@ def examples() -> Iterator[Plan]:
     yield move_plans.plan_move_failover_volume(GIVEN_UP, "fast", "node3", "office")
     yield move_plans.plan_grow_failover_volume(facts(), "fast", 2 * SIZE)
     yield move_plans.plan_change_volume_address(facts(), "fast", "10.20.0.211")
+    yield plan_register_volume_name(IN_DOMAIN, "fast", LOGIN, "office")
+    yield plans.plan_delete_failover_volume(facts(replace(REGISTERED, shares=OFFICE.shares)), "fast")
     yield plan_create_share(HEALTHY, ShareSpec("scans", "fast", "scans"), "office")
     yield plan_create_share(replace(LOCAL_LOCKS, shares=(PROJECTS,)), ShareSpec("scans", "files", "scans"), "office")

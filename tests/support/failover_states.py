@@ -91,6 +91,14 @@ def facts(state: ShareState | None = None, **node_changes: Any) -> FailoverFacts
 HEALTHY = with_agents()
 WITHOUT_SHARE = replace(HEALTHY, shares=OFFICE.shares)
 LOCAL_LOCKS = with_nodes(HEALTHY, *NODES, global_parameters={**NODE.global_parameters, **LOCAL_LOCK_PARAMETERS})
+MEMBER_PARAMETERS = {"security": "ads", "realm": "AD.EXAMPLE.COM", "workgroup": "AD", "netbios name": "NAS"}
+DNS_NAME = "nas-fast.ad.example.com"
+IN_DOMAIN = with_nodes(
+    HEALTHY, *NODES, domain="AD.EXAMPLE.COM", global_parameters={**NODE.global_parameters, **MEMBER_PARAMETERS}
+)
+REGISTERED = with_nodes(
+    IN_DOMAIN, *NODES, global_parameters={**IN_DOMAIN.nodes[0].global_parameters, "nascluster:dnsname:fast": DNS_NAME}
+)
 GIVEN_UP = with_agents(node2=replace(STANDBY, phase=AgentPhase.FAILED, error="bad superblock", is_given_up=True))
 MOVING = with_agents(
     node1=replace(STANDBY, phase=AgentPhase.RELEASING), node2=replace(STANDBY, phase=AgentPhase.WAITING)
@@ -110,5 +118,6 @@ TROUBLES = {
     "A GlusterFS volume and a failover volume are both named fast": with_nodes(
         HEALTHY, *NODES, volumes=(*NODE.volumes, PoolVolume("fast"))
     ),
+    "Failover volume fast has no name in the domain": IN_DOMAIN,
     "The nodes do not share their locks for these SMB shares: sales, team": LOCAL_LOCKS,
 }

@@ -179,7 +179,7 @@ ANNOUNCEMENTS = NodeProgram(
 DNS_RENEWAL = NodeProgram(
     name="dns",
     title=N_("DNS renewal"),
-    version=1,
+    version=2,
     own_files=lambda: _copies(_DNS, "share/domain", "renew_dns.sh") | _copies(UNITS_DIR, "share/domain", *_DNS_UNITS),
     main_file=f"{_DNS}/renew_dns.sh",
     paths=(_DNS,),
@@ -204,7 +204,7 @@ NFS_EVENTS = NodeProgram(
 FAILOVER_AGENT = NodeProgram(
     name="volume",
     title=N_("Agent for failover volumes"),
-    version=1,
+    version=2,
     own_files=lambda: {
         **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py"),
         **_copies(UNITS_DIR, "failover", "nascluster-volume@.service"),

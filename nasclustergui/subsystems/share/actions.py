@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.access.closing import has_common_group
 from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
-from nasclustergui.subsystems.share.domain.actions import domain_actions
+from nasclustergui.subsystems.share.domain.actions import domain_actions, membership_reason
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
@@ -69,6 +69,15 @@ def _failover_actions() -> list[RowAction]:
         ),
         changing(
             "address", _("Change address…"), "globe", _dialog("failover.dialogs:VolumeAddressDialog"), has_button=False
+        ),
+        RowAction(
+            "register",
+            _("Register in the domain…"),
+            "link",
+            _dialog("failover.dialogs:RegisterVolumeNameDialog"),
+            has_button=False,
+            unavailable_reason=membership_reason,
+            keywords="kerberos dns name active directory",
         ),
         changing(
             "remove",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from typing import NamedTuple
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
@@ -23,16 +24,25 @@ from nasclustergui.subsystems.share.smb import round_trips as smb
 _PREPARED_ROOTS = 'directory=$1; shift; for root; do [ ! -d "$root/$directory" ] || echo "$root"; done'
 
 
+class VolumeRoot(NamedTuple):
+    """Where a node has mounted a whole volume."""
+
+    node: str
+    path: str
+
+
 def probe_setup_steps(
     state: ShareState, manager: ShareManager, cluster: Cluster, job: Job, *, enable: bool
 ) -> LifecycleSteps:
     """Raises NasError if the cluster is not ready for the change."""
     if not state.clustered_nodes:
         return LifecycleSteps()
-    node = require_admin_node(state)
-    roots = filter(None, (smb.volume_root(node, volume) for volume in _started_volumes(state)))
-    query = shell(_PREPARED_ROOTS, PROBE_DIRECTORY, *roots).as_side_effect_free()
-    prepared_roots = manager.run(node.name, query, job).stdout.splitlines()
+    roots = _volume_roots(state).values()
+    prepared_roots = []
+    for node in dict.fromkeys(root.node for root in roots):
+        paths = (root.path for root in roots if root.node == node)
+        query = shell(_PREPARED_ROOTS, PROBE_DIRECTORY, *paths).as_side_effect_free()
+        prepared_roots += manager.run(node, query, job).stdout.splitlines()
     view = Command(("sharesec", "--view-all"), read_only=True)
     permissions = "\n".join(manager.run(name, view, job).stdout for name in _shares_by_node(state))
     locked_shares = shares_with_entry(permissions, smb.lockout_entry(smb.probe_account_id(state.nodes)))
@@ -56,8 +66,7 @@ def enable_steps(state: ShareState, prepared_roots: Collection[str], locked_shar
     """`prepared_roots` are the mounts that have the probes' directory, and `locked_shares` deny the probe's account."""
     node = require_admin_node(state)
     account_id = smb.probe_account_id(state.nodes)
-    volumes = (volume for volume in _started_volumes(state) if smb.can_prepare(state, volume))
-    roots = {volume: root for volume in volumes if (root := smb.volume_root(node, volume))}
+    roots = {volume: root for volume, root in _volume_roots(state).items() if smb.can_prepare(state, volume)}
     obstacle = smb.login_obstacle(node)
     smb_volumes = set() if obstacle else {share.volume for share in state.shares} & roots.keys()
     nfs_volumes = {export.volume for export in state.nfs.exports} & roots.keys()
@@ -65,11 +74,12 @@ def enable_steps(state: ShareState, prepared_roots: Collection[str], locked_shar
     if smb_volumes or nfs_volumes:
         steps += smb.unix_account_steps(require_all_members(state), account_id)
     for volume in sorted(smb_volumes | nfs_volumes):
-        if roots[volume] not in prepared_roots:
-            steps.append(smb.probe_directory_step(node.name, roots[volume], account_id))
+        root = roots[volume]
+        if root.path not in prepared_roots:
+            steps.append(smb.probe_directory_step(root.node, root.path, account_id))
     if smb_volumes:
         steps += _lockout_steps(state, {share.name for share in state.shares} - set(locked_shares), enable=True)
-        steps += _login_and_share_steps(node, {volume: roots[volume] for volume in smb_volumes})
+        steps += _login_and_share_steps(node, {volume: roots[volume].path for volume in smb_volumes})
     steps += _export_steps(state, nfs_volumes)
     consequences = []
     if obstacle and state.shares:
@@ -95,13 +105,14 @@ def disable_steps(state: ShareState, prepared_roots: Collection[str], locked_sha
     if node.has_probe_account:
         steps.append(smb.login_step(node.name, enable=False))
     steps += _lockout_steps(state, locked_shares, enable=False)
-    steps += (smb.remove_probe_directory_step(node.name, root) for root in prepared_roots)
+    nodes_by_root = {root.path: root.node for root in _volume_roots(state).values()}
+    steps += (smb.remove_probe_directory_step(nodes_by_root.get(root, node.name), root) for root in prepared_roots)
     if any(other.user(PROBE_ACCOUNT) or other.group(PROBE_ACCOUNT) for other in state.nodes):
         steps += smb.remove_unix_account_steps(require_all_members(state))
     return LifecycleSteps(tuple(steps))
 
 
-def new_share_steps(state: ShareState, name: str, volume: str, root: str) -> list[Step]:
+def new_share_steps(state: ShareState, name: str, volume: str, root: VolumeRoot) -> list[Step]:
     """Return the steps that follow the creation of a share, so that round trips cover it and stay out of it."""
     node = require_admin_node(state)
     account_id = smb.probe_account_id(state.nodes)
@@ -112,12 +123,20 @@ def new_share_steps(state: ShareState, name: str, volume: str, root: str) -> lis
         steps += _lockout_steps(state, [share.name for share in state.shares], enable=True)
     steps.append(smb.lockout_step(node.name, account_id, [name], enable=True))
     if probe_share_name(volume) not in node.probe_shares:
-        steps.append(smb.probe_directory_step(node.name, root, account_id))
-    return [*steps, *_login_and_share_steps(node, {volume: root})]
+        steps.append(smb.probe_directory_step(root.node, root.path, account_id))
+    return [*steps, *_login_and_share_steps(node, {volume: root.path})]
 
 
-def _started_volumes(state: ShareState) -> list[str]:
-    return [volume.name for volume in state.volumes.values() if volume.is_started]
+def _volume_roots(state: ShareState) -> dict[str, VolumeRoot]:
+    """Leave out the volumes that are not mounted."""
+    admin_node = require_admin_node(state)
+    nodes = {name: admin_node for name, volume in state.volumes.items() if volume.is_started}
+    holders = {name: state.node(volume.holder) for name, volume in state.failover_volumes.items()}
+    return {
+        volume: VolumeRoot(node.name, path)
+        for volume, node in (holders | nodes).items()
+        if node and (path := smb.volume_root(node, volume))
+    }
 
 
 def _shares_by_node(state: ShareState) -> dict[str, list[str]]:

@@ -13,6 +13,7 @@ from nascluster_volume.volume import RUNTIME
 
 _SECONDS = 5
 _TAKEOVER_SECONDS = 30  # The longest time from our event script to the one that adds the address
+_FRESH_SECONDS = 3  # For so long, getting the address shows that CTDB has a leader and has recovered.
 _MEMBER = re.compile(r"^pnn:(\d+) +\S+ +(\S+)( \(THIS NODE\))?", re.MULTILINE)
 
 
@@ -43,18 +44,29 @@ class CtdbView(NamedTuple):
 
 def read_ctdb(address: str) -> CtdbView | None:
     """Return None if CTDB does not respond, or if its view may be outdated."""
+    held_seconds = seconds_since_takeover(address)
+    is_just_assigned = held_seconds is not None and 0 <= held_seconds < _FRESH_SECONDS
     try:
-        status = run_command("ctdb", "status", timeout=_SECONDS).text
+        if is_just_assigned:  # Its exit status only says whether all nodes are healthy.
+            status = run_command("ctdb", "nodestatus", "all", check=False, timeout=_SECONDS).text
+        else:  # This waits for the leader's next broadcast, up to a second.
+            status = run_command("ctdb", "status", timeout=_SECONDS).text
+            if not has_leader(status):
+                return None
         addresses = run_command("ctdb", "-X", "-v", "ip", timeout=_SECONDS).text
     except CommandError:
         return None
     return parse_ctdb(status, addresses, address)
 
 
+def has_leader(status: str) -> bool:
+    return "Recovery mode:NORMAL" in status and bool(re.search(r"^Leader:\d", status, re.MULTILINE))
+
+
 def parse_ctdb(status: str, addresses: str, address: str) -> CtdbView | None:
     members = _MEMBER.findall(status)
     own = next((int(number) for number, flags, is_own in members if is_own and "INACTIVE" not in flags), None)
-    if own is None or "Recovery mode:NORMAL" not in status or not re.search(r"^Leader:\d", status, re.MULTILINE):
+    if own is None:
         return None
     rows = (line.split("|") for line in addresses.splitlines())
     holder, interface = next(((row[2], row[3]) for row in rows if row[1:2] == [address]), ("", ""))

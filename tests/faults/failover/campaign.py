@@ -18,6 +18,7 @@ from tests.lab.failover_cluster import (
     agent_logs,
     file_system_errors,
     holder,
+    set_ceph_timeouts,
     unfenced_mappings,
     wait_until_recovered,
 )
@@ -129,10 +130,13 @@ def _judge_files(writer: Writer, outcome: Outcome, *, is_lossless: bool) -> None
         outcome.failures.append(f"{len(lost)} {kind} files are lost from {writer.share}, such as {lost[0]}")
 
 
-def run_campaign(events: Sequence[str], lab_name: str, output: Path, *, keeps_lab: bool = False) -> bool:
+def run_campaign(
+    events: Sequence[str], lab_name: str, output: Path, *, keeps_lab: bool = False, has_short_timeouts: bool = False
+) -> bool:
     outcomes = []
     output.parent.mkdir(parents=True, exist_ok=True)
     with running_lab(lab_name, keeps_lab=keeps_lab) as lab:
+        set_ceph_timeouts(lab, short=has_short_timeouts)
         wait_until_recovered(lab)
         for name in events:
             outcomes.append(run_event(lab, name))

@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager, contextmanager
 from typing import NamedTuple
 
 from tests.lab.cluster import Lab
-from tests.lab.failover_cluster import RECOVERY_SECONDS, agent_phases
+from tests.lab.failover_cluster import RECOVERY_SECONDS, agent_phases, possible_holders
 from tests.lab.paths import LabError
 from tests.lab.procs import wait_until
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
@@ -38,7 +38,7 @@ def event(*, is_lossless: bool = False, keeps_service: bool = True):
 
 
 def others(lab: Lab, holder: int) -> list[int]:
-    return [n for n in lab.spec.numbers if n != holder]
+    return [n for n in possible_holders(lab) if n != holder]
 
 
 @contextmanager

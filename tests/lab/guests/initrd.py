@@ -6,6 +6,7 @@ from pathlib import Path
 from tests.lab import system
 from tests.lab.paths import SCRIPTS
 from tests.lab.service import Context
+from tests.lab.services import ceph
 from tests.lab.services.gluster import GSYNCD
 from tests.lab.services.ssh import Ssh
 from tests.lab.shell import clean_environment, run
@@ -26,6 +27,14 @@ KEPT_UNITS = system.KEPT_UNITS | {
 SYSTEM_CONF = "[Manager]\nDefaultTimeoutStartSec=600s\nDefaultDeviceTimeoutSec=600s\n"
 DRBD_GLOBAL_CONF = "global {\n\tusage-count no;\n\tudev-always-use-vnr;\n\tcmd-timeout-short 120;\n}\ncommon {\n}\n"
 TRIGGER_ONLY_DISKS = "[Service]\nExecStart=\nExecStart=udevadm trigger --action=add --subsystem-match=block\n"
+PATIENT_CTDB = """\
+[Service]
+ExecStartPost=ctdb setvar EventScriptTimeout 600
+ExecStartPost=ctdb setvar TakeoverTimeout 600
+ExecStartPost=ctdb setvar MonitorInterval 300
+"""
+# Debian's takes a minute. A slow start of smbd would also hold up the recovery that it waits for.
+QUICK_SERVICE_COMMAND = '#!/bin/sh\nexec systemctl --no-block "$2" "$1"\n'
 PACK_SCRIPT = 'cd "$1" && find . | ./busybox cpio -o -H newc >"$2"'
 
 
@@ -41,6 +50,13 @@ def write_initrd(spec: Spec, n: int, image: Path, target: Path) -> None:
     tree.write("/etc/drbd.d/global_common.conf", DRBD_GLOBAL_CONF)
     tree.write("/etc/protocols", "tcp 6 TCP\nudp 17 UDP\n")  # for NFS 3; the image lacks netbase
     tree.hide(GSYNCD)
+    if spec.guest_holders:
+        tree.write("/etc/ceph/ceph.conf", ceph.configuration(spec))
+        tree.write("/etc/ceph/ceph.client.admin.keyring", ceph.ADMIN_KEYRING, mode=0o600)
+        tree.write(f"{UNITS}/ctdb.service.d/lab.conf", PATIENT_CTDB)
+        tree.write("/usr/sbin/service", QUICK_SERVICE_COMMAND, mode=0o755)
+        tree.enable("ceph.target")
+        tree.enable("ceph-osd.target", target="ceph.target")
     if spec.guest_gluster:
         tree.enable("glusterd.service")
     else:  # with these files, it would appear to have a stopped GlusterFS

@@ -20,7 +20,9 @@ from tests.lab.spec import Spec
 ROOT_DISK = "vda"
 BLANK_DISKS_MB = {"vdb": 64, "vdc": 64, "vdd": 2048}
 MEMORY_MB = 768
+HOLDER_MEMORY_MB = 2048
 CPU_MODEL = "qemu64,+rdrand,+arat"  # without +arat, the timer tick of an idle guest costs 5 % of a core
+DEBIAN13_CPU_MODEL = f"{CPU_MODEL},-cx16"  # QEMU 7.2 corrupts the flags after cmpxchg16b, and Linux 6.12 panics
 READY_SECONDS = 600
 # All processes of a guest share one thread of the host. This gives a pair about the CPU weight of a lab with Docker.
 NICENESS = -6
@@ -67,7 +69,7 @@ class Guest:
 
     def create(self) -> None:
         """Create the initrd and the disks. The root disk stores only its differences from the image."""
-        image = ensure_image()
+        image = ensure_image(self.spec)
         self._disks.mkdir(parents=True)
         write_initrd(self.spec, self.n, image, self._initrd)
         create = ("qemu-img", "create", "-f", "qcow2")
@@ -155,13 +157,13 @@ class Guest:
             "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-daemonize",
             "-machine", "microvm,pit=on,pic=on,rtc=on",
             "-accel", "tcg,tb-size=256",
-            "-cpu", CPU_MODEL,
-            "-m", str(MEMORY_MB),
+            "-cpu", DEBIAN13_CPU_MODEL if self.spec.guest_holders else CPU_MODEL,
+            "-m", str(HOLDER_MEMORY_MB if self.spec.guest_holders else MEMORY_MB),
             "-display", "none",
             "-serial", f"file:{self._paths.console}",
             "-qmp", f"unix:{self._monitor},server=on,wait=off",
             "-pidfile", str(self._pid_file),
-            "-kernel", str(ensure_image() / "vmlinuz"),
+            "-kernel", str(ensure_image(self.spec) / "vmlinuz"),
             "-initrd", str(self._initrd),
             "-append", f"{KERNEL_OPTIONS} {self._memory_option} {_clock_option()} LAB_ADDRESS={address}",
             "-netdev", f"tap,id=net,ifname={link_name(self.n)},script=no,downscript=no",

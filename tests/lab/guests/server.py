@@ -6,7 +6,7 @@ import uuid
 from pathlib import Path
 
 from tests.lab import cgroups
-from tests.lab.guests.machine import CPU_MODEL, Guest
+from tests.lab.guests.machine import DEBIAN13_CPU_MODEL, Guest
 from tests.lab.guests.server_image import PARTITION_OFFSET, ensure_server_image
 from tests.lab.paths import HUB_ADDRESS, PREFIX_LENGTH, link_name, node_address, node_name
 from tests.lab.services import bare, ssh
@@ -127,7 +127,7 @@ class Server(Guest):
             "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-daemonize",
             "-machine", "q35",
             "-accel", "tcg,tb-size=768",
-            "-cpu", f"{CPU_MODEL},-cx16",  # QEMU 7.2 corrupts the flags after cmpxchg16b, and Linux 6.12 panics
+            "-cpu", DEBIAN13_CPU_MODEL,
             "-m", str(MEMORY_MB),
             "-display", "none",
             "-device", "VGA,addr=1",

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Builds the kernel, the files of the initrd and the root disk of the lab's guests.
-# Usage: build_guest.sh TARGET MIRROR KEYRING PACKAGE,PACKAGE…
+# Usage: build_guest.sh TARGET MIRROR KEYRING PACKAGE,PACKAGE… SUITE
 set -eu
-target=$1 mirror=$2 keyring=$3 packages=$4
+target=$1 mirror=$2 keyring=$3 packages=$4 suite=$5
 root=$target/root
 mkdir -p "$target/initrd"
 
@@ -12,8 +12,10 @@ fetch_kernel='export APT_CONFIG=$MMDEBSTRAP_APT_CONFIG; cd "$1/.." &&
     apt-get download $(apt-cache depends linux-image-cloud-amd64 | sed -n "s/.*Depends: //p") busybox-static'
 mmdebstrap --mode=root --variant=apt --include="$packages" --keyring="$keyring" --dpkgopt=force-unsafe-io \
     --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*' \
-    --customize-hook="$fetch_kernel" bookworm "$root" "$mirror"
+    --customize-hook="$fetch_kernel" "$suite" "$root" "$mirror"
+mkdir "$target/unpacked"
 for package in "$target"/*.deb; do dpkg-deb --extract "$package" "$target/unpacked"; done
+[ -d "$target/unpacked/lib" ] || ln -s usr/lib usr/bin "$target/unpacked/" # since Debian 13
 version=$(ls "$target/unpacked/lib/modules")
 mv "$target/unpacked/boot/vmlinuz-$version" "$target/vmlinuz"
 mv "$target/unpacked/lib/modules" "$root/usr/lib/"
@@ -22,8 +24,9 @@ chroot "$root" depmod "$version"
 mv "$target/unpacked/bin/busybox" "$target/initrd/"
 chroot "$root" modprobe --set-version "$version" --all --show-depends virtio_mmio virtio_blk virtio_net |
     awk '$1 == "insmod" && !seen[$2]++ { print $2 }' | while read -r module; do
-    cp "$root$module" "$target/initrd/"
-    basename "$module" >>"$target/initrd/modules"
+    name=$(basename "$module" .xz)
+    xzcat --force "$root$module" >"$target/initrd/$name"
+    echo "$name" >>"$target/initrd/modules"
 done
 
 # Each guest gets its own identity, and starts only what the lab enables.

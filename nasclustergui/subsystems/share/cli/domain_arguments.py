@@ -19,7 +19,7 @@ def add_commands(commands: CommandGroup) -> None:
     text = _("use an existing computer account of the cluster's name, or repair the trust")
     join.add_argument("--reuse-account", action="store_true", help=text)
     leave = group.add_command("leave", _("leave the domain"), "domain.cli:leave", runs_plan=True)
-    _add_login_options(leave)
+    add_login_options(leave)
     text = _("keep the computer account; needs neither a password nor a domain controller")
     leave.add_argument("--keep-account", action="store_true", help=text)
     name = {"text": _("the beginning of a name")}
@@ -29,14 +29,14 @@ def add_commands(commands: CommandGroup) -> None:
 
 
 def add_join_options(parser: ArgumentParser) -> None:
-    _add_login_options(parser)
+    add_login_options(parser)
     text = _("organizational unit for the computer account, such as Servers/Storage")
     parser.add_argument("--ou", metavar="PATH", default="", help=text)
     text = _("do not enter the floating addresses in the domain's DNS")
     parser.add_argument("--no-dns-update", action="store_true", help=text)
 
 
-def _add_login_options(parser: ArgumentParser) -> None:
+def add_login_options(parser: ArgumentParser) -> None:
     text = _("domain user who may manage the computer account (default: Administrator)")
     parser.add_argument("--domain-user", metavar="NAME", default="", help=text)
     text = _("read the password from the first line of FILE (- for standard input); default: prompt")

@@ -16,7 +16,7 @@ _dialog = dialogs_in("nasclustergui.subsystems.share.domain")
 
 def domain_actions() -> list[RowAction]:
     action = partial(RowAction, needs_no_selection=True, menu_group="domain", keywords="active directory ad kerberos")
-    for_member = partial(action, unavailable_reason=_membership_reason)
+    for_member = partial(action, unavailable_reason=membership_reason)
     return [
         action("join-domain", _("Join domain…"), "link", _dialog("dialogs:JoinDomainDialog")),
         for_member("domain-status", _("Domain status…"), "list-checks", works_when_blocked=True),
@@ -25,5 +25,5 @@ def domain_actions() -> list[RowAction]:
     ]
 
 
-def _membership_reason(state: ShareState | None, _item: object) -> str:
+def membership_reason(state: ShareState | None, _item: object) -> str:
     return "" if state and any(map(is_active_directory_member, state.nodes)) else not_a_member_text()

@@ -75,6 +75,32 @@ def dns_probes(state: ShareState, node: ShareNode) -> Iterator[Probe]:
         )
 
 
+def volume_name_probes(node: ShareNode, name: str, addresses: list[str], smb_port: int) -> Iterator[Probe]:
+    """Check the name that was registered for a failover volume. Clients can still use its address."""
+    probe = partial(
+        Probe,
+        site=ProbeSite.NODE,
+        node=node.name,
+        is_advisory=True,
+        explained_by=(f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX, *node_causes(node.name)),
+        advice=_("Register the failover volume in the domain again."),
+    )
+    yield probe(
+        "domain.dns_name",
+        _("The DNS name {name}").format(name=name),
+        {"name": name, "addresses": addresses},
+        service=f"dns/{name}",
+        interval=_DNS_INTERVAL,
+    )
+    if settings.domain_id_option(node, "backend") in settings.COMPLETE_BACKENDS:
+        yield probe(
+            LOGIN_PROBE,
+            _("Kerberos for {name}").format(name=name),
+            {"name": name, "host": addresses[0], "port": smb_port},
+            interval=_LOGIN_INTERVAL,
+        )
+
+
 def kerberos_id_probes(node: ShareNode) -> Iterator[Probe]:
     is_member = node.is_clustered and settings.is_active_directory_member(node)
     if is_member and settings.allocates_default_ids(node.global_parameters):

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.domain.model import (
     DomainJoinSpec,
     DomainLogin,
 )
+from nasclustergui.subsystems.share.domain.volume_names import name_removal_steps, name_update_steps
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members, unreadable_members_text
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.setup.steps import wait_until_healthy_step
@@ -119,13 +120,19 @@ def plan_leave_domain(state: ShareState, facts: DomainFacts, login: DomainLogin 
     members = require_clustered_members(state)
     first = members[0].name
     account = settings.computer_account(members[0])
-    account_steps = []
+    name_steps = (
+        step
+        for volume in state.failover_volumes
+        for step in name_removal_steps(state, volume, contacts_domain=login is not None)
+    )
+    account_steps = list(name_steps)
     if login:
         lookup = facts.lookups[first]
         require_usable_domain({first: lookup})
         validation.check_login(login)
         account_steps = [
             steps.login_step(first, account, login, account_may_exist=True),
+            *account_steps,
             steps.delete_account_step(first, account, login, lookup.host_addresses),
         ]
     return Plan(
@@ -160,12 +167,14 @@ def plan_update_dns(state: ShareState, cluster: str) -> Plan:
     addresses = _floating_addresses(state)
     if not addresses:
         raise InvalidInput(_("CTDB reports no floating addresses."))
+    volumes = state.failover_volumes.values()
     title = _("{name} then resolves only to {addresses}").format(name=account.dns_name, addresses=", ".join(addresses))
     return Plan(
         title=_("Update the domain's DNS"),
         cluster=cluster,
         steps=(
             steps.dns_step(member.name, account, addresses),
+            *(step for volume in volumes for step in name_update_steps(state, volume.name, volume.address)),
             *dns_renewal_steps(node.name for node in state.clustered_nodes),
         ),
         consequences=(Consequence(Severity.INFO, title),),

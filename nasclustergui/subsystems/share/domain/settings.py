@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.domain.model import ComputerAccount
-from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
 
 DEFAULT_ID_RANGE = "1000000-9999999"
 _FALLBACK_ID_RANGE = "900000-999999"  # For built-in groups and trusted domains
@@ -41,6 +41,17 @@ def computer_account(node: ShareNode) -> ComputerAccount:
 def is_active_directory_member(node: ShareNode) -> bool:
     is_nt4_style = node.global_parameters.get("security", "").lower() == "domain"
     return node.is_domain_member and "realm" in node.global_parameters and not is_nt4_style
+
+
+def volume_name_parameter(volume: str) -> str:
+    """Return the parameter of [global] that records a failover volume's registered name. Samba ignores it."""
+    return f"nascluster:dnsname:{volume.lower()}"
+
+
+def volume_dns_name(state: ShareState, volume: str) -> str:
+    """Return the failover volume's own name in the domain, or ""."""
+    members = (node for node in state.clustered_nodes if is_active_directory_member(node))
+    return next(filter(None, (node.global_parameters.get(volume_name_parameter(volume)) for node in members)), "")
 
 
 def id_mapping(node: ShareNode) -> dict[str, str]:

@@ -83,16 +83,18 @@ def undone_by(step: Step, undo: Step) -> Step:
 
 
 def dns_step(
-    node: str, account: ComputerAccount, addresses: Sequence[str], *, login: DomainLogin | None = None
+    node: str, account: ComputerAccount, addresses: Sequence[str], *, name: str = "", login: DomainLogin | None = None
 ) -> Step:
+    """`name` is by default that of the server."""
+    name = name or account.dns_name
     is_registered = command_succeeds(
-        _("{name} resolves to the floating addresses").format(name=account.dns_name),
-        locate_command(account.realm, account.dns_name, expected_addresses=addresses),
+        _("{name} resolves to the floating addresses").format(name=name),
+        locate_command(account.realm, name, expected_addresses=addresses),
         timeout=60.0,
     )
-    title = _("Enter the floating addresses in DNS as {name}").format(name=account.dns_name)
+    title = _("Enter the floating addresses in DNS as {name}").format(name=name)
     script = domain_script("register_dns") if login else _REGISTER
-    command = net_ads_command(account, script, account.dns_name, *addresses, login=login)
+    command = net_ads_command(account, script, name, *addresses, login=login)
     return Step(title, node, command, DRIVER, postconditions=(is_registered,))
 
 

@@ -6,6 +6,7 @@ import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.cli.domain_arguments import add_login_options
 
 
 def add_commands(parser: argparse.ArgumentParser) -> None:
@@ -29,4 +30,6 @@ def add_commands(parser: argparse.ArgumentParser) -> None:
     target.add_argument(
         "node", nargs="?", default="", metavar="NODE", help=_("the new holder (default: any other node)")
     )
+    text = _("give a failover volume a name in the domain, so that clients log in with Kerberos")
+    add_login_options(commands.add_command("register", text, "cli:register_name", volume, runs_plan=True))
     commands.add_command("delete", _("delete a failover volume with all files"), "cli:delete", volume, runs_plan=True)

@@ -14,6 +14,9 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import print_problems, read_state
+from nasclustergui.subsystems.share.domain.cli import read_login
+from nasclustergui.subsystems.share.domain.validation import require_domain_member
+from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.columns import volume_columns, volume_json
 from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.move_plans import (
@@ -61,6 +64,14 @@ def move(session: Session, options: Namespace) -> Exit:
         plan = plan_change_volume_address(_read_facts(session), options.name, options.address.strip())
     else:
         plan = plan_move_failover_volume(read_state(session), options.name, options.node, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def register_name(session: Session, options: Namespace) -> Exit:
+    state = read_state(session)
+    state.require_failover_volume(options.name)
+    require_domain_member(state)  # Before the password is asked for
+    plan = plan_register_volume_name(state, options.name, read_login(options), session.profile.name)
     return run_plan_command(session, plan, options)
 
 

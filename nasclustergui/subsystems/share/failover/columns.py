@@ -9,6 +9,7 @@ from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.domain.settings import volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.failover.status import volume_status
@@ -46,6 +47,7 @@ def volume_json(state: ShareState, volume: FailoverVolume) -> dict[str, Any]:
     return {
         "name": volume.name,
         "address": volume.address,
+        "dns_name": volume_dns_name(state, volume.name) or None,
         "holder": volume.holder or None,
         "standby_nodes": sorted(possible_holders(state, volume) - {volume.address_node}),
         "size_bytes": volume.size or None,

@@ -12,6 +12,8 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_size
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.dialogs import FactsForm
+from nasclustergui.subsystems.share.domain.login_fields import DomainLoginFields
+from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
 from nasclustergui.subsystems.share.failover.move_plans import (
     move_targets,
@@ -132,6 +134,20 @@ class VolumeAddressDialog(FactsForm[FailoverFacts]):
 
     def make_plan(self) -> Plan:
         return plan_change_volume_address(self.require_facts(), self._name, self.address.text().strip())
+
+
+class RegisterVolumeNameDialog(FormDialog):
+    def __init__(self, context: ShareDialogContext, name: str) -> None:
+        title = _("Register failover volume {volume} in the domain").format(volume=name)
+        description = _("It gets a DNS name of its own, with which clients log in with Kerberos.")
+        super().__init__(title, description, context.profile, QSize(760, 0), context.parent)
+        self._state = context.state
+        self._name = name
+        self.login_fields = DomainLoginFields(self)
+        self.build_layout(self.login_fields.widget)
+
+    def make_plan(self) -> Plan:
+        return plan_register_volume_name(self._state, self._name, self.login_fields.login(), self._cluster_name)
 
 
 class DeleteFailoverVolumeDialog(FactsForm[FailoverFacts]):

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY
+from nasclustergui.subsystems.share.domain.settings import is_active_directory_member, volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
 from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolume, agent_unit
 from nasclustergui.subsystems.share.failover.status import is_being_mounted
@@ -131,6 +132,18 @@ def _setting_problems(state: ShareState, volume: FailoverVolume) -> Iterator[Pro
             text=_("The kernel does not limit the data that waits in memory. Flushed files are safe."),
             advice=(_("Boot the node with Linux 6.2 or later."),),
             action=_show_action(volume),
+            subject=volume.name,
+            resolution=Resolution.MANUAL,
+        )
+    is_in_domain = any(map(is_active_directory_member, state.clustered_nodes))
+    if is_in_domain and state.shares_on(volume) and not volume_dns_name(state, volume.name):
+        yield Problem(
+            key=_key(volume, "dns-name"),
+            severity=Severity.INFO,
+            title=_("Failover volume {volume} has no name in the domain").format(volume=volume.name),
+            text=_("Clients that connect to its address cannot use Kerberos, and fall back to NTLM."),
+            advice=(_("Run “failover-volume register {volume}”.").format(volume=volume.name),),
+            action=Action("share.failover.register", subject=volume.name, label=_("Register in the domain…")),
             subject=volume.name,
             resolution=Resolution.MANUAL,
         )

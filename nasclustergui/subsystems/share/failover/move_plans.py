@@ -13,6 +13,7 @@ from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
 from nasclustergui.subsystems.share.ctdb.plans import plan_move_address
+from nasclustergui.subsystems.share.domain.volume_names import name_update_steps
 from nasclustergui.subsystems.share.failover import steps
 from nasclustergui.subsystems.share.failover.addresses import address_addition, usable_address
 from nasclustergui.subsystems.share.failover.consequences import address_consequence
@@ -78,6 +79,7 @@ def plan_change_volume_address(facts: FailoverFacts, name: str, address: str) ->
             *addition.steps,
             *([steps.flush_step(volume.holder, name)] if volume.holder else ()),
             *in_parallel(title, (replace(step, risk=Risk.CAUTION) for step in changes)),
+            *name_update_steps(state, name, definition.address),
         ),
         consequences=(
             Consequence(Severity.WARN, address_consequence(definition.address).title, text),

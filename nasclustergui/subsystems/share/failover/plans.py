@@ -19,6 +19,7 @@ from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.ctdb.address_plans import floating_addresses
+from nasclustergui.subsystems.share.domain.volume_names import name_removal_steps
 from nasclustergui.subsystems.share.failover import consequences, steps, validation
 from nasclustergui.subsystems.share.failover.addresses import address_addition, address_removal, usable_address
 from nasclustergui.subsystems.share.failover.facts import PACKAGES
@@ -32,9 +33,11 @@ from nasclustergui.subsystems.share.failover.read import FailoverFacts
 from nasclustergui.subsystems.share.failover.tuning import tuning_step
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.reserved import probe_share_name
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
 from nasclustergui.subsystems.share.setup.plans import smb_setup_steps
 from nasclustergui.subsystems.share.setup.steps import unused_addresses_step
+from nasclustergui.subsystems.share.smb.round_trips import remove_hidden_share_step
 
 _LOCKED_RESOURCES = ("share", f"ceph/pools/{FAILOVER_POOL}")
 # Without its definition, the agent releases the volume before it ends.
@@ -201,9 +204,11 @@ def plan_delete_failover_volume(facts: FailoverFacts, name: str) -> Plan:
         title=_("Delete failover volume {name}").format(name=name),
         cluster=facts.smb.profile.name,
         steps=(
+            *_probe_share_removal_steps(state, name),
             *address.steps,
             *in_parallel(_("Stop the services"), _agent_removal_steps(members, name)),
             delete.with_postconditions(is_gone),
+            *name_removal_steps(state, name),
         ),
         consequences=(
             Consequence(Severity.CRITICAL, _("All files on volume {name} are deleted").format(name=name), used),
@@ -215,6 +220,13 @@ def plan_delete_failover_volume(facts: FailoverFacts, name: str) -> Plan:
         locked_resources=_LOCKED_RESOURCES,
         icon="trash-2",
     )
+
+
+def _probe_share_removal_steps(state: ShareState, volume: str) -> Iterator[Step]:
+    name = probe_share_name(volume)
+    node = next((node for node in state.clustered_nodes if name in node.probe_shares), None)
+    if node and volume not in state.volumes:
+        yield remove_hidden_share_step(node.name, name)
 
 
 def _agent_removal_steps(nodes: Sequence[str], name: str) -> Iterator[Step]:

@@ -9,6 +9,7 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.domain.settings import volume_dns_name
 from nasclustergui.subsystems.share.failover.columns import volume_columns
 from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, failover_mount_point
@@ -57,6 +58,8 @@ def _volume_facts(state: ShareState, volume: FailoverVolume) -> list[Fact]:
         Fact(_("Path"), failover_mount_point(volume.name)),
         Fact(_("Standby nodes"), ", ".join(standby)),
     ]
+    if name := volume_dns_name(state, volume.name):
+        facts.append(Fact(_("DNS name"), name))
     if volume.space:
         facts.append(Fact(_("Free for files"), format_size(volume.space.available)))
         facts.append(Fact(_("Free for metadata"), format_size(volume.space.metadata_available)))

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.share.cli.state import print_problems, read_config
 from nasclustergui.subsystems.share.size_limits.usage import usage_text
 from nasclustergui.subsystems.share.smb.bin_plans import plan_empty_recycle_bins
 from nasclustergui.subsystems.share.smb.columns import share_json, share_table
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
+from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses, server_names
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import size_limit
 from nasclustergui.subsystems.share.smb.plans import (
@@ -55,7 +55,7 @@ def show(session: Session, options: Namespace) -> Exit:
     state = read_configured_state(session)
     share = state.require_share(options.name)
     addresses = server_addresses(state, share, session.profile)
-    texts = connection_texts(share, addresses[0])
+    texts = connection_texts(share, server_names(state, share, session.profile)[0])
     routes = other_routes(state, share)
     health = assess_health(options, "share", state)
     if options.json:

@@ -19,6 +19,11 @@ def server_addresses(state: ShareState, share: SmbShare, profile: Profile) -> li
     return [node.host if (node := profile.node(name)) else name for name in share.nodes]
 
 
+def server_names(state: ShareState, share: SmbShare, profile: Profile) -> list[str]:
+    """Return what clients can connect to, the best first. Kerberos needs a name."""
+    return list(filter(None, (storage_of(state, share).dns_name(), *server_addresses(state, share, profile))))
+
+
 def connection_texts(share: SmbShare, server: str) -> dict[str, str]:
     """Return what to enter on each operating system."""
     is_ipv6 = ":" in server

@@ -18,7 +18,7 @@ from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.domain.search_dialog import add_domain_search
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.size_limits.usage import has_differing_size
-from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
+from nasclustergui.subsystems.share.smb.connect import connection_texts, server_names
 from nasclustergui.subsystems.share.smb.model import MAX_RECYCLE_DAYS, SUGGESTED_RECYCLE_DAYS, SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import (
@@ -29,7 +29,7 @@ from nasclustergui.subsystems.share.smb.plans import (
 )
 from nasclustergui.subsystems.share.smb.presets import preset_spec, purpose_description, purpose_title
 from nasclustergui.subsystems.share.smb.validation import parse_size_limit
-from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named
+from nasclustergui.subsystems.share.storage.lookup import shareable_volumes, storage_named, storage_of
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.subsystems.share.users.model import smb_groups, smb_users
 from nasclustergui.ui.dialogs.form import FormDialog
@@ -230,7 +230,7 @@ class ConnectDialog(DialogFrame):
             _("Connect to {name}").format(name=share.name), subtitle, profile, QSize(760, 0), parent=parent
         )
         self._share = share
-        self.address = combo((address, address) for address in server_addresses(state, share, profile))
+        self.address = combo((name, name) for name in server_names(state, share, profile))
         instructions = {
             "Windows": _("Windows: in the address bar of File Explorer"),
             "macOS": _("macOS: in the Finder, under Go › Connect to Server"),
@@ -238,7 +238,9 @@ class ConnectDialog(DialogFrame):
         }
         self.lines = {system: CopyableLine("") for system in instructions}
         hint = ""
-        if share.is_on_failover_volume:
+        if storage_of(state, share).dns_name():
+            hint = _("Clients that use this name log in with Kerberos. The address keeps working, with NTLM.")
+        elif share.is_on_failover_volume:
             hint = _("Only this address leads to the node that holds the volume.")
         elif len(state.general_addresses) > 1:
             hint = _("To spread the clients, give all floating addresses one DNS name.")

@@ -11,7 +11,12 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
-from nasclustergui.subsystems.share.domain.endpoints import dns_probes, domain_probes, kerberos_id_probes
+from nasclustergui.subsystems.share.domain.endpoints import (
+    dns_probes,
+    domain_probes,
+    kerberos_id_probes,
+    volume_name_probes,
+)
 from nasclustergui.subsystems.share.model import BIN_PREPARER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import (
@@ -64,9 +69,12 @@ def smb_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             if node.name in share.nodes:
                 is_standby = share.is_cluster_wide and not state.receives_clients(node.name)
                 probes += (replace(probe, is_standby=is_standby) for probe in _node_probes(state, node, share))
-        has_round_trips = _is_writable(share) and not storage.is_failover and state.allows_round_trips(share.volume)
+        if name := storage.dns_name():
+            for node in (nodes[address.node] for address in own_addresses):
+                probes += volume_name_probes(node, name, storage.client_addresses(), smb_port(node))
+        has_round_trips = _is_writable(share) and state.allows_round_trips(share.volume)
         for address in own_addresses if has_round_trips else ():
-            probes += _round_trip_probes(nodes[address.node], share, address, address.next_in(own_addresses))
+            probes += _round_trip_probes(state, nodes[address.node], share, address, address.next_in(own_addresses))
         yield Endpoint(
             key=f"share/smb/{share.name}",
             kind=_("SMB share"),
@@ -322,7 +330,7 @@ def _preexec_probes(node: ShareNode, share: SmbShare) -> Iterator[Probe]:
 
 
 def _round_trip_probes(
-    node: ShareNode, share: SmbShare, address: ServiceAddress, reader: ServiceAddress
+    state: ShareState, node: ShareNode, share: SmbShare, address: ServiceAddress, reader: ServiceAddress
 ) -> Iterator[Probe]:
     root = volume_root(node, share.volume)
     if not root or not node.is_clustered or login_obstacle(node):
@@ -343,6 +351,6 @@ def _round_trip_probes(
         site=ProbeSite.NODE,
         node=node.name,
         is_standby=address.is_standby,
-        explained_by=(*node_causes(node.name), *_fault_causes(node, share), *volume_causes(share.volume)),
+        explained_by=(*node_causes(node.name), *_fault_causes(node, share), *storage_of(state, share).problem_causes()),
         advice=_("Check smbd and its log on the node, and the volume's mount."),
     )

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbe
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
-from nasclustergui.subsystems.share.round_trips import account_consequence, new_share_steps
+from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
 from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
 from nasclustergui.subsystems.share.smb.access import has_directory_users
@@ -125,7 +125,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         *_access_consequences(state, served),
         *shared_with_nfs_warnings(state, served),
     ]
-    if state.uses_round_trips and not (storage.is_failover or node.has_probe_account or login_obstacle(node)):
+    if state.uses_round_trips and not (node.has_probe_account or login_obstacle(node)):
         consequences.append(account_consequence())
     consequences += mount.consequences
     steps = (
@@ -136,7 +136,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         *(storage.previous_versions_steps(created, node) if spec.previous_versions else ()),
         *_recycle_steps(state, None, created, sets_age=bool(spec.recycle_days)),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
-        *new_share_steps(state, spec.name, spec.volume, mount.path),
+        *new_share_steps(state, spec.name, spec.volume, VolumeRoot(mount.node.name, mount.path)),
     )
     plan = Plan(
         title=_("Create share {name}").format(name=spec.name),

@@ -50,7 +50,9 @@ def login_obstacle(node: ShareNode) -> str:
 def can_prepare(state: ShareState, volume: str) -> bool:
     """Return whether the volume is suitable for round trips, and root can create their directory in it."""
     known = state.volumes.get(volume)
-    return known is not None and not known.write_restrictions and state.allows_round_trips(volume)
+    if known is None:
+        return volume in state.failover_volumes
+    return not known.write_restrictions and state.allows_round_trips(volume)
 
 
 def volume_root(node: ShareNode, volume: str) -> str:

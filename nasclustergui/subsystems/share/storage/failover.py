@@ -9,6 +9,7 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.domain.settings import volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
@@ -38,6 +39,9 @@ class FailoverStorage(ShareStorage):
 
     def client_addresses(self) -> list[str]:
         return [self.state.require_failover_volume(self.volume).address]
+
+    def dns_name(self) -> str:
+        return volume_dns_name(self.state, self.volume)
 
     def object_path(self) -> str:
         return failover_volume_path(self.volume)

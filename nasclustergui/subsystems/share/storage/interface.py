@@ -59,6 +59,10 @@ class ShareStorage(ABC):
     def client_addresses(self) -> list[str]:
         """Return the floating addresses at which clients reach its shares."""
 
+    def dns_name(self) -> str:
+        """Return the name that the application has registered for the volume alone, or ""."""
+        return ""
+
     @abstractmethod
     def object_path(self) -> str:
         """Return the path by which probes and detail pages refer to it."""

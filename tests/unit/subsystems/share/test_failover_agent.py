@@ -19,7 +19,7 @@ with pytest.MonkeyPatch.context() as patch:
     for binding in ("rados", "rbd"):
         patch.setitem(sys.modules, binding, MagicMock())
     from nascluster_volume import fencing, stall, status, volume
-    from nascluster_volume.ctdb import CtdbView, parse_ctdb
+    from nascluster_volume.ctdb import CtdbView, has_leader, parse_ctdb
     from nascluster_volume.pool import LASTING_FENCE, ImageLock
     from nascluster_volume.record import Holder, Record, decode_record, encode_record
     from nascluster_volume.takeover import is_holder_gone
@@ -135,8 +135,10 @@ def test_holder_that_could_still_unmount_gets_its_time(
 
 def test_ctdb_counts_only_while_its_view_is_current() -> None:
     assert parse_ctdb(CTDB_STATUS, CTDB_ADDRESSES, "192.0.2.20") == WITHOUT_OLD
-    for old, new in (("NORMAL", "RECOVERY"), ("Leader:2", "Leader:UNKNOWN"), ("OK (THIS", "BANNED|INACTIVE (THIS")):
-        assert parse_ctdb(CTDB_STATUS.replace(old, new), CTDB_ADDRESSES, "192.0.2.20") is None
+    assert parse_ctdb(CTDB_STATUS.replace("OK (THIS", "BANNED|INACTIVE (THIS"), CTDB_ADDRESSES, "192.0.2.20") is None
+    assert has_leader(CTDB_STATUS)
+    for old, new in (("NORMAL", "RECOVERY"), ("Leader:2", "Leader:UNKNOWN")):
+        assert not has_leader(CTDB_STATUS.replace(old, new))
 
 
 def stalled_seconds(*, pool_fails_until: int = 0, progress_until: int = 0, unobserved: range = range(0)) -> float:

@@ -14,11 +14,17 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.ctdb.address_plans import plan_change_floating_addresses
+from nasclustergui.subsystems.share.domain.plans import plan_update_dns
+from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.endpoints import endpoints, lasting_endpoints
 from nasclustergui.subsystems.share.failover.desired import failover_needs
 from nasclustergui.subsystems.share.failover.facts import HolderFacts, OsdDisk, PoolFacts
 from nasclustergui.subsystems.share.failover.model import AgentPhase, FailoverVolumeSpec
-from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume, plan_move_failover_volume
+from nasclustergui.subsystems.share.failover.move_plans import (
+    plan_change_volume_address,
+    plan_grow_failover_volume,
+    plan_move_failover_volume,
+)
 from nasclustergui.subsystems.share.failover.parse import parse_agents
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
 from nasclustergui.subsystems.share.health import problems
@@ -26,22 +32,26 @@ from nasclustergui.subsystems.share.impact import impact
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps, pending_recovery
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
-from nasclustergui.subsystems.share.smb.connect import server_addresses
+from nasclustergui.subsystems.share.round_trips import enable_steps
+from nasclustergui.subsystems.share.smb.connect import server_addresses, server_names
 from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.ui.theme.states import DisplayState
-from tests.plans.failover_volumes import SPEC
+from tests.plans.failover_volumes import LOGIN, SPEC
 from tests.support.failover_states import (
     ADDRESS,
+    DNS_NAME,
     GIB,
     GIVEN_UP,
     HEALTHY,
     HOLDER,
+    IN_DOMAIN,
     LOCAL_LOCKS,
     MOVING,
     POOL,
     PROJECTS,
+    REGISTERED,
     SIZE,
     STANDBY,
     TROUBLES,
@@ -279,3 +289,33 @@ def test_no_backup_of_a_glusterfs_volume_counts_for_the_share() -> None:
 
 def test_share_can_flush_every_write() -> None:
     assert "sync always = yes" in commands(plan_edit_share(HEALTHY, "projects", {"flush_writes": True}, "office"))
+
+
+def test_clients_are_given_the_name_only_once_it_is_registered() -> None:
+    assert server_names(IN_DOMAIN, PROJECTS, PROFILE) == [ADDRESS]
+    assert server_names(REGISTERED, PROJECTS, PROFILE) == [DNS_NAME, ADDRESS]
+    assert not [problem for problem in problems(REGISTERED) if "dns-name" in problem.key]
+
+
+def test_name_is_recorded_last() -> None:
+    plan = plan_register_volume_name(IN_DOMAIN, "fast", LOGIN, "office")
+    assert f"HOST/{DNS_NAME} HOST/nas-fast " in commands(plan)
+    assert plan.steps[-1].command.argv[-2:] == ("nascluster:dnsname:fast", DNS_NAME)
+    with pytest.raises(InvalidInput, match="not members"):
+        plan_register_volume_name(HEALTHY, "fast", LOGIN, "office")
+
+
+def test_registered_name_follows_the_volume() -> None:
+    assert f"{DNS_NAME} 10.20.0.211" in commands(plan_change_volume_address(facts(REGISTERED), "fast", "10.20.0.211"))
+    assert f"{DNS_NAME} {ADDRESS}" in commands(plan_update_dns(REGISTERED, "office"))
+    deletion = commands(plan_delete_failover_volume(facts(replace(REGISTERED, shares=OFFICE.shares)), "fast"))
+    assert "dns unregister" in deletion
+    assert "delparm global nascluster:dnsname:fast" in deletion
+
+
+def test_round_trips_are_prepared_on_the_holder() -> None:
+    steps = enable_steps(HEALTHY, prepared_roots=(), locked_shares=()).steps
+    assert [step.node for step in steps if step.title.startswith("Prepare the directory /srv/failover")] == ["node2"]
+    (endpoint,) = (endpoint for endpoint in endpoints(HEALTHY, PROFILE) if endpoint.name == PROJECTS.name)
+    round_trips = (probe for probe in endpoint.probes if probe.kind == "smb_login.round_trip")
+    assert [(probe.node, probe.arguments["host"]) for probe in round_trips] == [("node2", ADDRESS)]
