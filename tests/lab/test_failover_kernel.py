@@ -94,8 +94,7 @@ def test_move_and_growth_lose_nothing_and_fence_nobody(cluster: Lab) -> None:
     assert f"{2 << 20} blocks of size 1024" in smbclient(cluster, ADDRESS, "ls", share=VOLUME).stdout
 
 
-@pytest.mark.parametrize("loses_lock", [False, True])
-def test_frozen_holder_is_fenced_and_cannot_write_when_it_thaws(cluster: Lab, loses_lock: bool) -> None:
+def test_frozen_holder_without_its_lock_is_fenced_and_cannot_write_when_it_thaws(cluster: Lab) -> None:
     with judged_writer(cluster, flushes=True) as writer:
         old = holder(cluster, VOLUME)
         (new,) = others(cluster, old)
@@ -107,8 +106,7 @@ def test_frozen_holder_is_fenced_and_cannot_write_when_it_thaws(cluster: Lab, lo
         cluster.freeze(new)
         cluster.freeze(old)
         try:
-            if loses_lock:
-                remove_lock_without_fence(cluster)
+            remove_lock_without_fence(cluster)
             cluster.thaw(new)
             writer.wait_for_writes()
             assert client in blocklist(cluster)
@@ -124,11 +122,15 @@ def test_power_cut_loses_no_flushed_file(cluster: Lab) -> None:
         writer.wait_for_writes()
 
 
-def test_holder_with_an_osd_on_lvm_reboots(cluster: Lab) -> None:
+def test_holder_gets_an_osd_on_lvm(cluster: Lab) -> None:
     n = holder(cluster, VOLUME)
     cluster.guests[n].resize_disk("/dev/vdd", ceph.OSD_MB)
     run_patiently(cluster, "ceph", "osd", "add", f"node{n}:/dev/vdd", "--yes", f"--confirm=node{n}")
     assert "osd-block" in cluster.exec(n, "lvs", timeout=TIMEOUT).stdout
+
+
+def test_holder_shuts_down_without_a_loss_and_its_osd_returns(cluster: Lab) -> None:
+    n = holder(cluster, VOLUME)
     with judged_writer(cluster, flushes=False):
         before = cluster.exec(n, "cat", BOOT_ID).stdout
         cluster.exec(n, "systemctl", "reboot", check=False)

@@ -61,6 +61,9 @@ def draw_events(seed: int, count: int) -> list[str]:
 def set_up_volumes(lab: Lab) -> None:
     for volume in VOLUMES:
         run_app(lab, "failover-volume", "create", volume, "--size=1GB", f"--address={ADDRESS}", "--yes")
+    for n in lab.spec.numbers:
+        lab.exec(n, "tee", "--append", "/etc/ctdb/ctdb.tunables", text=f"RecoveryBanPeriod={BAN_SECONDS}\n")
+        lab.exec(n, "ctdb", "setvar", "RecoveryBanPeriod", str(BAN_SECONDS))
     create_user(lab, SMB_USER)
     for volume in VOLUMES:
         run_app(lab, "share", "create", volume, volume, "--yes")
@@ -90,8 +93,6 @@ def run_event(lab: Lab, name: str) -> Outcome:
         for writer in writers:
             writer.wait_for_writes()
 
-    for n in lab.spec.numbers:
-        lab.exec(n, "ctdb", "setvar", "RecoveryBanPeriod", str(BAN_SECONDS))
     with ExitStack() as stack:
         for writer in writers:
             stack.enter_context(writer)

@@ -35,6 +35,8 @@ ExecStartPost=ctdb setvar MonitorInterval 300
 """
 # Debian's takes a minute. A slow start of smbd would also hold up the recovery that it waits for.
 QUICK_SERVICE_COMMAND = '#!/bin/sh\nexec systemctl --no-block "$2" "$1"\n'
+# The processor lacks the instructions of the erasure codes, and is too slow to be given data.
+EMULATED_OSD = "osd_erasure_code_plugins =\nosd_crush_initial_weight = 0\n"
 PACK_SCRIPT = 'cd "$1" && find . | ./busybox cpio -o -H newc >"$2"'
 
 
@@ -51,7 +53,7 @@ def write_initrd(spec: Spec, n: int, image: Path, target: Path) -> None:
     tree.write("/etc/protocols", "tcp 6 TCP\nudp 17 UDP\n")  # for NFS 3; the image lacks netbase
     tree.hide(GSYNCD)
     if spec.guest_holders:
-        tree.write("/etc/ceph/ceph.conf", ceph.configuration(spec))
+        tree.write("/etc/ceph/ceph.conf", ceph.configuration(spec) + EMULATED_OSD)
         tree.write("/etc/ceph/ceph.client.admin.keyring", ceph.ADMIN_KEYRING, mode=0o600)
         tree.write(f"{UNITS}/ctdb.service.d/lab.conf", PATIENT_CTDB)
         tree.write("/usr/sbin/service", QUICK_SERVICE_COMMAND, mode=0o755)
