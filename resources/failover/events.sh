@@ -12,6 +12,11 @@ are_mounted() {
 
 case $1 in
     init | shutdown) rm -rf $addresses ;;
+    setup) # A node that waits for the lock while Ceph stalls can ban itself, and by default for five minutes.
+        if grep -qs ctdb_mutex_ceph_rados_helper /etc/ctdb/ctdb.conf && ! grep -qs RecoveryBanPeriod /etc/ctdb/ctdb.tunables; then
+            timeout 5 ctdb setvar RecoveryBanPeriod 15 2>/dev/null
+        fi
+        ;;
     takeip) # It runs before 10.interface. After a planned move, clients then find the volume as soon as the address.
         mkdir -p $addresses
         touch "$addresses/$3"

@@ -41,6 +41,7 @@ def test_rebuilt_holder_can_hold_the_volume_again(cluster: Lab) -> None:
         if holder(cluster, VOLUME) != n:
             run_app(cluster, "failover-volume", "move", VOLUME, f"node{n}", "--yes")
         writer.wait_for_writes()
+    assert cluster.exec(n, "ctdb", "getvar", "RecoveryBanPeriod").stdout.split()[-1] == "15"
     assert (holder(cluster, VOLUME), writer.lost_files()) == (n, [])
 
 

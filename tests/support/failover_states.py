@@ -99,6 +99,7 @@ IN_DOMAIN = with_nodes(
 REGISTERED = with_nodes(
     IN_DOMAIN, *NODES, global_parameters={**IN_DOMAIN.nodes[0].global_parameters, "nascluster:dnsname:fast": DNS_NAME}
 )
+HOLDER_UNREAD = with_nodes(with_agents(node2=VolumeAgent(DEFINITION)), "node2", error="No response within 5 s")
 GIVEN_UP = with_agents(node2=replace(STANDBY, phase=AgentPhase.FAILED, error="bad superblock", is_given_up=True))
 MOVING = with_agents(
     node1=replace(STANDBY, phase=AgentPhase.RELEASING), node2=replace(STANDBY, phase=AgentPhase.WAITING)
@@ -106,6 +107,7 @@ MOVING = with_agents(
 # Each state by the title of a problem that it has.
 TROUBLES = {
     "Failover volume fast is unavailable": with_holder(phase=AgentPhase.HUNG),
+    "It is unknown whether failover volume fast works": HOLDER_UNREAD,
     "Failover volume fast is moving": MOVING,
     "Failover volume fast has failed on two nodes": GIVEN_UP,
     "node3 could not take over failover volume fast": with_agents(node3=None),

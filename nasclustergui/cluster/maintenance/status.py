@@ -62,6 +62,8 @@ def _own_maintenance(session: Session) -> RunningMaintenance | None:
         MaintenancePhase.RECOVERING: _("{node} is recovering, step {step} of {steps}"),
         MaintenancePhase.FINISHING: _("Finishing the maintenance of {node}, step {step} of {steps}"),
     }[turn.phase]
+    if not turn.job.step_count:
+        title = _("Checking whether {node} can go into maintenance")
     return RunningMaintenance(
         node=turn.node,
         title=title.format(node=turn.node, step=turn.job.step_number, steps=turn.job.step_count),

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 FEDERATION_PATH = "/federate"
+START_SILENCE_MARK = "[planned outage]"  # Ends the comment of the brief silence for a start of the cluster
 SILENCE_MARK_PREFIX = "nascluster "  # Precedes the ID in the comment of a silence that the application created
 _DAYS_PER_UNIT = {"y": 365.0, "w": 7.0, "d": 1.0, "h": 1 / 24, "m": 1 / 1440, "s": 1 / 86400, "ms": 1 / 86400000}
 
@@ -145,6 +146,7 @@ def unsupported_silence_comments(data: Any) -> tuple[str, ...]:
         if silence["status"]["state"] == "active"
         and silence["id"] not in listed
         and f"[{SILENCE_MARK_PREFIX}" not in silence["comment"]
+        and not silence["comment"].endswith(START_SILENCE_MARK)
     )
 
 

@@ -89,6 +89,13 @@ def possible_holders(state: ShareState, volume: FailoverVolume) -> frozenset[str
     return frozenset({*(node for node in candidates if node != volume.address_node), volume.holder} - {""})
 
 
+def is_holder_unread(state: ShareState, volume: FailoverVolume) -> bool:
+    """Return whether the node with the volume's address could not be read, although CTDB finds it healthy."""
+    node = state.node(volume.address_node)
+    member = state.ctdb_member(volume.address_node)
+    return bool(node and node.error and member and member.is_ok)
+
+
 def takeover_fault(state: ShareState, address: PublicAddress, node: ShareNode) -> str:
     """Return why the address's SMB clients would fail on this node although they work now, or ""."""
     if node.rejected_setting:
@@ -224,6 +231,8 @@ def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[st
     serving = [name for name in available_nodes(state, share) if name not in failed_nodes]
     if is_share_disabled(share):
         return DisplayState.STOPPED, _("Disabled")
+    if share.is_on_failover_volume and is_holder_unread(state, state.require_failover_volume(share.volume)):
+        return DisplayState.UNKNOWN, _("Unknown")
     if not serving or nobody_admitted_reason(state, share):
         return DisplayState.CRITICAL, _("Unavailable")
     if is_share_full(state, share):
@@ -232,4 +241,6 @@ def share_status(state: ShareState, share: SmbShare, failed_nodes: Collection[st
         return DisplayState.CRITICAL, _("At its limit")
     if len(serving) < len(share.nodes):
         return DisplayState.WARNING, _("Degraded")
+    if share.is_on_failover_volume:
+        return DisplayState.OK, _("Healthy")
     return DisplayState.OK, _("{n} of {total} nodes").format(n=len(serving), total=len(share.nodes))

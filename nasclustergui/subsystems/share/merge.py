@@ -108,8 +108,11 @@ def _merge_ctdb(reports: Sequence[NodeReport], names: Mapping[str, str]) -> Ctdb
                 known, interface=known.interface or address.interface, configured_nodes=(*known.configured_nodes, name)
             )
     best = views[ranked[0]]
+    # A banned or stopped node is always in recovery, whatever the others do.
+    speaks_for_cluster = ranked[0] in active or not any(member.is_active for member in best.members)
     return replace(
         best,
+        in_recovery=best.in_recovery and speaks_for_cluster,
         members=tuple(replace(member, node=names.get(member.node, member.node)) for member in best.members),
         addresses=tuple(addresses.values()),
         leader=names.get(best.leader, best.leader),

@@ -29,7 +29,6 @@ from tests.lab.smb_cluster import create_user, run_app
 
 VOLUMES = (VOLUME, "second")  # Each has a share of its own name.
 DEFAULT_DRAWS = 100
-BAN_SECONDS = 30  # CTDB would keep a node that was cut off out for five minutes.
 
 
 @dataclass
@@ -61,9 +60,6 @@ def draw_events(seed: int, count: int) -> list[str]:
 def set_up_volumes(lab: Lab) -> None:
     for volume in VOLUMES:
         run_app(lab, "failover-volume", "create", volume, "--size=1GB", f"--address={ADDRESS}", "--yes")
-    for n in lab.spec.numbers:
-        lab.exec(n, "tee", "--append", "/etc/ctdb/ctdb.tunables", text=f"RecoveryBanPeriod={BAN_SECONDS}\n")
-        lab.exec(n, "ctdb", "setvar", "RecoveryBanPeriod", str(BAN_SECONDS))
     create_user(lab, SMB_USER)
     for volume in VOLUMES:
         run_app(lab, "share", "create", volume, volume, "--yes")

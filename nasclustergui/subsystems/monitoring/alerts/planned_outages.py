@@ -15,6 +15,7 @@ from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.monitoring.alerts.config_files import quote_promql
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
+from nasclustergui.subsystems.monitoring.parse import START_SILENCE_MARK
 
 NODE_RULES = ("node-silent", "brick-down", "bricks-unknown", "probes-unknown", "failover-agent-silent")
 CLUSTER_RULES = (*NODE_RULES, "etcd-no-quorum", "virtual-ip-down", "probe-failed", "failover-volume-down")
@@ -27,7 +28,7 @@ _TIMEOUT = 120.0
 
 def silence_start_step(alertmanager_node: str, seconds: float) -> Step:
     """Silence what fails until the cluster has started. It expires after `seconds`."""
-    command = _add_command(f"{_MARK_PREFIX}]", seconds, _("Start the cluster"), CLUSTER_RULES)
+    command = _add_command(START_SILENCE_MARK, seconds, _("Start the cluster"), CLUSTER_RULES)
     return _step(_("Silence the alerts that the start causes"), alertmanager_node, command)
 
 

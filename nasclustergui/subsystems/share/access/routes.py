@@ -86,7 +86,8 @@ def entry_points(state: ShareState) -> list[EntryPoint]:
         EntryPoint(state, Resource(Route.NFS, export.path), export.volume, export.directory, export=export)
         for export in state.nfs.exports
     )
-    volumes = sorted({point.volume for point in points} - {""})
+    shared_volumes = {share.gluster_volume for share in state.shares if not share.is_local_homes}
+    volumes = sorted({*shared_volumes, *(export.volume for export in state.nfs.exports)} - {""})
     return [*points, *(EntryPoint(state, Resource(Route.GLUSTERFS, volume), volume) for volume in volumes)]
 
 

@@ -237,12 +237,14 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
     else:
         return
     member = state.ctdb_member(node.name)
-    is_banned = member is not None and CtdbFlag.BANNED in member.flags  # A ban expires.
+    is_banned = member is not None and CtdbFlag.BANNED in member.flags
+    if is_banned:
+        advice = (_("CTDB lifts a ban by itself, after at most five minutes by default."), *advice)
     yield Problem(
         key=f"share/nodes/{node.name}",
         severity=severity,
         title=title,
-        text=node.fault_text,
+        text="" if is_banned else node.fault_text,  # Samba's tools fail because of the ban.
         advice=advice,
         action=action,
         subject=node.name,

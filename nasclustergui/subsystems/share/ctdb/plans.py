@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.availability import takeover_candidates
@@ -47,12 +49,18 @@ def plan_move_address(state: ShareState, address: str, node: str, cluster: str) 
         consequences=(
             Consequence(Severity.WARN, _("Clients that use {address} must reconnect").format(**names), text),
             *lost_lock_consequences(sessions),
+            *_moving_volume_consequences(state, address),
             Consequence(Severity.INFO, _("CTDB may move the address again the next time it rebalances addresses")),
         ),
         undo_text=_("Move the address back."),
         locked_resources=_LOCKED_RESOURCES,
         icon="arrow-left-right",
     )
+
+
+def _moving_volume_consequences(state: ShareState, address: str) -> Iterator[Consequence]:
+    if volumes := summarize_names(volume.name for volume in state.volumes_at(address)):
+        yield Consequence(Severity.INFO, _("These failover volumes move: {volumes}").format(volumes=volumes))
 
 
 @rebuildable_from_fresh_state

@@ -24,7 +24,7 @@ def volume_columns(state: ShareState) -> list[Column[FailoverVolume]]:
         Column(pgettext("failover volume", "Holder"), lambda volume: volume.holder or None, width=110),
         Column(_("Address"), lambda volume: volume.address, width=130),
         Column(_("Used"), usage_text, width=170),
-        Column(_("Free in Ceph"), _pool_text, width=120, hide_below_width=950),
+        Column(_("Free in Ceph"), lambda _volume: _pool_text(state), width=120, hide_below_width=950),
         Column(_("Shares"), lambda volume: ", ".join(_share_names(state, volume)) or None, width=STRETCH),
     ]
 
@@ -35,8 +35,10 @@ def usage_text(volume: FailoverVolume) -> str | None:
     return _("{used} of {size}").format(used=format_size(volume.space.used), size=format_size(volume.space.size))
 
 
-def _pool_text(volume: FailoverVolume) -> str | None:
-    return format_size(volume.pool.available) if volume.pool else None
+def _pool_text(state: ShareState) -> str | None:
+    """The volumes share one pool, but their agents read it at different times."""
+    figures = [volume.pool.available for volume in state.failover_volumes.values() if volume.pool]
+    return format_size(min(figures)) if figures else None
 
 
 def _share_names(state: ShareState, volume: FailoverVolume) -> list[str]:

@@ -8,6 +8,7 @@ from nasclustergui.core.events import Action, Problem, Resolution, Severity, Urg
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.units import format_size
+from nasclustergui.subsystems.share.availability import is_holder_unread
 from nasclustergui.subsystems.share.ctdb.health import OUTAGE_PROBLEM_KEY
 from nasclustergui.subsystems.share.domain.settings import is_active_directory_member, volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
@@ -21,7 +22,9 @@ LOW_METADATA_BYTES = 32 << 20
 
 def failover_problems(state: ShareState) -> Iterator[Problem]:
     for volume in state.failover_volumes.values():
-        if not volume.holder:
+        if is_holder_unread(state, volume):
+            yield _unknown_problem(volume)
+        elif not volume.holder:
             yield _outage_problem(state, volume)
         yield from _node_problems(state, volume)
         yield from _space_problems(volume)
@@ -35,6 +38,19 @@ def _key(volume: FailoverVolume, *parts: str) -> str:
 
 def _show_action(volume: FailoverVolume) -> Action:
     return Action("share.failover", subject=volume.name, label=_("Show volume"))
+
+
+def _unknown_problem(volume: FailoverVolume) -> Problem:
+    text = _("{node} has its address and is healthy for CTDB, but could not be read.")
+    return Problem(
+        key=_key(volume, "unknown"),
+        severity=Severity.UNKNOWN,
+        title=_("It is unknown whether failover volume {volume} works").format(volume=volume.name),
+        text=text.format(node=volume.address_node),
+        advice=(_("Check the load of the node, and the SSH connection to it."),),
+        action=_show_action(volume),
+        subject=volume.name,
+    )
 
 
 def _outage_problem(state: ShareState, volume: FailoverVolume) -> Problem:

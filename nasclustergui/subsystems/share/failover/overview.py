@@ -9,7 +9,7 @@ from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.objects import ClusterObject, failover_volume_path, node_paths, open_row_action_id
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow
 from nasclustergui.subsystem import Capacity
-from nasclustergui.subsystems.share.availability import possible_holders
+from nasclustergui.subsystems.share.availability import is_holder_unread, possible_holders
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.failover.status import volume_status
 from nasclustergui.subsystems.share.model import ShareState
@@ -35,6 +35,8 @@ def volume_rows(state: ShareState, scenario: FailureScenario) -> Iterator[Topolo
 def _member(state: ShareState, volume: FailoverVolume, node: str) -> TopologyMember:
     if node == volume.holder:
         return TopologyMember(node, label=pgettext("failover volume", "holder"), icon="crown")
+    if node == volume.address_node and is_holder_unread(state, volume):
+        return TopologyMember(node, DisplayState.UNKNOWN, _("Unknown"))
     if node == volume.address_node:
         return TopologyMember(node, DisplayState.CRITICAL, _("not mounted"))
     if node in possible_holders(state, volume):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.availability import Status, possible_holders
+from nasclustergui.subsystems.share.availability import Status, is_holder_unread, possible_holders
 from nasclustergui.subsystems.share.failover.faults import MOVING_PHASES, agent_fault
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.model import ShareState
@@ -21,6 +21,8 @@ def is_being_mounted(volume: FailoverVolume) -> bool:
 def volume_status(state: ShareState, volume: FailoverVolume, failed_nodes: Collection[str] = ()) -> Status:
     """Return the volume's status, or what it would be without the `failed_nodes`."""
     capable = possible_holders(state, volume).difference(failed_nodes)
+    if is_holder_unread(state, volume):
+        return DisplayState.UNKNOWN, _("Unknown")
     if not volume.holder:
         return DisplayState.CRITICAL, _("Moving") if is_being_mounted(volume) else _("Unavailable")
     if failed_nodes and not capable:

@@ -12,18 +12,21 @@ from nasclustergui.subsystems.share.failover.facts import COPIES, HolderFacts, P
 
 MIN_SIZE = 1 << 30
 _MIB = 1 << 20
+_DECIMAL_COMMA = re.compile(r",(?=\d\d?(?!\d))")  # Before three digits, it may separate thousands.
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,39}")
 
 
 def parse_volume_size(text: str) -> int:
     """Return the bytes, rounded up to whole MiB."""
+    if text.strip().startswith("+"):
+        raise InvalidInput(_("Enter the whole size, not what is to be added."), field="size")
+    hint = _("Enter at least 1GB, such as 500GB or 1.5TB.")
     try:
-        size = parse_size(text)
+        size = parse_size(_DECIMAL_COMMA.sub(".", text))
     except ValueError:
-        size = 0
+        raise InvalidInput(_("This is not a valid size."), field="size", hint=hint) from None
     if size < MIN_SIZE:
-        hint = _("Enter at least 1GB, such as 500GB or 1.5TB.")
-        raise InvalidInput(_("This is not a valid size."), field="size", hint=hint)
+        raise InvalidInput(_("This is too small for a volume."), field="size", hint=hint)
     return -(-size // _MIB) * _MIB
 
 

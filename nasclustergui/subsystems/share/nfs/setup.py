@@ -81,7 +81,8 @@ def _require_shared_directory(state: ShareState) -> str:
     for word in reversed(state.ctdb.cluster_lock.split()):  # A path, or a helper with arguments
         if any(node.mount_of(word) for node in state.nodes):
             return str(PurePosixPath(word).parent)
-    raise InvalidInput(_("NFS needs CTDB's cluster lock to be on a GlusterFS volume."))
+    hint = _("Failover volumes cannot be exported over NFS yet.") if state.has_lock_in_ceph else ""
+    raise InvalidInput(_("NFS needs CTDB's cluster lock to be on a GlusterFS volume."), hint=hint)
 
 
 def removal_step(node: str) -> Step:

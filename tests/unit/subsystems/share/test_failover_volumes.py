@@ -12,6 +12,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.subsystem import LifecycleEvent
+from nasclustergui.subsystems.share.access.routes import entry_points
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.ctdb.address_plans import plan_change_floating_addresses
 from nasclustergui.subsystems.share.domain.plans import plan_update_dns
@@ -27,10 +28,13 @@ from nasclustergui.subsystems.share.failover.move_plans import (
 )
 from nasclustergui.subsystems.share.failover.parse import parse_agents
 from nasclustergui.subsystems.share.failover.plans import plan_create_failover_volume, plan_delete_failover_volume
+from nasclustergui.subsystems.share.failover.validation import parse_volume_size
 from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.impact import impact
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps, pending_recovery
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.merge import NodeReport, build_state
+from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
+from nasclustergui.subsystems.share.parse.status import NodeStatus
 from nasclustergui.subsystems.share.removal.plans import plan_remove_smb
 from nasclustergui.subsystems.share.round_trips import enable_steps
 from nasclustergui.subsystems.share.smb.connect import server_addresses, server_names
@@ -46,6 +50,7 @@ from tests.support.failover_states import (
     GIVEN_UP,
     HEALTHY,
     HOLDER,
+    HOLDER_UNREAD,
     IN_DOMAIN,
     LOCAL_LOCKS,
     MOVING,
@@ -60,7 +65,7 @@ from tests.support.failover_states import (
     with_agents,
     with_holder,
 )
-from tests.support.shares import NODES, OFFICE, PROFILE
+from tests.support.shares import CTDB, NODES, OFFICE, PROFILE
 
 
 def commands(plan: Plan) -> str:
@@ -319,3 +324,33 @@ def test_round_trips_are_prepared_on_the_holder() -> None:
     (endpoint,) = (endpoint for endpoint in endpoints(HEALTHY, PROFILE) if endpoint.name == PROJECTS.name)
     round_trips = (probe for probe in endpoint.probes if probe.kind == "smb_login.round_trip")
     assert [(probe.node, probe.arguments["host"]) for probe in round_trips] == [("node2", ADDRESS)]
+
+
+def test_holder_that_cannot_be_read_is_not_called_unavailable() -> None:
+    assert share_status(HOLDER_UNREAD, PROJECTS)[0] is DisplayState.UNKNOWN
+    assert not [problem for problem in problems(HOLDER_UNREAD) if problem.key.endswith("/unavailable")]
+
+
+def test_failover_volume_is_no_route_for_glusterfs_clients() -> None:
+    native = (point.volume for point in entry_points(HEALTHY) if not point.share and not point.export)
+    assert list(native) == ["files"]
+
+
+@pytest.mark.parametrize(
+    ("text", "message"), [("+1GB", "whole size"), ("100MB", "too small"), ("1,500GB", "not a valid")]
+)
+def test_size_is_refused_with_its_cause(text: str, message: str) -> None:
+    with pytest.raises(InvalidInput, match=message):
+        parse_volume_size(text)
+
+
+def test_size_may_have_a_decimal_comma() -> None:
+    assert parse_volume_size("1,5 GB") == 3 * GIB // 2
+
+
+@pytest.mark.parametrize(("other_flags", "expected"), [((), False), ((CtdbFlag.DISCONNECTED,), True)])
+def test_recovery_of_a_banned_node_is_not_that_of_the_cluster(other_flags: tuple[CtdbFlag], expected: bool) -> None:
+    banned, *others = CTDB.members
+    members = (replace(banned, flags=(CtdbFlag.BANNED,)), *(replace(other, flags=other_flags) for other in others))
+    status = NodeStatus(ctdb=replace(CTDB, members=members, in_recovery=True), private_address=banned.node)
+    assert build_state([NodeReport("node1", status)], {}).ctdb.in_recovery is expected

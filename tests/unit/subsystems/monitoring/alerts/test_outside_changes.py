@@ -62,3 +62,4 @@ def test_reboot_of_the_only_sender_gets_a_note() -> None:
 def test_disabled_unit_prevents_the_reboot() -> None:
     (effect,) = parse_disabled_units("node1", "prometheus-alertmanager\n")
     assert (effect.harm, effect.title) == (Harm.OUTAGE, "prometheus-alertmanager would not start again on node1")
+    assert unsupported_silence_comments([silence | {"comment": "Start the cluster [planned outage]"}]) == ()
