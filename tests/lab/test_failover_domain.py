@@ -10,6 +10,8 @@ import pytest
 from tests.lab.cluster import Lab
 from tests.lab.domain_controller import GROUP, MEMBER, REALM, WORKGROUP, DomainController
 from tests.lab.failover_cluster import CEPH_LAB
+from tests.lab.procs import wait_until
+from tests.lab.program import PROGRAM
 from tests.lab.services.failover_volume import ADDRESS, SIZE, VOLUME
 from tests.lab.smb_cluster import run_app
 
@@ -43,6 +45,12 @@ def writes_with_kerberos(controller: DomainController, server: str) -> bool:
     return result.returncode == 0
 
 
+def passing_probes(lab: Lab) -> set[str]:
+    result = lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), "probe", "--json", check=False, timeout=300)
+    probes = (probe for endpoint in json.loads(result.stdout)["endpoints"] for probe in endpoint["probes"])
+    return {probe["target"] for probe in probes if probe["result"] in ("ok", "slow")}
+
+
 def test_name_of_another_machine_is_not_taken(cluster: Lab, controller: DomainController) -> None:
     record = (controller.address, REALM.lower(), "nas-fast", "A", "10.77.0.99", "--machine-pass")
     controller.samba_tool("dns", "add", *record)
@@ -65,10 +73,9 @@ def test_user_logs_in_with_kerberos_by_the_name_that_is_shown(cluster: Lab, cont
 
 def test_probes_and_renewal_cover_the_name(cluster: Lab, controller: DomainController) -> None:
     cluster.exec(1, "sh", "/usr/local/lib/nascluster-dns/renew_dns.sh")
-    endpoints = json.loads(run_app(cluster, "probe", "--json"))["endpoints"]
-    (share,) = (endpoint for endpoint in endpoints if endpoint["key"] == f"share/smb/{SHARE}")
-    print(json.dumps(share))
-    assert (share["level"], share["clients_affected"]) == ("round-trip", False)
+    run_app(cluster, "probe", "setup", "--yes")
+    expected = {f"Kerberos for {NAME}", f"The DNS name {NAME}", f"Volume {VOLUME} over SMB at {ADDRESS}"}
+    assert wait_until(lambda: expected <= passing_probes(cluster), 300), passing_probes(cluster)
 
 
 def test_name_follows_the_address(cluster: Lab, controller: DomainController) -> None:

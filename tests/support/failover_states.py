@@ -93,9 +93,7 @@ WITHOUT_SHARE = replace(HEALTHY, shares=OFFICE.shares)
 LOCAL_LOCKS = with_nodes(HEALTHY, *NODES, global_parameters={**NODE.global_parameters, **LOCAL_LOCK_PARAMETERS})
 MEMBER_PARAMETERS = {"security": "ads", "realm": "AD.EXAMPLE.COM", "workgroup": "AD", "netbios name": "NAS"}
 DNS_NAME = "nas-fast.ad.example.com"
-IN_DOMAIN = with_nodes(
-    HEALTHY, *NODES, domain="AD.EXAMPLE.COM", global_parameters={**NODE.global_parameters, **MEMBER_PARAMETERS}
-)
+IN_DOMAIN = with_nodes(HEALTHY, *NODES, global_parameters={**NODE.global_parameters, **MEMBER_PARAMETERS})
 REGISTERED = with_nodes(
     IN_DOMAIN, *NODES, global_parameters={**IN_DOMAIN.nodes[0].global_parameters, "nascluster:dnsname:fast": DNS_NAME}
 )

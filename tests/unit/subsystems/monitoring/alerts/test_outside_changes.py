@@ -45,6 +45,7 @@ def test_active_regex_silence_is_unlisted(is_regex: bool, state: str, expected: 
         "endsAt": "2027-01-01T00:00:00.000Z",
     }
     assert unsupported_silence_comments([silence]) == expected
+    assert unsupported_silence_comments([silence | {"comment": "Start the cluster [planned outage]"}]) == ()
 
 
 def test_lost_port_filter_is_restored_for_the_peer() -> None:
@@ -62,4 +63,3 @@ def test_reboot_of_the_only_sender_gets_a_note() -> None:
 def test_disabled_unit_prevents_the_reboot() -> None:
     (effect,) = parse_disabled_units("node1", "prometheus-alertmanager\n")
     assert (effect.harm, effect.title) == (Harm.OUTAGE, "prometheus-alertmanager would not start again on node1")
-    assert unsupported_silence_comments([silence | {"comment": "Start the cluster [planned outage]"}]) == ()
