@@ -28,12 +28,14 @@ from nasclustergui.subsystems.drbd.split_brain.plans import plan_resolve_split_b
 from nasclustergui.subsystems.drbd.sync.plans import plan_repair
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_rebalance
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
+from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.plans.docker import UNLOCK_KEY
+from tests.plans.failover_volumes import LOGIN
 from tests.support import failover_states, nfs
 from tests.support.s3_setup_states import SPEC, finished_facts
 from tests.support.share_speed import volume_options
@@ -113,6 +115,7 @@ PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "node.undrain": lambda state, node: plan_undrain(_drain_facts(state, node), CLUSTER),
     "s3.setup": _set_up_s3,
     "share.failover.grow": _grow_failover_volume,
+    "share.failover.register": lambda state, name: plan_register_volume_name(_of(state, "share"), name, LOGIN, CLUSTER),
     "share.nfs.setup": lambda state, _subject: plan_setup_nfs(_of(state, "share"), nfs.setup_facts(), CLUSTER),
     "share.smb.server": _repair_announcements,
     "share.smb.tune": _tune,

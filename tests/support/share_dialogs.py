@@ -51,6 +51,7 @@ def _failover_dialogs(context: DialogContext) -> Iterator[QDialog]:
     create.show_facts(facts)
     yield create
     yield failover.MoveFailoverVolumeDialog(context, "fast")
+    yield failover.RegisterVolumeNameDialog(context._replace(state=failover_states.IN_DOMAIN), "fast")
     for kind in (failover.GrowFailoverVolumeDialog, failover.VolumeAddressDialog, failover.DeleteFailoverVolumeDialog):
         dialog = kind(context, "fast")
         dialog.show_facts(facts)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.errors import NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
@@ -43,7 +43,7 @@ def plan_register_volume_name(state: ShareState, volume_name: str, login: Domain
     name = registered or proposed_name(account, volume.name)
     others = (settings.volume_dns_name(state, other) for other in state.failover_volumes if other != volume.name)
     if name in others:
-        raise InvalidInput(_("Another failover volume already has the name {name}.").format(name=name))
+        raise NameTaken(_("Another failover volume already has the name {name}.").format(name=name))
     title = _("Check that no other machine is named {name}").format(name=name)
     is_free = Step(title, member.name, shell(_IS_FREE, name, volume.address, timeout=TIMEOUT), driver="nodes")
     parameter = settings.volume_name_parameter(volume.name)

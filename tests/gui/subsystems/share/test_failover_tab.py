@@ -10,13 +10,17 @@ from PySide6.QtCore import QSize
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import ServiceDown
-from nasclustergui.subsystems.share.failover.dialogs import CreateFailoverVolumeDialog, MoveFailoverVolumeDialog
+from nasclustergui.subsystems.share.failover.dialogs import (
+    CreateFailoverVolumeDialog,
+    MoveFailoverVolumeDialog,
+    RegisterVolumeNameDialog,
+)
 from nasclustergui.subsystems.share.page.page import SharesPage
-from nasclustergui.subsystems.share.smb.dialogs import CreateShareDialog
+from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from tests.gui.page_pictures import save_screenshot, show_with_header
-from tests.support.failover_states import ADDRESS, GIVEN_UP, HEALTHY, facts
+from tests.support.failover_states import ADDRESS, DNS_NAME, GIVEN_UP, HEALTHY, IN_DOMAIN, PROJECTS, REGISTERED, facts
 from tests.support.shares import OFFICE, PROFILE
 
 SIZE = QSize(1142, 560)
@@ -73,3 +77,17 @@ def test_share_dialog_takes_the_volume_but_refuses_its_missing_features(page: Sh
     dialog.switches["recycle_bin"].setChecked(True)
     dialog.refresh()
     assert dialog.plan is None
+
+
+def test_volume_is_registered_and_clients_are_then_given_its_name(page: SharesPage, output: Path) -> None:
+    dialog = RegisterVolumeNameDialog(DialogContext(IN_DOMAIN, PROFILE, page, BackgroundReader()), "fast")
+    assert dialog.plan is None
+    dialog.login_fields.password.setText("domain-password")
+    dialog.refresh()
+    assert dialog.plan.title == f"Register failover volume fast as {DNS_NAME}"
+    connect = ConnectDialog(REGISTERED, PROJECTS, PROFILE, page)
+    assert connect.address.currentText() == DNS_NAME
+    for shown, name in ((dialog, "register"), (connect, "connect")):
+        shown.show()
+        save_screenshot(shown, output / f"failover-volume-{name}.png")
+        shown.close()
