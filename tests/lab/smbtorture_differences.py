@@ -6,3 +6,8 @@ KNOWN_DIFFERENCES = {
     "lease.breaking5": "A needless acknowledgement of a break is refused with another status. The cause is unknown.",
     "notify.invalid-reauth": "Debian's smb.conf maps unknown users to the guest, so the refusal has another status.",
 }
+FAILOVER_DIFFERENCES = {
+    "dir.find": "Until a listing is restarted, btrfs leaves out what was created after the folder was opened.",
+    "lease.v2_request_parent": "Samba 4.22 offers leases on directories only without clustering.",
+    "notify.invalid-reauth": KNOWN_DIFFERENCES["notify.invalid-reauth"],
+}

@@ -14,6 +14,7 @@ from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.services.shares import SHARE, SMB_USER
 from tests.lab.smb_cluster import create_user, run_app
 from tests.lab.smb_model import model_difference
+from tests.lab.smbtorture_differences import FAILOVER_DIFFERENCES
 from tests.lab.test_share_conformance import PLAIN_DIRECTORIES, check_preset, create_shares, passes_of_plain_samba
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -36,4 +37,4 @@ def test_random_operations_match_one_plain_samba(cluster: Lab) -> None:
 def test_team_folder_passes_smbtorture(cluster: Lab) -> None:
     require_commands(["smbtorture"])
     directories = create_shares(cluster, SharePurpose.TEAM, VOLUME, MOUNT_POINT)
-    check_preset(cluster, passes_of_plain_samba(cluster), SharePurpose.TEAM, directories)
+    check_preset(cluster, passes_of_plain_samba(cluster), SharePurpose.TEAM, directories, FAILOVER_DIFFERENCES)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 import pytest
 
 from nasclustergui.subsystems.share.smb.model import SharePurpose
@@ -81,13 +83,19 @@ def test_preset_behaves_like_a_plain_samba(cluster: Lab, plain_passes: list[str]
     check_preset(cluster, plain_passes, purpose, create_shares(cluster, purpose))
 
 
-def check_preset(cluster: Lab, plain_passes: list[str], purpose: SharePurpose, directories: dict[str, str]) -> None:
+def check_preset(
+    cluster: Lab,
+    plain_passes: list[str],
+    purpose: SharePurpose,
+    directories: dict[str, str],
+    known: Collection[str] = KNOWN_DIFFERENCES,
+) -> None:
     assert run_test(cluster, "connect", next(iter(directories))) == ""
     first_failures = failed_tests(cluster, plain_passes, directories)
     # Many tests give the server only a second for a break or a notification, which the parallel run can exceed.
-    repeated = [name for name in first_failures if name not in KNOWN_DIFFERENCES]
+    repeated = [name for name in first_failures if name not in known]
     unexpected = failed_tests(cluster, repeated, dict([directories.popitem()]))
-    failures = [name for name in first_failures if name in KNOWN_DIFFERENCES or name in unexpected]
+    failures = [name for name in first_failures if name in known or name in unexpected]
     print(f"{purpose} fails {len(failures)} of {len(plain_passes)}: {failures}; repeated: {repeated}", flush=True)
     assert unexpected == {}
     if purpose is SharePurpose.TEAM:
