@@ -120,26 +120,25 @@ def plan_leave_domain(state: ShareState, facts: DomainFacts, login: DomainLogin 
     members = require_clustered_members(state)
     first = members[0].name
     account = settings.computer_account(members[0])
-    name_steps = (
+    domain_steps = [
         step
         for volume in state.failover_volumes
         for step in name_removal_steps(state, volume, contacts_domain=login is not None)
-    )
-    account_steps = list(name_steps)
+    ]
     if login:
         lookup = facts.lookups[first]
         require_usable_domain({first: lookup})
         validation.check_login(login)
-        account_steps = [
+        domain_steps = [
             steps.login_step(first, account, login, account_may_exist=True),
-            *account_steps,
+            *domain_steps,
             steps.delete_account_step(first, account, login, lookup.host_addresses),
         ]
     return Plan(
         title=_("Leave the domain {domain}").format(domain=account.realm),
         cluster=cluster,
         steps=(
-            *account_steps,
+            *domain_steps,
             *(dns_renewal_removal_step(node.name) for node in members),
             *(steps.standalone_step(node.name) for node in members),
             *_health_steps(state),
