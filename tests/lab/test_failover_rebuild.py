@@ -21,13 +21,9 @@ LAB = CEPH_LAB | {"etcd": False}
 
 @pytest.fixture(scope="module", autouse=True)
 def share(cluster: Lab) -> None:
-    set_up_share(cluster)
-
-
-def set_up_share(lab: Lab) -> None:
-    run_app(lab, "failover-volume", "create", VOLUME, f"--size={SIZE}", f"--address={ADDRESS}", "--yes")
-    create_user(lab, SMB_USER)
-    run_app(lab, "share", "create", SHARE, VOLUME, "--yes")
+    run_app(cluster, "failover-volume", "create", VOLUME, f"--size={SIZE}", f"--address={ADDRESS}", "--yes")
+    create_user(cluster, SMB_USER)
+    run_app(cluster, "share", "create", SHARE, VOLUME, "--yes")
 
 
 def test_rebuilt_holder_can_hold_the_volume_again(cluster: Lab) -> None:

@@ -19,8 +19,12 @@ _DNS_INTERVAL = 120.0
 _LOGIN_INTERVAL = 120.0  # Each run is an entry in the controller's security log.
 
 
+def _domain_causes(node: ShareNode) -> tuple[str, ...]:
+    """Return the prefixes of the problems that would keep the node from using the domain."""
+    return (f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX)
+
+
 def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
-    causes = (f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX)
     yield Probe(
         CONNECTION_PROBE,
         _("The connection to the domain {domain}").format(domain=node.domain),
@@ -28,7 +32,7 @@ def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
         site=ProbeSite.NODE,
         node=node.name,
         is_lasting=True,
-        explained_by=causes,
+        explained_by=_domain_causes(node),
         advice=_("Check the domain controllers, DNS and the clock. Try “wbinfo --ping-dc” and “net ads testjoin”."),
     )
     if not settings.is_active_directory_member(node):
@@ -38,7 +42,7 @@ def domain_probes(node: ShareNode, smb_port: int) -> Iterator[Probe]:
         site=ProbeSite.NODE,
         node=node.name,
         interval=_LOGIN_INTERVAL,
-        explained_by=(*causes, *node_causes(node.name)),
+        explained_by=(*_domain_causes(node), *node_causes(node.name)),
     )
     yield login_probe(
         TRUST_PROBE,
@@ -82,7 +86,7 @@ def volume_name_probes(node: ShareNode, name: str, addresses: list[str], smb_por
         site=ProbeSite.NODE,
         node=node.name,
         is_advisory=True,
-        explained_by=(f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX, *node_causes(node.name)),
+        explained_by=(*_domain_causes(node), *node_causes(node.name)),
         advice=_("Register the failover volume in the domain again."),
     )
     yield probe(
@@ -112,7 +116,7 @@ def kerberos_id_probes(node: ShareNode) -> Iterator[Probe]:
             node=node.name,
             is_advisory=True,
             interval=_LOGIN_INTERVAL,
-            explained_by=(f"share/nodes/{node.name}/winbind", PROBLEM_KEY_PREFIX, *node_causes(node.name)),
+            explained_by=(*_domain_causes(node), *node_causes(node.name)),
             advice=_("Users can lack their groups. Join the domain again with the existing account (--reuse-account)."),
         )
 

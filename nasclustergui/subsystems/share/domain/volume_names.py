@@ -40,7 +40,7 @@ def plan_register_volume_name(state: ShareState, volume_name: str, login: Domain
     validation.check_login(login)
     account = settings.computer_account(member)
     registered = settings.volume_dns_name(state, volume.name)
-    name = registered or proposed_name(account, volume.name)
+    name = registered or _proposed_name(account, volume.name)
     others = (settings.volume_dns_name(state, other) for other in state.failover_volumes if other != volume.name)
     if name in others:
         raise NameTaken(_("Another failover volume already has the name {name}.").format(name=name))
@@ -68,7 +68,7 @@ def plan_register_volume_name(state: ShareState, volume_name: str, login: Domain
     )
 
 
-def proposed_name(account: ComputerAccount, volume: str) -> str:
+def _proposed_name(account: ComputerAccount, volume: str) -> str:
     label = f"{account.name}-{volume}".replace("_", "-").rstrip("-")
     return f"{label}.{account.realm}".lower()
 
