@@ -5,13 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 from typing import NamedTuple
 
+from nascluster_node import failover
 from nascluster_node.files import read_json
 
 POOL = "failover-volumes"
 CEPH_USER = "nascluster-volumes"
-DEFINITIONS = Path("/etc/nascluster-volumes")
-RUNTIME = Path("/run/nascluster-volumes")
-MOUNT_ROOT = Path("/srv/failover")
+DEFINITIONS = failover.DEFINITIONS
+RUNTIME = failover.RUNTIME
+MOUNT_ROOT = failover.MOUNT_ROOT
 FORMAT = 1
 
 
