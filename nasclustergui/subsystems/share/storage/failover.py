@@ -35,7 +35,7 @@ class FailoverStorage(ShareStorage):
             StorageFeature.USAGE: _("What fills a failover volume cannot be shown yet."),
             StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
             StorageFeature.TUNING: _("Shares on failover volumes cannot be measured or tuned yet."),
-        }[feature]
+        }.get(feature, "")
 
     def client_addresses(self) -> list[str]:
         return [self.state.require_failover_volume(self.volume).address]
