@@ -18,7 +18,7 @@ from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareSt
 FILE_ID_MODULE = "fileid"
 # btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its
 # name, this adds the node to the ID and disables no lock: all clients of the volume are on one node.
-_FILE_ID_PARAMETERS = {"fileid:algorithm": "next_module", "fileid:nolock_all_inodes": "yes"}
+FILE_ID_PARAMETERS = {"fileid:algorithm": "next_module", "fileid:nolock_all_inodes": "yes"}
 _CREATE_SUBVOLUME = 'mountpoint "$1" >&2 && umask 022 && { [ -e "$2" ] || btrfs subvolume create "$2"; }'
 
 
@@ -63,7 +63,7 @@ class FailoverStorage(ShareStorage):
             holder,
             path,
             FILE_ID_MODULE,
-            _FILE_ID_PARAMETERS,
+            FILE_ID_PARAMETERS,
             steps=(_subvolume_step(holder.name, path, directory.partition("/")[0]),) if directory else (),
             consequences=(address_consequence(volume.address), preview_consequence()),
         )

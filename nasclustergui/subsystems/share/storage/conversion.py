@@ -1,0 +1,56 @@
+"""Convert a share's Samba parameters for another volume, which may be of the other kind."""
+
+from __future__ import annotations
+
+import posixpath
+from dataclasses import replace
+
+from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, SmbShare
+from nasclustergui.subsystems.share.smb.bin_parameters import (
+    ROOT_PREEXEC,
+    can_prepare_bins,
+    connect_command,
+    prepares_bins,
+)
+from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE, FILE_ID_PARAMETERS
+from nasclustergui.subsystems.share.storage.gluster import FUSE_MODULE
+
+_VOLUME_MODULES = ("glusterfs", FILE_ID_MODULE, STALE_SIZE_MODULE)
+_VOLUME_PARAMETERS = ("glusterfs:", "fileid:", "shadow:")
+
+
+def convert_share(
+    share: SmbShare, volume: str, mount_path: str, *, is_failover: bool, directory: str | None = None
+) -> SmbShare:
+    """Return the share as it must be on another volume. Parameters that do not depend on the volume are kept.
+
+    Args:
+        share: Its `volume`, `directory` and `is_on_failover_volume` must say where it has been.
+        mount_path: Where the nodes mount the new volume.
+        directory: Its directory in the new volume, if that differs.
+    """
+    directory = share.directory if directory is None else directory
+    spec = share_spec(share)
+    # Previous versions and the size limit are turned off and on again, so that they get the new kind's parameters.
+    plain = edited_parameters(replace(share, nodes=()), replace(spec, previous_versions=False, size_limit=0))
+    parameters = {name: value for name, value in plain.items() if not name.lower().startswith(_VOLUME_PARAMETERS)}
+    variable_part = share.parameter_value("path").removeprefix(share.path)
+    parameters["path"] = posixpath.join(mount_path, directory).rstrip("/") + variable_part
+    parameters["vfs objects"] = _converted_modules(replace(share, parameters=plain), is_failover=is_failover)
+    if is_failover:
+        parameters |= FILE_ID_PARAMETERS
+    moved = replace(
+        share, parameters=parameters, nodes=(), volume=volume, directory=directory, is_on_failover_volume=is_failover
+    )
+    if ROOT_PREEXEC in parameters and can_prepare_bins(share):
+        command = connect_command(moved, prepares_bin=prepares_bins(share))
+        moved = replace(moved, parameters=parameters | {ROOT_PREEXEC: command})
+    converted = edited_parameters(moved, replace(spec, volume=volume, directory=directory))
+    converted["vfs objects"] = _converted_modules(share, is_failover=is_failover)  # In their earlier order
+    return replace(moved, parameters=converted, nodes=share.nodes)
+
+
+def _converted_modules(share: SmbShare, *, is_failover: bool) -> str:
+    kept = (module for module in share.vfs_modules if not module.startswith(_VOLUME_MODULES))
+    return " ".join([*kept, FILE_ID_MODULE if is_failover else FUSE_MODULE])
