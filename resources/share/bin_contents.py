@@ -1,7 +1,7 @@
 """Measure or empty the recycle bins of SMB shares.
 
     measure SECONDS DEPTH PATH [DEPTH PATH]...   Print "BYTES IS_COMPLETE PATH" for each share.
-    empty DEPTH PATH
+    empty DEPTH PATH MOUNT_POINT
 
 DEPTH is 0 if the bins are at the top of PATH, and 1 if they are in the users' directories.
 Clients can change the bins at any time, so no link is ever followed.
@@ -137,6 +137,9 @@ def empty(path: str, depth: int) -> int:
 
 def main(action: str, *arguments: str) -> int:
     if action == "empty":
+        os.chdir(arguments[2])  # A failover volume cannot leave unnoticed from now on.
+        if not os.path.ismount(arguments[2]):
+            sys.exit(f"{arguments[2]} is not mounted.")
         return empty(arguments[1], int(arguments[0]))
     paths = arguments[2::2]
     for index, path in enumerate(paths):

@@ -1,7 +1,8 @@
-# nascluster-recycle 3
+# nascluster-recycle 4
 """Delete old files from the recycle bins of the SMB shares that set an age. Written by NAS Cluster GUI.
 
-nascluster-recycle.timer starts this on every CTDB node, and only the leader does the work.
+nascluster-recycle.timer starts this on every CTDB node. The holder of a failover volume cleans its shares, and the
+leader all others.
 
 A file's age counts from its change time, which the move into the bin sets. Moving a whole directory there does not
 touch its files, so they also stay until the directory has been known for that long.
@@ -12,6 +13,7 @@ from __future__ import annotations
 import errno
 import os
 import re
+import signal
 import stat
 import sys
 import time
@@ -22,6 +24,7 @@ from pathlib import Path, PurePosixPath
 sys.path.insert(0, str(Path(__file__).parent))
 
 from nascluster_node.commands import CommandError, run_command
+from nascluster_node.failover import MOUNT_ROOT, is_held
 
 BIN_PREFIX = ".recycle-"
 ANCHOR = ".nascluster-keep"  # See prepare_bin.py
@@ -29,6 +32,10 @@ FIRST_SEEN = "trusted.nascluster.recycled"
 DAY_SECONDS = 86400
 MAX_DEPTH = 200
 CHANGED_MEANWHILE = (errno.ENOENT, errno.ENOTEMPTY, errno.ESTALE)
+
+
+class VolumeMoved(Exception):
+    """The failover volume leaves this node."""
 
 
 def output_of(*argv: str) -> str:
@@ -109,13 +116,42 @@ class Cleaner:
                 self.errors.append(error)
 
 
+def failover_volume_of(path: str) -> str:
+    return path.removeprefix(f"{MOUNT_ROOT}/").partition("/")[0]  # Any other absolute path gives "".
+
+
+def clean_failover_share(cleaner: Cleaner, path: str, volume: str) -> None:
+    """A move of the volume is no failure. Its next holder continues in the following night."""
+
+    def stop(signal_number: int, _frame: object) -> None:
+        signal.signal(signal_number, signal.SIG_IGN)
+        raise VolumeMoved
+
+    try:
+        signal.signal(signal.SIGTERM, stop)
+        cleaner.clean_share(path)
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    except VolumeMoved:
+        if is_held(volume):  # Then systemd has sent the signal.
+            sys.exit("Stopped before all bins were cleaned.")
+    if not is_held(volume):
+        sys.stdout.write(f"{path!r}: stopped, because the volume has moved\n")
+        cleaner.errors.clear()
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+
+
 def main(now: float) -> int:
-    if output_of("ctdb", "pnn") != output_of("ctdb", "leader"):
-        return 0
+    is_leader = output_of("ctdb", "pnn") == output_of("ctdb", "leader")
     has_failed = False
     for path, days in ages_by_path(output_of("net", "conf", "list")).items():
         cleaner = Cleaner(days, now)
-        cleaner.clean_share(path)
+        volume = failover_volume_of(path)
+        if volume and is_held(volume):
+            clean_failover_share(cleaner, path, volume)
+        elif is_leader and not volume:
+            cleaner.clean_share(path)
+        else:
+            continue
         sys.stdout.write(f"{path!r}: deleted {cleaner.deleted_count} files older than {days} days\n")
         if cleaner.errors:
             sys.stderr.write(f"{path!r}: {len(cleaner.errors)} errors, first: {cleaner.errors[0]}\n")

@@ -150,7 +150,7 @@ SNAPSHOT_SCRIPT = NodeProgram(
 RECYCLE_BIN_CLEANER = NodeProgram(
     name="recycle",
     title=N_("Recycle bin cleaner"),
-    version=3,
+    version=4,
     own_files=lambda: {
         **_copies(_RECYCLE, "share", "recycle_bins.py", "prepare_bin.py"),
         **_copies(UNITS_DIR, "share", *_RECYCLE_UNITS),

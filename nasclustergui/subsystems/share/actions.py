@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import plan_delete_share
 from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
+from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.interface import StorageFeature
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.users import plans
@@ -49,6 +50,13 @@ def _needs(feature: StorageFeature) -> Callable[[ShareState, SmbShare], str]:
 
 def _import_obstacle(state: ShareState, share: SmbShare) -> str:
     return unavailable_in_recordings(state, share) or _needs(StorageFeature.IMPORT)(state, share)
+
+
+def _tuning_obstacle(state: ShareState, item: SmbShare | ExportRow) -> str:
+    located = item if isinstance(item, SmbShare) else item.export
+    if located and located.volume in state.failover_volumes:
+        return FailoverStorage(state, located.volume).missing_feature_reason(StorageFeature.TUNING)
+    return unavailable_in_recordings(state, item)
 
 
 def _failover_actions() -> list[RowAction]:
@@ -189,7 +197,7 @@ def _share_actions() -> list[RowAction]:
             has_button=False,
             keywords="chmod world readable",
         ),
-        *_speed_actions(applies_to=lambda share: share.gluster_volume),
+        *_speed_actions(applies_to=lambda share: share.volume),
         RowAction(
             "server",
             _("SMB server settings…"),
@@ -267,7 +275,14 @@ def _speed_actions(applies_to: Callable[[Any], object]) -> list[RowAction]:
     tune_dialog = _dialog("tuning.dialogs:TuneShareDialog")
     return [
         action("benchmark", _("Benchmark…"), "gauge", benchmark_dialog, keywords="speed performance slow"),
-        action("tune", _("Tune for a workload…"), "sliders-horizontal", tune_dialog, keywords="speed performance slow"),
+        action(
+            "tune",
+            _("Tune for a workload…"),
+            "sliders-horizontal",
+            tune_dialog,
+            unavailable_reason=_tuning_obstacle,
+            keywords="speed performance slow",
+        ),
     ]
 
 

@@ -15,12 +15,14 @@ import struct
 import sys
 import time
 
+from nascluster_node.mounts import mount_at
 from nascluster_node.names import SNAPSHOTS, is_internal_name
 
 FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
 DEFAULT = FILES | FOLDERS | INHERIT_ONLY
 OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
 MAX_LISTED = 1000
+SUBVOLUME_INODE = 256
 BINDINGS_MISSING = 3  # An exit status
 
 
@@ -255,6 +257,7 @@ class Propagation:
 
     def __init__(self, share, acls):
         self.share = share
+        self.top = os.path.realpath(share["path"])
         self.acls = acls
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
         self.reported_at = time.monotonic()
@@ -271,13 +274,13 @@ class Propagation:
 
     def visit(self, parent_fd, path, parent_acl):
         name = os.path.basename(path)
-        if is_internal(self.share, path) or not self.is_eligible(os.lstat(name, dir_fd=parent_fd), parent_fd):
+        if is_internal(self.share, path) or not self.is_eligible(path, os.lstat(name, dir_fd=parent_fd), parent_fd):
             self.count("skipped", path)
             return
         fd = os.open(name, OPEN_FLAGS, dir_fd=parent_fd)
         try:
             info = os.fstat(fd)
-            if not self.is_eligible(info, parent_fd):
+            if not self.is_eligible(path, info, parent_fd):
                 raise ValueError("it was replaced meanwhile")
             own = self.acls.read(fd)
             acl = self.acls.inherit(parent_acl, own, info.st_mode)
@@ -309,10 +312,13 @@ class Propagation:
         if self.counts["failed"]:
             sys.exit(f"Files and folders that could not be changed: {self.counts['failed']}")
 
-    def is_eligible(self, info, parent_fd):
-        """A file with several hard links may also be outside the folder."""
+    def is_eligible(self, path, info, parent_fd):
+        """A file with several hard links may also be outside the folder. A subvolume has its own device number."""
         is_single_file = stat.S_ISREG(info.st_mode) and info.st_nlink == 1
-        return (is_single_file or stat.S_ISDIR(info.st_mode)) and info.st_dev == os.fstat(parent_fd).st_dev
+        is_folder = stat.S_ISDIR(info.st_mode)
+        if is_folder and info.st_ino == SUBVOLUME_INODE and mount_at(f"{self.top}/{path}") is None:
+            return True
+        return (is_single_file or is_folder) and info.st_dev == os.fstat(parent_fd).st_dev
 
     def count(self, outcome, detail=""):
         self.counts[outcome] += 1
@@ -329,7 +335,7 @@ def close_to_others(share, fd, path):
     propagation = Propagation(share, acls)
     propagation.walk(fd, path, None)
     propagation.finish()
-    acls.write(fd, acls.limit_others(acls.read(fd), stat.S_IXOTH if os.path.ismount(share["path"]) else 0))
+    acls.write(fd, acls.limit_others(acls.read(fd), stat.S_IXOTH if mount_at(propagation.top) else 0))
 
 
 def main(action, share_json, path, *acl_jsons):

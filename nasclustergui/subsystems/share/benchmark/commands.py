@@ -26,6 +26,9 @@ _STOP_TIMEOUT = _REMOVAL_SECONDS + 30.0
 
 STOP = unit_command(UnitVerb.STOP, f"{UNIT}*", timeout=_STOP_TIMEOUT)
 CREATE_FOLDER = shell('systemctl stop "$2*" && install -d -m 700 -- "$1"', FOLDER, UNIT, timeout=_STOP_TIMEOUT)
+_REMOVE = f"""systemctl stop "$3*" || exit
+{{ [ ! -e "$2" ] || {shlex.join(PROGRAM)} remove "$2"; }} && rm -rf -- "$1" || exit
+[ -d "${{2%/*}}" ] || {{ echo "The volume is no longer mounted here. Delete $2 where it is." >&2; exit 1; }}"""
 
 
 def program_files() -> dict[str, str]:
@@ -72,5 +75,4 @@ def measured_phase(command: Command) -> BenchmarkPhase | None:
 
 def remove_command(directory: str) -> Command:
     """Return the command that removes the program, and any test files that a power failure has left."""
-    script = f'systemctl stop "$3*" && {{ [ ! -e "$2" ] || {shlex.join(PROGRAM)} remove "$2"; }} && rm -rf -- "$1"'
-    return shell(script, FOLDER, directory, UNIT, timeout=2 * _STOP_TIMEOUT)
+    return shell(_REMOVE, FOLDER, directory, UNIT, timeout=2 * _STOP_TIMEOUT)

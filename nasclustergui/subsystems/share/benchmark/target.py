@@ -21,14 +21,13 @@ from nasclustergui.subsystems.share.smb.round_trips import (
     probe_share_parameters,
     volume_root,
 )
-from nasclustergui.subsystems.share.storage.interface import StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named
+from nasclustergui.subsystems.share.storage.lookup import storage_named
 
 TEST_DIRECTORY = "benchmark"  # In the directory of the round trips
 TEST_SHARE = probe_share_name("benchmark.tmp")  # The name of a volume cannot contain a dot.
 # The parameters that affect speed and grant no access
 _COPIED_PARAMETERS = re.compile(
-    r"(fruit|catia|streams_xattr|acl_xattr):.*|(smbd|aio|strict|map|kernel) .*|.*(case|oplocks|locking)|"
+    r"(fruit|catia|streams_xattr|acl_xattr|fileid):.*|(smbd|aio|strict|map|kernel) .*|.*(case|oplocks|locking)|"
     r"case sensitive|store dos attributes|ea support|nt acl support|sync always|use sendfile|hide unreadable"
 )
 # They depend on the share's own path, or would log the test. No workload deletes a file or opens a snapshot.
@@ -59,16 +58,16 @@ def share_volume(state: ShareState, name: str) -> str:
     found = state.find_share(name) or export
     if found is None:
         raise NotFound(_("There is no share named {name}.").format(name=printable(name)))
-    require_feature(storage_named(state, found.volume), StorageFeature.TUNING)
-    if found.volume not in state.volumes:
-        raise InvalidInput(_("{name} is not on a GlusterFS volume.").format(name=found.name))
+    if found.volume not in state.volumes and not storage_named(state, found.volume).is_failover:
+        raise InvalidInput(_("{name} is not on a volume.").format(name=found.name))
     return found.volume
 
 
 def benchmark_target(state: ShareState, name: str, node_name: str = "") -> BenchmarkTarget:
     """Measure SMB if `name` is an SMB share, and NFS if its volume has an export. Raises InvalidInput or NotFound."""
     volume = share_volume(state, name)
-    if not state.volumes[volume].is_started:
+    storage = storage_named(state, volume)
+    if not storage.is_failover and not state.volumes[volume].is_started:
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=volume))
     if not can_prepare(state, volume):
         text = _("Volume {volume} would refuse, keep or replicate the test files.").format(volume=volume)
@@ -77,7 +76,7 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
         )
     node = _measuring_node(state, volume, node_name)
     directory = f"{volume_root(node, volume)}/{PROBE_DIRECTORY}/{TEST_DIRECTORY}"
-    address = state.addresses_on(node.name)[0]
+    address = (storage.client_addresses() if storage.is_failover else state.addresses_on(node.name))[0]
     clients: dict[str, Mapping[str, object]] = {}
     smb_parameters = {}
     if share := state.find_share(name):
@@ -96,10 +95,13 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
 
 def measuring_nodes(state: ShareState, volume: str) -> list[ShareNode]:
     """Return the healthy nodes that hold a floating address and have mounted the volume at a plain path."""
+    working_nodes = storage_named(state, volume).working_nodes()
     return [
         node
         for node in healthy_nodes(state)
-        if state.addresses_on(node.name) and re.fullmatch(r"[\w/.-]+", volume_root(node, volume))
+        if node in working_nodes
+        and state.addresses_on(node.name)
+        and re.fullmatch(r"[\w/.-]+", volume_root(node, volume))
     ]
 
 

@@ -133,7 +133,7 @@ class _AccessEvaluation:
         return share.uses_libgfapi
 
     def traversal_notes(self) -> Iterator[str]:
-        for path in self._ancestors:
+        for path in () if self._rules.share.is_on_failover_volume else self._ancestors:
             if self._root_reason() or self._posix(path, stat.S_IXOTH).is_allowed:
                 continue
             if self._is_opened_by_listing(path):
@@ -194,7 +194,7 @@ class _AccessEvaluation:
 
     def _find_dropped_groups(self) -> set[str]:
         """Return the user's groups that the mount does not send to the bricks."""
-        if any(
+        if self._rules.share.is_on_failover_volume or any(
             volume.name == self._rules.share.volume and volume.resolves_groups for volume in self._rules.node.volumes
         ):
             return set()

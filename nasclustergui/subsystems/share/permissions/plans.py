@@ -146,6 +146,8 @@ def _consequences(
         yield Consequence(Severity.WARN, title)
     if any(other.volume == share.volume and "shadow_copy2" in other.vfs_modules for other in state.shares):
         text = _("Snapshots keep their earlier permissions, and POSIX ACLs apply to them only in part.")
+        if share.is_on_failover_volume:
+            text = _("Snapshots keep their earlier permissions.")
         yield Consequence(Severity.WARN, _("Previous versions may stay readable"), text)
     for parameter in filter(share.parameter_value, ("force user", "force group")):
         title = _("Entries for {name} apply to all users of the share").format(name=share.parameter_value(parameter))
@@ -156,7 +158,8 @@ def _consequences(
             "On GlusterFS, a closed folder does not protect a file in use from those who know its path. "
             "To keep someone out, replace the permissions of the contents too."
         )
-        yield Consequence(Severity.INFO, _("Existing subfolders and files keep their permissions"), text)
+        title = _("Existing subfolders and files keep their permissions")
+        yield Consequence(Severity.INFO, title, "" if share.is_on_failover_volume else text)
     yield from shared_with_nfs_warnings(state, share)
     yield Consequence(Severity.INFO, _("Clients keep their access to files that are already open"))
 

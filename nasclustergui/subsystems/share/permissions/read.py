@@ -40,7 +40,10 @@ from nasclustergui.subsystems.share.permissions.share_rules import ShareRules
 from nasclustergui.subsystems.share.permissions.storage import normalize_path, share_storage, storage_nodes
 
 _EARLIER_ACCOUNTS_DIGESTS = ("86679f301471b9b7",)
-_EARLIER_ACL_DIGESTS = ("676b2a41dfda3129",)
+_EARLIER_ACL_DIGESTS = (
+    "90cfddcec6ebafdc",
+    "676b2a41dfda3129",
+)
 _NUMBER = r"(0|[1-9][0-9]{0,9})"
 _TRUSTEE_PATTERNS = {AclKind.POSIX: rf"(user|group):{_NUMBER}", AclKind.WINDOWS: rf"S-1(-{_NUMBER}){{2,16}}"}
 

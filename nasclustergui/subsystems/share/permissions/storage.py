@@ -7,6 +7,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import is_internal_name
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.permissions.model import AclKind, AclStorage
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 _OTHER_ACL_MODULES = ("acl_tdb", "nfs4acl_xattr", "xattr_tdb", "fake_acls", "fake_perms")
 # Samba derives the inheritable entries of a folder without a stored ACL from the masks and modes.
@@ -25,7 +26,8 @@ def storage_nodes(state: ShareState, share: SmbShare) -> list[ShareNode]:
     """Return the nodes on which the share's files can be reached now. Raises InvalidInput if there is none."""
     if not share.volume or share.uses_libgfapi or "%" in share.path:
         raise InvalidInput(_("Permissions are available only for shares with a fixed path on a mounted volume."))
-    nodes = [node for node in state.nodes if node.name in share.nodes and _reaches(node, share.path)]
+    candidates = storage_of(state, share).working_nodes()
+    nodes = [node for node in candidates if node.name in share.nodes and _reaches(node, share.path)]
     if not nodes:
         raise InvalidInput(_("No node can reach {path} now.").format(path=share.path))
     return nodes

@@ -20,10 +20,13 @@ def plan_empty_recycle_bins(state: ShareState, name: str, cluster: str) -> Plan:
     if not can_reach_bins(share):
         raise InvalidInput(_("Only the recycle bins that the application sets up on a mounted volume can be emptied."))
     title = _("Empty the recycle bins of share {name}").format(name=share.name)
+    node = storage_nodes(state, share)[0]
+    mount = node.mount_of(share.path)
+    assert mount is not None
     step = Step(
         title=title,
-        node=storage_nodes(state, share)[0].name,
-        command=empty_bins_command(share),
+        node=node.name,
+        command=empty_bins_command(share, mount.path),
         driver=DRIVER,
         risk=Risk.DESTRUCTIVE,
         undo_text=_("Cannot be undone"),

@@ -41,7 +41,7 @@ from nasclustergui.subsystems.share.smb.endpoints import (
     previous_versions_probes,
     recycle_bin_probes,
 )
-from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.model import SharePurpose, ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import (
     INTENTION_MARKS,
     edited_parameters,
@@ -77,7 +77,6 @@ from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, shar
 _LOCKED_RESOURCES = ("share/smb",)
 _FEATURES_BY_SETTING = {
     "size_limit": StorageFeature.SIZE_LIMITS,
-    "recycle_bin": StorageFeature.RECYCLE_BINS,
     "previous_versions": StorageFeature.PREVIOUS_VERSIONS,
 }
 
@@ -343,6 +342,10 @@ def require_features(storage: ShareStorage, spec: ShareSpec, current: ShareSpec 
     for name, feature in _FEATURES_BY_SETTING.items():
         if getattr(spec, name) and not (current and getattr(current, name)):
             require_feature(storage, feature, field=name if name == "size_limit" else "")
+    has_common_bins = spec.recycle_bin and spec.purpose is not SharePurpose.HOMES
+    reason = storage.recycle_bin_obstacle(spec.directory.strip("/"))
+    if reason and has_common_bins and not (current and current.recycle_bin):
+        raise InvalidInput(reason, hint=_("Share a directory of the volume instead."))
 
 
 def require_modules(state: ShareState, modules: Sequence[str]) -> None:

@@ -57,8 +57,8 @@ def measure_bins_argv(shares: Iterable[SmbShare], seconds: float) -> tuple[str, 
     return _bin_contents_argv("measure", f"{seconds:g}", *(word for share in shares for word in _location(share)))
 
 
-def empty_bins_command(share: SmbShare) -> Command:
-    return Command(_bin_contents_argv("empty", *_location(share)), timeout=None)
+def empty_bins_command(share: SmbShare, mount_point: str) -> Command:
+    return Command(_bin_contents_argv("empty", *_location(share), mount_point), timeout=None)
 
 
 def _location(share: SmbShare) -> tuple[str, str]:

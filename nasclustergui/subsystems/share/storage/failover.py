@@ -29,12 +29,11 @@ class FailoverStorage(ShareStorage):
         return {
             StorageFeature.PREVIOUS_VERSIONS: _("Failover volumes have no snapshots and previous versions yet."),
             StorageFeature.SIZE_LIMITS: _("Shares on failover volumes have no size limits yet."),
-            StorageFeature.RECYCLE_BINS: _("Shares on failover volumes have no recycle bins yet."),
             StorageFeature.NFS: _("Failover volumes cannot be exported over NFS yet."),
             StorageFeature.BACKUPS: _("Failover volumes cannot be backed up or restored yet."),
             StorageFeature.USAGE: _("What fills a failover volume cannot be shown yet."),
             StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
-            StorageFeature.TUNING: _("Shares on failover volumes cannot be measured or tuned yet."),
+            StorageFeature.TUNING: _("Tuning sets GlusterFS options, which a failover volume does not have."),
         }.get(feature, "")
 
     def client_addresses(self) -> list[str]:
@@ -42,6 +41,21 @@ class FailoverStorage(ShareStorage):
 
     def dns_name(self) -> str:
         return volume_dns_name(self.state, self.volume)
+
+    def working_nodes(self) -> tuple[ShareNode]:
+        """A former holder may still list the mount, but its files are outdated."""
+        volume = self.state.require_failover_volume(self.volume)
+        holder = self.state.node(volume.holder)
+        if holder is None:
+            text = _("Failover volume {volume} is not mounted.").format(volume=volume.name)
+            raise InvalidInput(text, field="volume", hint=outage_reason(volume))
+        return (holder,)
+
+    def recycle_bin_obstacle(self, share_directory: str) -> str:
+        """Samba deletes a file for good if it cannot rename it, and btrfs renames none into another subvolume."""
+        if share_directory:
+            return ""
+        return _("A share of a whole failover volume cannot have a recycle bin. Files in other shares would bypass it.")
 
     def object_path(self) -> str:
         return failover_volume_path(self.volume)
@@ -54,10 +68,7 @@ class FailoverStorage(ShareStorage):
         from nasclustergui.subsystems.share.failover.consequences import address_consequence, preview_consequence
 
         volume = self.state.require_failover_volume(self.volume)
-        holder = self.state.node(volume.holder)
-        if holder is None:
-            text = _("Failover volume {volume} is not mounted.").format(volume=volume.name)
-            raise InvalidInput(text, field="volume", hint=outage_reason(volume))
+        (holder,) = self.working_nodes()
         path = failover_mount_point(volume.name)
         return ShareMount(
             holder,

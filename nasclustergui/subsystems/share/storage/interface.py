@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
@@ -16,7 +16,6 @@ class StorageFeature(Enum):
 
     PREVIOUS_VERSIONS = auto()
     SIZE_LIMITS = auto()
-    RECYCLE_BINS = auto()
     NFS = auto()
     BACKUPS = auto()
     USAGE = auto()
@@ -61,6 +60,14 @@ class ShareStorage(ABC):
 
     def dns_name(self) -> str:
         """Return the name that the application has registered for the volume alone, or ""."""
+        return ""
+
+    def working_nodes(self) -> Sequence[ShareNode]:
+        """Return the nodes that may work on the volume's files, if they have it mounted."""
+        return self.state.nodes
+
+    def recycle_bin_obstacle(self, share_directory: str) -> str:
+        """Return why deleted files would not reach a bin at the top of this directory, or ""."""
         return ""
 
     @abstractmethod

@@ -10,9 +10,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystem.volume_options import VolumeOptions
 from nasclustergui.subsystems.share.benchmark.model import ShareBenchmarkSettings
-from nasclustergui.subsystems.share.benchmark.target import share_volume
 from nasclustergui.subsystems.share.table import ShareDialogContext
-from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
+from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share, tunable_volume
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, profile_description, profile_title
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import Label, combo
@@ -20,7 +19,7 @@ from nasclustergui.ui.widgets.parts import Label, combo
 
 class TuneShareDialog(PlanForm):
     def __init__(self, context: ShareDialogContext, name: str) -> None:
-        volume = share_volume(context.state, name)
+        volume = tunable_volume(context.state, name)
         description = _("Changes the settings of the share and of volume {volume}.").format(volume=volume)
         title = _("Tune share {name}").format(name=name)
         super().__init__(title, description, context.profile, QSize(720, 0), context.parent)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from nasclustergui.core.errors import AlreadyInEffect
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Step
@@ -20,6 +20,8 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.smb.unsafe_parameters import ParameterCorrection, parameter_corrections
+from nasclustergui.subsystems.share.storage.interface import StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import storage_named
 from nasclustergui.subsystems.share.tuning import profiles
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from nasclustergui.subsystems.share.volume_options import SPEED_OPTIONS, cache_corrections
@@ -34,9 +36,18 @@ class TuningSpec:
     benchmark: ShareBenchmarkSettings | None = field(default_factory=ShareBenchmarkSettings)
 
 
+def tunable_volume(state: ShareState, name: str) -> str:
+    """Return the volume of a share or export. Raises InvalidInput if it has no options, or NotFound."""
+    volume = share_volume(state, name)
+    if reason := storage_named(state, volume).missing_feature_reason(StorageFeature.TUNING):
+        raise InvalidInput(reason, hint=_("“share benchmark” measures it."))
+    return volume
+
+
 @rebuildable_from_fresh_state
 def plan_tune_share(state: ShareState, spec: TuningSpec, options: VolumeOptions, profile: Profile) -> Plan:
     """`options` are those of the share's volume. Raises AlreadyInEffect, InvalidInput or NotFound."""
+    tunable_volume(state, spec.name)
     if spec.benchmark is None:
         return _plan_change(state, spec, options, profile)
     # Both measurements must run on the same node.

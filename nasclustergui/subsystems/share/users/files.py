@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from nasclustergui.core.access.changes import widening_consequence
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.internal_names import SNAPSHOTS
 from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.resources import load_script
 from nasclustergui.machines.scripts import shell
@@ -21,11 +22,12 @@ def transfer_steps(state: ShareState, user: str, new_owner: str) -> Iterator[Ste
             continue
         node = storage_nodes(state, share)[0]
         prefix = "" if share.has_user_directories else ".recycle-"
+        arguments = (share_storage(node, share).mount, share.path, user, new_owner, prefix, SNAPSHOTS)
         title = _("Give the files of {user} in {share} to {owner}")
         yield Step(
             title=title.format(user=user, share=share.name, owner=new_owner),
             node=node.name,
-            command=shell(script, share_storage(node, share).mount, share.path, user, new_owner, prefix, timeout=None),
+            command=shell(script, *arguments, timeout=None),
             driver=DRIVER,
             risk=Risk.DESTRUCTIVE,
             undo_text=_("Cannot be undone"),
