@@ -267,7 +267,7 @@ def test_see_what_fills_a_volume(live: DrivenWindow) -> None:
     click_tab(live, "Capacity")
     live.click_button("Scan usage")
     section = live.shown(UsageSection)
-    assert section.reader.usage_scans or section.report
+    assert section.reader.usage_scans or section.browser.report
 
 
 def test_create_a_backup_job(live: DrivenWindow) -> None:

@@ -79,6 +79,14 @@ def _failover_actions() -> list[RowAction]:
             "address", _("Change address…"), "globe", _dialog("failover.dialogs:VolumeAddressDialog"), has_button=False
         ),
         RowAction(
+            "usage",
+            _("What fills it"),
+            "folder-tree",
+            has_button=False,
+            works_when_blocked=True,
+            keywords="disk usage space largest",
+        ),
+        RowAction(
             "register",
             _("Register in the domain…"),
             "link",
@@ -116,7 +124,6 @@ def _share_actions() -> list[RowAction]:
             _("What fills it"),
             "folder-tree",
             applies_to=lambda share: share.volume,
-            unavailable_reason=_needs(StorageFeature.USAGE),
             works_when_blocked=True,
             keywords="disk usage space largest",
         ),

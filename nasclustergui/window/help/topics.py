@@ -89,6 +89,7 @@ MODULE_TOPICS = {
     "subsystems.gluster.quota": "quotas",
     "subsystems.gluster.rebalance": "rebalance",
     "subsystems.gluster.usage": "usage",
+    "subsystems.share.usage": "usage",
     "subsystems.gluster.replicas": "verify",
     "subsystems.gluster.snapshots": "snapshots",
     "subsystems.gluster.thin_pools": "snapshots",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.job import Job
+from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.boot.read import read_obstacles
@@ -14,7 +15,6 @@ from nasclustergui.subsystems.gluster.performance.read import read_top
 from nasclustergui.subsystems.gluster.performance.view.panels import LIST_SIZES
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.usage.read import scan_usage
-from nasclustergui.subsystems.gluster.usage.recording import record_usage
 from tests.demo.office.setup import DOCUMENTS, MOUNTS
 
 

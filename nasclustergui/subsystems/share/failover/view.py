@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.job import Job
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import format_size
@@ -16,6 +17,7 @@ from nasclustergui.subsystems.share.failover.model import FailoverVolume, failov
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.tables.cell import Row
@@ -31,6 +33,8 @@ class FailoverVolumesTable(ShareStateTable[FailoverVolume]):
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
         self._create_button = self.action_set.create_button("create", "primary")
+        self._usage_scans: dict[str, Job] = {}
+        self.action_set.handlers["usage"] = self._show_usage
 
     def items(self, state: ShareState) -> Sequence[FailoverVolume]:
         return list(state.failover_volumes.values())
@@ -50,6 +54,9 @@ class FailoverVolumesTable(ShareStateTable[FailoverVolume]):
     def describe_row(self, row: Row) -> RowDescription:
         assert isinstance(row.data, FailoverVolume)
         return RowDescription(_("Failover volume"), failover_volume_path(row.key), _volume_facts(self.state, row.data))
+
+    def _show_usage(self, volume: FailoverVolume) -> None:
+        self.show_dialog(self.build_action_dialog(UsageDialog, volume.name, "/", self._usage_scans))
 
 
 def _volume_facts(state: ShareState, volume: FailoverVolume) -> list[Fact]:

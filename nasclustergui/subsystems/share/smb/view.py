@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from nasclustergui.core.access.texts import route_text
 from nasclustergui.core.i18n import N_, _, summarize_names
+from nasclustergui.core.job import Job
 from nasclustergui.core.objects import (
     smb_share_path,
 )
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog
 from nasclustergui.subsystems.share.smb.parameters import AUDIT_TAG, share_purpose, share_spec
 from nasclustergui.subsystems.share.smb.presets import purpose_title
 from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.row_details import RowDescription
 from nasclustergui.ui.tables.cell import Row
@@ -40,6 +42,7 @@ class SharesTable(ShareStateTable[SmbShare]):
 
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
         super().__init__(reader, profile)
+        self._usage_scans: dict[str, Job] = {}
         self.details = self.row_details.create_pane()
         self.details_pane = self.details
         self._create_button = self.action_set.create_button("create", "primary")
@@ -76,7 +79,10 @@ class SharesTable(ShareStateTable[SmbShare]):
         self.command_requested.emit(f"restore.files:share/{share.name}")
 
     def _show_usage(self, share: SmbShare) -> None:
-        self.command_requested.emit(f"gluster.usage:{share.volume}//{share.directory}")
+        if share.is_on_failover_volume:
+            self.show_dialog(self.build_action_dialog(UsageDialog, share.volume, share.directory, self._usage_scans))
+        else:
+            self.command_requested.emit(f"gluster.usage:{share.volume}//{share.directory}")
 
     def _show_effective_access(self, share: SmbShare) -> None:
         self.show_dialog(self.build_action_dialog(EffectiveAccessDialog, share.name))

@@ -31,7 +31,6 @@ class FailoverStorage(ShareStorage):
             StorageFeature.SIZE_LIMITS: _("Shares on failover volumes have no size limits yet."),
             StorageFeature.NFS: _("Failover volumes cannot be exported over NFS yet."),
             StorageFeature.BACKUPS: _("Failover volumes cannot be backed up or restored yet."),
-            StorageFeature.USAGE: _("What fills a failover volume cannot be shown yet."),
             StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
             StorageFeature.TUNING: _("Tuning sets GlusterFS options, which a failover volume does not have."),
         }.get(feature, "")

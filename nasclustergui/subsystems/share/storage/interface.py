@@ -18,7 +18,6 @@ class StorageFeature(Enum):
     SIZE_LIMITS = auto()
     NFS = auto()
     BACKUPS = auto()
-    USAGE = auto()
     IMPORT = auto()
     TUNING = auto()
 

@@ -15,12 +15,14 @@ import pytest
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NotFound, ServiceDown
 from nasclustergui.core.job import Job
+from nasclustergui.core.usage import UsageReport, normalize_directory
+from nasclustergui.machines.usage import scan as usage_scan
+from nasclustergui.machines.usage.history import load_last_report
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.thin_pools.model import ThinPool, ThinPoolMode, ThinStorage
 from nasclustergui.subsystems.gluster.usage import read
-from nasclustergui.subsystems.gluster.usage.history import load_last_report, scan_and_keep
-from nasclustergui.subsystems.gluster.usage.model import UsageReport, normalize_directory
 from nasclustergui.subsystems.gluster.usage.snapshots import estimate_snapshot_space
+from nasclustergui.subsystems.gluster.usage.target import gluster_usage_target
 from tests.support.node_scripts import node_script
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="runs a script for the nodes")
@@ -63,7 +65,7 @@ def scan(tmp_path: Path, attributes: dict, monkeypatch: pytest.MonkeyPatch) -> S
     pool.nodes.online_names.return_value = ("node1",)
     pool.nodes["node1"].stream = stream
     volume = replace(VOLUME, bricks=tuple(Brick("node1", str(tmp_path / name), node="node1") for name in "ab"))
-    return lambda directory: scan_and_keep(pool, volume, directory, Job("scan"))
+    return lambda directory: gluster_usage_target(volume, GlusterState()).scan(pool, directory, Job("scan"))
 
 
 def test_sets_are_added_up_and_the_result_is_kept(scan: Scan) -> None:
@@ -75,7 +77,7 @@ def test_sets_are_added_up_and_the_result_is_kept(scan: Scan) -> None:
     ]
     assert [entry.size for entry in report.recycle_bins] == [50]
     assert scan("/team").total.size == 550
-    assert load_last_report(VOLUME, "/") == report
+    assert load_last_report(VOLUME.uuid, "/") == report
 
 
 def test_links_holes_and_shards_count_as_what_they_store(scan: Scan, tmp_path: Path, attributes: dict) -> None:
@@ -96,7 +98,7 @@ def test_links_holes_and_shards_count_as_what_they_store(scan: Scan, tmp_path: P
 def test_omitted_folders_leave_the_total_exact(scan: Scan, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "b/other").mkdir()
     (tmp_path / "b/other/file").write_bytes(bytes(260))
-    monkeypatch.setattr(read, "MAX_ENTRIES", 2)
+    monkeypatch.setattr(usage_scan, "MAX_ENTRIES", 2)
     report = scan("/")
     assert report.total.size == 817
     assert report.folder("/team").size < 550 <= report.folder("/team").size + report.tolerance

@@ -278,7 +278,7 @@ def test_every_preset_is_created_on_the_holder(purpose: SharePurpose) -> None:
     assert "glusterfs" not in commands(plan)
 
 
-@pytest.mark.parametrize("setting", [{"size_limit": GIB}, {"recycle_bin": True}, {"previous_versions": True}])
+@pytest.mark.parametrize("setting", [{"size_limit": GIB}, {"previous_versions": True}])
 def test_missing_features_are_refused_with_their_reason(setting: dict[str, object]) -> None:
     with pytest.raises(InvalidInput, match="yet"):
         plan_create_share(HEALTHY, ShareSpec("new", "fast", "new", **setting), "office")

@@ -8,9 +8,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import format_count, format_duration, format_size, short_time
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.usage.model import EntryKind, UsageEntry, UsageReport
-from nasclustergui.subsystems.gluster.usage.snapshots import estimate_snapshot_space
+from nasclustergui.core.usage import EntryKind, UsageEntry, UsageReport
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 _ICONS = {EntryKind.FOLDER: "folder", EntryKind.FILE: "file-text", EntryKind.OWNER: "user", EntryKind.REST: "ellipsis"}
@@ -46,7 +44,7 @@ def usage_columns(title: str, folder: UsageEntry) -> list[Column[UsageEntry]]:
     ]
 
 
-def summary_sentences(report: UsageReport, volume: Volume, state: GlusterState) -> Iterator[str]:
+def summary_sentences(report: UsageReport, snapshot_note: str) -> Iterator[str]:
     text = _("{path} held {size} at {time}, {age} ago.")
     yield text.format(
         path=printable(report.volume + report.total.name.rstrip("/")),
@@ -64,9 +62,5 @@ def summary_sentences(report: UsageReport, volume: Volume, state: GlusterState) 
         yield _("A heal or rebalance was unfinished, so the sizes may be inexact.")
     if report.tolerance:
         yield _("A subfolder may hold up to {size} more than shown.").format(size=format_size(report.tolerance))
-    if by_pool := estimate_snapshot_space(volume, state):
-        pool = max(by_pool, key=by_pool.__getitem__)
-        text = _("Snapshots and untrimmed space take up to about {size} per thin pool, the most in {pool}.")
-        yield text.format(size=format_size(by_pool[pool]), pool=pool)
-    elif volume.snapshot_count:
-        yield _("The space that the volume's snapshots take is unknown.")
+    if snapshot_note:
+        yield snapshot_note

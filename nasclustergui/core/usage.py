@@ -1,11 +1,16 @@
-"""The result of a scan, and what it says about one folder."""
+"""The result of a usage scan, and what it says about one folder."""
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Generic, TypeVar
+
+from nasclustergui.core.job import Job
+
+H = TypeVar("H")
 
 
 class EntryKind(StrEnum):
@@ -58,6 +63,23 @@ class UsageReport:
         size = folder.size - sum(entry.size for entry in listed)
         file_count = folder.file_count - sum(entry.file_count for entry in listed)
         return (*listed, UsageEntry(EntryKind.REST, "", max(0, size), file_count)) if file_count > 0 else listed
+
+
+@dataclass(frozen=True)
+class UsageTarget(Generic[H]):
+    """A volume that can be scanned through a subsystem's handle. Both functions block, and take a directory.
+
+    Attributes:
+        volume_id: Tells it from the volumes of other clusters.
+        scan: Also keeps the result for `find_last`.
+        snapshot_note: A sentence about the space that snapshots take, or "".
+    """
+
+    volume: str
+    volume_id: str
+    scan: Callable[[H, str, Job], UsageReport]
+    find_last: Callable[[H, str], UsageReport | None]
+    snapshot_note: str = ""
 
 
 def largest_first(entries: Iterable[UsageEntry]) -> tuple[UsageEntry, ...]:

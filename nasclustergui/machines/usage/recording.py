@@ -6,9 +6,9 @@ import json
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.codec import from_json_data
+from nasclustergui.core.usage import UsageReport
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.file import translate_parse_errors
-from nasclustergui.subsystems.gluster.usage.model import UsageReport
 
 if TYPE_CHECKING:
     from nasclustergui.recording.playback import Playback

@@ -1,0 +1,1 @@
+"""Scan what fills a volume of any kind, and keep the result."""

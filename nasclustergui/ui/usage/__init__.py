@@ -1,0 +1,1 @@
+"""Show what fills a volume of any kind."""
