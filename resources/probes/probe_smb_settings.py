@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from probe_programs import last_line, run_program
 from probe_runner import BAD_RESPONSE, CANNOT_RUN, Deadline, ProbeFailure
 from probe_smb_names import any_exists
@@ -9,18 +11,32 @@ from probe_smb_names import any_exists
 FORCED_ACCOUNTS = {"force user": "passwd", "force group": "group"}
 
 
-def admit_clients(deadline: Deadline, share: str, checks_path: bool, checks_accounts: bool) -> None:
-    """Fail if Samba would refuse every connection to the share with its current settings."""
+def admit_clients(
+    deadline: Deadline, share: str, checks_path: bool, checks_accounts: bool, holder_mount: str = ""
+) -> None:
+    """Fail if Samba would refuse every connection to the share with its current settings.
+
+    With `holder_mount`, only the node that has a failover volume mounted there needs the share's directory.
+    """
     settings = read_settings(deadline, share)
     if settings.get("available", "").lower() == "no":
         raise ProbeFailure(BAD_RESPONSE, "The share is not available")
     path = settings.get("path", "")
-    if checks_path and "%" not in path and run_program(deadline, ["test", "-d", path]).returncode:
+    if checks_path and "%" not in path and lacks_directory(deadline, path, holder_mount):
         raise ProbeFailure(BAD_RESPONSE, f"{path} is not a directory")
     for parameter, database in FORCED_ACCOUNTS.items() if checks_accounts else ():
         name = settings.get(parameter, "").lstrip("+")
         if name and "%" not in name and run_program(deadline, ["getent", "--", database, name]).returncode:
             any_exists(deadline, parameter, [name])
+
+
+def lacks_directory(deadline: Deadline, path: str, holder_mount: str) -> bool:
+    """The volume may arrive or leave at any moment."""
+
+    def is_needed() -> bool:
+        return not holder_mount or f" {holder_mount} ".encode() in Path("/proc/mounts").read_bytes()
+
+    return is_needed() and run_program(deadline, ["test", "-d", path]).returncode != 0 and is_needed()
 
 
 def read_settings(deadline: Deadline, share: str) -> dict[str, str]:

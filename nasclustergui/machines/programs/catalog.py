@@ -299,7 +299,7 @@ SERVICE_EXPORTER = NodeProgram(
 INSTALLED_PROBES = NodeProgram(
     name="probes",
     title=N_("Probes"),
-    version=5,
+    version=6,
     own_files=lambda: (
         _copies(_PROBES, "probes", "collector.py", "probe_*.py") | _copies(UNITS_DIR, "probes", *_PROBES_UNITS)
     ),

@@ -17,6 +17,7 @@ from nasclustergui.subsystems.share.domain.endpoints import (
     kerberos_id_probes,
     volume_name_probes,
 )
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import BIN_PREPARER, ShareNode, ShareState, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import (
@@ -91,11 +92,12 @@ def settings_probes(state: ShareState, share: SmbShare) -> Iterator[Probe]:
     """Yield the probes that stand in for the rules on the share's settings while the application is closed."""
     for node in healthy_nodes(state):
         if node.name in share.nodes:
-            has_own_path = not (share.uses_libgfapi or share.is_on_failover_volume) and bool(_local_path(node, share))
+            has_own_path = not share.uses_libgfapi and bool(_local_path(node, share))
+            holder = {"holder_mount": failover_mount_point(share.volume)} if share.is_on_failover_volume else {}
             yield _program_probe(
                 "smb_settings.admit_clients",
                 _("SMB share {name}").format(name=share.name),
-                {"share": share.name, "checks_path": has_own_path, "checks_accounts": not node.domain},
+                {"share": share.name, "checks_path": has_own_path, "checks_accounts": not node.domain, **holder},
                 node=node.name,
                 is_lasting=True,
             )

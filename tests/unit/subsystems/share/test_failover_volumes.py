@@ -107,7 +107,9 @@ def test_probes_go_only_to_the_holder_and_none_that_lasts_needs_the_mount() -> N
     (endpoint,) = (endpoint for endpoint in endpoints(HEALTHY, PROFILE) if endpoint.name == "projects")
     assert {probe.node for probe in endpoint.probes} == {"node2"}
     (lasting,) = (endpoint for endpoint in lasting_endpoints(HEALTHY, PROFILE) if endpoint.name == "projects")
-    assert not any(probe.arguments.get("path") or probe.arguments.get("checks_path") for probe in lasting.probes)
+    assert not any(probe.arguments.get("path") for probe in lasting.probes)
+    checking = [probe.arguments["holder_mount"] for probe in lasting.probes if probe.arguments.get("checks_path")]
+    assert checking == ["/srv/failover/fast"] * 3
 
 
 def test_holder_may_reboot_only_if_every_successor_is_ready() -> None:
