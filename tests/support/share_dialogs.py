@@ -10,6 +10,7 @@ from nasclustergui.subsystems.share.failover import dialogs as failover
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
 from nasclustergui.subsystems.share.tuning.dialogs import TuneShareDialog
+from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.subsystems.share.users.dialogs import (
     AddSmbUserDialog,
     EditSmbUserDialog,
@@ -50,6 +51,7 @@ def _failover_dialogs(context: DialogContext) -> Iterator[QDialog]:
     create.volume_size.setText("100GB")
     create.show_facts(facts)
     yield create
+    yield UsageDialog(context, "fast", "projects", {})
     yield failover.MoveFailoverVolumeDialog(context, "fast")
     yield failover.RegisterVolumeNameDialog(context._replace(state=failover_states.IN_DOMAIN), "fast")
     for kind in (failover.GrowFailoverVolumeDialog, failover.VolumeAddressDialog, failover.DeleteFailoverVolumeDialog):

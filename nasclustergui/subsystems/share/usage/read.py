@@ -29,5 +29,5 @@ def scan_on_holder(manager: ShareManager, volume: str, directory: str, job: Job)
     """Find the holder anew, since a scan is repeated after a move. Raises NasError or Cancelled."""
     (holder,) = FailoverStorage(manager.read(job), volume).working_nodes()
     scan = UsageScan(volume, directory, job)
-    scan.run_part(manager.nodes[holder.name], bundled_script("failover", "usage.py"), (volume, directory), job)
+    scan.run_part(manager.nodes[holder.name], bundled_script("failover", "scan_usage.py"), (volume, directory), job)
     return scan.report()

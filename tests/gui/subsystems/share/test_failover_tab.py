@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
+from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from PySide6.QtCore import QSize
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.core.command import Result
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.subsystems.share.failover.dialogs import (
     CreateFailoverVolumeDialog,
@@ -17,8 +22,10 @@ from nasclustergui.subsystems.share.failover.dialogs import (
 )
 from nasclustergui.subsystems.share.page.page import SharesPage
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog
+from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.jobs.runner import JobRunner
 from tests.gui.page_pictures import save_screenshot, show_with_header
 from tests.support.failover_states import ADDRESS, DNS_NAME, GIVEN_UP, HEALTHY, IN_DOMAIN, PROJECTS, REGISTERED, facts
 from tests.support.shares import OFFICE, PROFILE
@@ -69,14 +76,14 @@ def test_volume_that_has_failed_can_be_tried_again_where_it_is(page: SharesPage)
     assert [dialog.target.itemText(index) for index in range(dialog.target.count())] == ["node1", "node3", "node2"]
 
 
-def test_share_dialog_takes_the_volume_but_refuses_its_missing_features(page: SharesPage) -> None:
+def test_share_dialog_takes_the_volume_with_a_recycle_bin(page: SharesPage) -> None:
     dialog = CreateShareDialog(DialogContext(HEALTHY, PROFILE, page, BackgroundReader()), volume="fast")
     dialog.name.setText("scans")
     dialog.refresh()
     assert "/srv/failover/fast/scans" in dialog.plan.steps[0].title
     dialog.switches["recycle_bin"].setChecked(True)
     dialog.refresh()
-    assert dialog.plan is None
+    assert dialog.plan is not None
 
 
 def test_volume_is_registered_and_clients_are_then_given_its_name(page: SharesPage, output: Path) -> None:
@@ -91,3 +98,25 @@ def test_volume_is_registered_and_clients_are_then_given_its_name(page: SharesPa
         shown.show()
         save_screenshot(shown, output / f"failover-volume-{name}.png")
         shown.close()
+
+
+def test_usage_is_scanned_on_the_holder(qtbot: QtBot, output: Path) -> None:
+    folders = [["/projects", 900 << 20, 70], ["/projects/plans", 600 << 20, 20], ["/projects/offers", 200 << 20, 40]]
+    result = {"folders": folders, "files": [], "owners": [], "recycle_bins": []}
+    result |= {"largest_omitted_folder": 0, "unreadable": 0}
+
+    def stream(_command: object, handler: Any, _job: object) -> Result:
+        handler.received(json.dumps(result).encode() + b"\n")
+        return Result(0, "")
+
+    manager = Mock(nodes={"node2": Mock(stream=stream)}, read=lambda _job: HEALTHY)
+    with closing(JobRunner()) as jobs:
+        context = DialogContext(HEALTHY, PROFILE, None, BackgroundReader(jobs, lambda: manager))
+        dialog = UsageDialog(context, "fast", "projects", {})
+        qtbot.addWidget(dialog)
+        dialog.show()
+        qtbot.waitUntil(lambda: dialog.browser.report is not None, timeout=60_000)
+    rows = dialog.browser.tree.tree_model.visible_rows()
+    assert [row.cells[0].text for row in rows] == ["plans", "offers", "Smaller files and folders"]
+    assert dialog.scan_button.isEnabled()
+    assert dialog.grab().save(str(output / "failover-usage.png"))

@@ -4,6 +4,7 @@ import os
 import time
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -127,3 +128,20 @@ def test_only_the_contents_of_bins_are_measured_and_emptied(tmp_path: Path, dept
     assert os.listdir(top / ".recycle-bob") == [".nascluster-keep"]
     assert os.listdir(top / ".recycle-eve") == []
     assert (top / "live/.recycle-bob/file").exists()
+
+
+@needs_linux("the tools of a node")
+@pytest.mark.parametrize(
+    ("is_leader", "is_holder", "cleaned"),
+    [(True, False, ["/mnt/a"]), (False, True, ["/srv/failover/fast/b"]), (False, False, [])],
+)
+def test_leader_and_holder_clean_their_own_shares(
+    script, monkeypatch: pytest.MonkeyPatch, is_leader: bool, is_holder: bool, cleaned: list[str]
+) -> None:
+    paths: list[str] = []
+    monkeypatch.setattr(script, "output_of", lambda *argv: "" if is_leader else argv[-1])
+    monkeypatch.setattr(script, "ages_by_path", lambda _text: {"/mnt/a": 7, "/srv/failover/fast/b": 7})
+    monkeypatch.setattr(script, "is_held", lambda volume: is_holder and volume == "fast")
+    monkeypatch.setattr(script, "signal", Mock())
+    monkeypatch.setattr(script.Cleaner, "clean_share", lambda _cleaner, path: paths.append(path))
+    assert (script.main(time.time()), paths) == (0, cleaned)
