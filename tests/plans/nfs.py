@@ -8,6 +8,7 @@ from nasclustergui.subsystems.share.nfs import plans
 from nasclustergui.subsystems.share.nfs.directory import plan_set_export_owner
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.version import plan_set_nfs_version
+from tests.support import failover_nfs
 from tests.support.nfs import BUILDS, NOT_SET_UP, SERVING, setup_facts
 
 
@@ -19,3 +20,6 @@ def examples() -> Iterator[Plan]:
     yield plans.plan_set_volume_options("files", "node1", "lab")
     yield plan_set_nfs_version(SERVING, "4.1", "lab")
     yield plan_set_export_owner(SERVING, "builds", "1000:1000", "lab")
+    yield plan_setup_nfs(failover_nfs.LOCK_IN_CEPH, setup_facts(), "lab")
+    yield plans.plan_create_export(failover_nfs.PREPARED, failover_nfs.EXPORT, "lab")
+    yield plans.plan_delete_export(failover_nfs.SERVING, "projects", "lab")

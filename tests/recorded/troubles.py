@@ -50,6 +50,7 @@ from tests.support import (
     balancer_scenes,
     cluster_scenes,
     consul_states,
+    failover_nfs,
     failover_states,
     k3s,
     monitoring_states,
@@ -74,6 +75,7 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     yield from _peers()
     yield from _etcd()
     yield from nfs.troubles()
+    yield from failover_nfs.troubles()
     lossy_path = lossy_paths_problem([LossyPath("node1", "node2", "1500")])
     yield "large packets are lost", probe_states.probed_cluster(causes=(lossy_path,))
     yield from ceph_diagnoses.troubles()

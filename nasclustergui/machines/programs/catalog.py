@@ -190,7 +190,7 @@ DNS_RENEWAL = NodeProgram(
 NFS_EVENTS = NodeProgram(
     name="nfs-events",
     title=N_("CTDB event script for NFS"),
-    version=3,
+    version=4,
     own_files=lambda: {
         **_copies(UNITS_DIR, "share/nfs", "nfs-ganesha.service"),
         _NFS_EVENTS: resource_text("share", "nfs", "events.sh"),
@@ -204,17 +204,17 @@ NFS_EVENTS = NodeProgram(
 FAILOVER_AGENT = NodeProgram(
     name="volume",
     title=N_("Agent for failover volumes"),
-    version=2,
+    version=3,
     own_files=lambda: {
         **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py"),
-        **_copies(UNITS_DIR, "failover", "nascluster-volume@.service"),
+        **_copies(UNITS_DIR, "failover", "nascluster-volume@.service", "nascluster-nfs@.service"),
         _FAILOVER_DROP_IN: resource_text("failover", "ctdb.conf"),
         FAILOVER_EVENTS: resource_text("failover", "events.sh"),
     },
     main_file=f"{_FAILOVER}/nascluster-volume",
     paths=(_FAILOVER, FAILOVER_EVENTS, _FAILOVER_DROP_IN),
-    units=("nascluster-volume@*",),
-    services=("nascluster-volume@*.service",),
+    units=("nascluster-volume@*", "nascluster-nfs@*"),
+    services=("nascluster-volume@*.service", "nascluster-nfs@*.service"),
     packages=("python3", "python3-rados", "python3-rbd", "ceph-common", "btrfs-progs"),
     in_use_test="ls /etc/nascluster-volumes/*.json",
     removal_command="failover-volume delete",

@@ -27,6 +27,7 @@ from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
+from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from nasclustergui.subsystems.share.nfs.setup import ganesha_install_step
 from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts, parse_former_accounts
 from nasclustergui.subsystems.share.setup.config import NODES_FILE
@@ -60,6 +61,7 @@ def backup_services() -> Iterator[BackupService]:
             *DNS_RENEWAL.paths,
             *FILE_IMPORT.paths,
             *FAILOVER_AGENT.paths,
+            "/etc/systemd/system/nascluster-nfs@.service",
             DEFINITIONS,
         ),
         packages=(
@@ -162,8 +164,8 @@ def _rejoin_advice(member: SavedService) -> str:
 def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Step]:
     present = require_tagged_lines(node.name, node.run(READ_ACCOUNTS, job))
     yield from account_steps(node.name, saved.facts, present)
-    if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages:
-        yield ganesha_install_step(facts)
+    if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages(NfsConfig()):
+        yield ganesha_install_step(facts, NfsConfig())
     if "announced" in saved.facts:
         yield from announcements.setup_steps(node.name, firewall=None)
 

@@ -105,6 +105,6 @@ def volume_repair_actions(state: ShareState) -> dict[str, Action]:
     for share in state.shares:
         if share.gluster_volume and not is_share_disabled(share):
             actions.setdefault(share.volume, Action("share.smb.tune", subject=share.name, label=label))
-    for export in state.nfs.exports:
+    for export in state.nfs.node_exports:
         actions.setdefault(export.volume, Action("share.nfs.tune", subject=export.path, label=label))
     return actions

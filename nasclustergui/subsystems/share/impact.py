@@ -29,7 +29,7 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[FailureEffe
 def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str]]:
     node_sets = {frozenset(available_nodes(state, share)) for share in state.shares if share.is_cluster_wide}
     node_sets.update(takeover_candidates(state, address) for address in state.public_addresses)
-    node_sets.update(frozenset(state.nfs.serving_nodes(export)) for export in state.nfs.exports)
+    node_sets.update(frozenset(state.nfs.capable_nodes(export)) for export in state.nfs.exports)
     return (nodes for nodes in node_sets if 0 < len(nodes) <= losses)
 
 

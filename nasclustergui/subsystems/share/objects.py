@@ -15,7 +15,6 @@ from nasclustergui.core.objects import (
     node_paths,
     open_row_action_id,
     smb_share_path,
-    volume_path,
 )
 from nasclustergui.core.probes import Endpoint
 from nasclustergui.core.resource_paths import resource_path
@@ -82,7 +81,9 @@ def _exports(state: ShareState) -> Iterator[ClusterObject]:
             icon="folder",
             open_action_id=open_row_action_id("share.nfs", row.path),
             status=row.status,
-            depends_on=[volume_path(export.volume), *nodes] if export else [node_path(row.path.partition(":")[0])],
+            depends_on=[storage_of(state, export).object_path(), *nodes]
+            if export
+            else [node_path(row.path.partition(":")[0])],
             detail=f"/{export.directory}" if export else "",
             is_stale=is_stale,
         )

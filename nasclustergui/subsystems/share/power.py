@@ -45,7 +45,7 @@ def pause_consequence(state: ShareState) -> Consequence:
         "A copy in progress may fail. Addresses move again as soon as CTDB has restarted on the node, "
         "even if it was disabled before."
     )
-    if state.nfs.exports:
+    if state.nfs.node_exports:
         nfs_text = _("NFS 4 clients of all nodes then cannot open or lock files for about {seconds} seconds.")
         text = join_sentences(text, nfs_text.format(seconds=GRACE_SECONDS))
     return Consequence(Severity.INFO, title, text)

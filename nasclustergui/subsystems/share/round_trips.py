@@ -69,7 +69,7 @@ def enable_steps(state: ShareState, prepared_roots: Collection[str], locked_shar
     roots = {volume: root for volume, root in _volume_roots(state).items() if smb.can_prepare(state, volume)}
     obstacle = smb.login_obstacle(node)
     smb_volumes = set() if obstacle else {share.volume for share in state.shares} & roots.keys()
-    nfs_volumes = {export.volume for export in state.nfs.exports} & roots.keys()
+    nfs_volumes = {export.volume for export in state.nfs.node_exports} & roots.keys()
     steps: list[Step] = []
     if smb_volumes or nfs_volumes:
         steps += smb.unix_account_steps(require_all_members(state), account_id)

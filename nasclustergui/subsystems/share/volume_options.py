@@ -44,7 +44,7 @@ def cache_corrections(state: ShareState, name: str) -> dict[str, str]:
     volume = state.volumes.get(name, PoolVolume(name))
     risky = volume.risky_cache_options or (tuple(_SAFE_CACHES) if volume.caches_lookups else ())
     corrections = {option: _SAFE_CACHES.get(option, "off") for option in risky}
-    is_exported = any(export.volume == name for export in state.nfs.exports)
+    is_exported = any(export.volume == name for export in state.nfs.node_exports)
     if is_exported and any(name in server.caching_volumes for server in state.nfs.servers):
         corrections |= _SAFE_DATA_CACHES
     is_shared = any(share.volume == name for share in state.shares)

@@ -35,6 +35,6 @@ def _describe_users(state: ShareState, volume: str) -> Iterator[str]:
             yield _("Connected users: {names}.").format(names=summarize_names(sorted(users), _MAX_NAMES))
         if any(node.error or node.sessions_error for node in state.nodes):
             yield _("The sessions of some nodes are unknown.")
-    if paths := [export.path for export in state.nfs.exports if export.volume == volume]:
+    if paths := [export.path for export in state.nfs.node_exports if export.volume == volume]:
         yield _("NFS exports: {names}.").format(names=summarize_names(paths, _MAX_NAMES))
         yield clients_text(state.nfs)

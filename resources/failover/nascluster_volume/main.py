@@ -7,6 +7,7 @@ import sys
 
 from nascluster_volume import operations
 from nascluster_volume.agent import Agent
+from nascluster_volume.nfs_server import NfsServer
 from nascluster_volume.pool import Pool
 from nascluster_volume.volume import Volume, VolumeError, read_volume
 
@@ -16,7 +17,7 @@ _PATIENT_SECONDS = 60
 def main() -> int:
     parser = argparse.ArgumentParser(prog="nascluster-volume")
     commands = parser.add_subparsers(dest="command", required=True)
-    for command in ("serve", "create", "flush", "grow", "retry", "delete"):
+    for command in ("serve", "export", "create", "flush", "grow", "retry", "delete"):
         subparser = commands.add_parser(command)
         subparser.add_argument("name")
         if command in ("create", "grow"):
@@ -34,7 +35,9 @@ def _run(options: argparse.Namespace) -> None:
         Agent(read_volume(options.name)).run()
         return
     volume = Volume(options.name, address="")  # It need not be defined yet, or any more.
-    if options.command == "create":
+    if options.command == "export":
+        NfsServer(volume).run()
+    elif options.command == "create":
         operations.create(Pool(_PATIENT_SECONDS), volume, options.bytes)
     elif options.command == "flush":
         operations.flush(Pool(), volume)

@@ -7,7 +7,7 @@ import time
 
 from nascluster_node.files import replace_file
 
-from nascluster_volume import ctdb, device, file_system, users
+from nascluster_volume import ctdb, device, file_system, nfs_unit, users
 from nascluster_volume.context import TICK_SECONDS, Context
 from nascluster_volume.device import Mapping
 from nascluster_volume.heartbeat import Heartbeat
@@ -36,6 +36,7 @@ class Release:
         context.reporter.enter(Phase.RELEASING)
         context.try_update(self._marked)
         self._wait_for_address_to_leave()
+        nfs_unit.stop(context.volume)
         while device.find_mapping(context.volume.name):
             try:
                 self._unmount()

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from nascluster_node.commands import CommandError
 
-from nascluster_volume import ctdb, file_system
+from nascluster_volume import ctdb, file_system, nfs_unit
 from nascluster_volume.context import TICK_SECONDS, Context, Interval
 from nascluster_volume.device import Mapping
 from nascluster_volume.heartbeat import HEARTBEAT_SECONDS, Heartbeat
@@ -41,6 +41,7 @@ class Service:
         status.size = self._mapping.size
         file_system.reclaim_space_automatically(self._mapping)
         self._check_file_system()
+        nfs_unit.start_if_needed(self._volume)
         with suppress(CommandError):
             ctdb.announce_address(self._volume.address)
         self._heartbeat.note_progress()
@@ -51,6 +52,7 @@ class Service:
                 return
             if checks.is_due():
                 self._check_file_system()
+                nfs_unit.start_if_needed(self._volume)
             time.sleep(TICK_SECONDS)
 
     def _check_file_system(self) -> None:

@@ -8,6 +8,8 @@ mountpoint "$2" >&2
 cd -P "$2"
 [ "$(realpath -m "$directory")" = "$PWD${3:+/$3}" ] || { echo "The path contains a symbolic link." >&2; exit 1; }
 if [ "$action" != set ] && [ ! -d "$directory" ]; then
+    # As for a share, so that it can have snapshots and a size limit of its own.
+    [ -z "${has_subvolumes-}" ] || [ -e "./${3%%/*}" ] || (umask 022 && btrfs subvolume create "./${3%%/*}")
     install -d -m "00$mode" -o "${owner%:*}" -g "${owner#*:}" "$directory"
     exit
 fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-# nascluster-nfs-events 3
+# nascluster-nfs-events 4
 # Written by NAS Cluster GUI. Starts NFS-Ganesha ("serve") and handles CTDB's events for it.
 # It runs before 10.interface, so that the grace period begins before an address arrives.
 config=/etc/ganesha/nascluster.conf
@@ -53,6 +53,16 @@ start_grace() {
     rm -rf $others
     mv $others.new $others
     [ -z "$(ls $others)" ] || ganesha /org/ganesha/nfsd/admin org.ganesha.nfsd.admin grace s 4:2
+}
+
+# A failover volume has a server of its own. Its address concerns this one only if clients use that there too.
+is_only_for_volume() {
+    grep -qsF "\"$1\"" /etc/nascluster-volumes/*.json && ! timeout 2 ctdb gettickles "$1" 2049 | grep -q ':2049'
+}
+address_holders() {
+    timeout 3 ctdb -X ip | while IFS='|' read -r _ address node _; do
+        is_only_for_volume "$address" || echo "|$address|$node|"
+    done
 }
 
 # A restart drops the marks without which release 9 lets no client reclaim its locks.
@@ -154,7 +164,7 @@ case $1 in
     startup) touch $runtime/unhealthy ;; # As CTDB starts every node
     monitor) monitor || exit ;;
     takeip) # CTDB allows 27 s for all events of a takeover run, so only the first address waits.
-        [ "$(find $runtime -maxdepth 1 -name taking -newermt '20 seconds ago')" ] || {
+        [ "$(find $runtime -maxdepth 1 -name taking -newermt '20 seconds ago')" ] || is_only_for_volume "$3" || {
             touch $runtime/taking
             within 12 start_grace
         }
@@ -167,7 +177,7 @@ case $1 in
         ;;
     ipreallocated) # No node may grant a lock that a moved client is about to reclaim.
         rm -f $runtime/taking
-        holders=$(timeout 3 ctdb -X ip)
+        holders=$(address_holders)
         [ "$holders" = "$(cat $runtime/holders 2>/dev/null)" ] || within 5 start_grace
         echo "$holders" >$runtime/holders
         ;;

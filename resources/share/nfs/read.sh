@@ -13,6 +13,10 @@ fi
 if [ -f "$1" ]; then
     echo "@config $(base64 -w 0 "$1")"
     [ -x "$3" ] || echo @event_script_disabled
+    if [ -d /etc/nascluster-volumes ]; then
+        ls /etc/systemd/system/nascluster-nfs@.service /usr/lib/*/ganesha/libfsalvfs.so >/dev/null 2>&1 || echo @no_volume_server
+        find /run/nascluster-exports/*/status.json -newermt '-30 seconds' -exec sed 's/^/@volume /' {} + 2>/dev/null
+    fi
     cat /run/ganesha/exports/faults 2>/dev/null
     grep -EicsH '^performance.(write-behind|quick-read)=(off|disable|false|no|0)$' /var/lib/glusterd/vols/*/info |
         awk -F / '$NF != "info:2" { print "@caching_volume", $(NF - 1) }'
@@ -32,5 +36,5 @@ if command -v ganesha.nfsd >/dev/null; then
         timeout "$seconds" rpcinfo -T tcp 127.0.0.1 mountd 3 >/dev/null 2>&1 || echo @no_mount_service
     fi
 fi
-ss -Htan 'sport = :2049' | awk '$1 == "ESTAB" { print "@client", $5 } $1 == "LISTEN" { print "@listener", $4 }'
+ss -Htan 'sport >= :2049 and sport <= :2069' | awk '$1 == "ESTAB" { print "@client", $5 } $1 == "LISTEN" { print "@listener", $4 }'
 echo @end

@@ -87,9 +87,7 @@ def entry_points(state: ShareState) -> list[EntryPoint]:
         for export in state.nfs.exports
     )
     shared_volumes = {share.gluster_volume for share in state.shares if not share.is_local_homes}
-    exported_volumes = {export.volume for export in state.nfs.exports}
-    exported_volumes -= state.failover_volumes.keys() - state.volumes.keys()  # They have no protocol of their own.
-    volumes = sorted((shared_volumes | exported_volumes) - {""})
+    volumes = sorted({*shared_volumes, *(export.volume for export in state.nfs.node_exports)} - {""})
     return [*points, *(EntryPoint(state, Resource(Route.GLUSTERFS, volume), volume) for volume in volumes)]
 
 

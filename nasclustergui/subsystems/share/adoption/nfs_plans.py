@@ -19,6 +19,7 @@ from nasclustergui.subsystems.share.adoption.kernel_exports import translate_ker
 from nasclustergui.subsystems.share.adoption.model import AdoptedExports, NfsFiles
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.consequences import overwrite_warnings
+from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_needed_servers
 from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsExport
 from nasclustergui.subsystems.share.nfs.plans import volume_steps
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
@@ -51,7 +52,7 @@ def plan_adopt_exports(
         *overwrite_warnings(servers),
         Consequence(Severity.WARN, _("NFS-Ganesha restarts on all nodes"), _("Clients can lose their locks.")),
         *(Consequence(Severity.WARN, difference.removesuffix(".")) for difference in adopted.differences),
-        *dict.fromkeys(warning for node_files in files for warning in node_warnings(node_files.setup)),
+        *dict.fromkeys(warning for node_files in files for warning in node_warnings(node_files.setup, config)),
         Consequence(Severity.INFO, _("All CTDB nodes serve these exports: {paths}").format(paths=paths)),
         *map(volume_options_consequence, volumes),
     )
@@ -110,8 +111,9 @@ def _validated(state: ShareState, export: NfsExport) -> NfsExport:
 
 def _merged_config(state: ShareState, exports: Sequence[NfsExport]) -> NfsConfig:
     """Ganesha's exports keep their IDs, which are part of the clients' file handles."""
-    config = state.nfs.config or NfsConfig()
+    config = with_needed_servers(state, state.nfs.config or NfsConfig())
     for export in sorted(exports, key=lambda export: (not export.id, export.id)):
+        require_server_for(config, export)
         if existing := config.find_export(export.name):
             if existing != replace(export, id=export.id or existing.id):
                 raise NameTaken(_("Export {name} already exists.").format(name=export.name))

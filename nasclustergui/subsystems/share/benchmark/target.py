@@ -12,7 +12,8 @@ from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.availability import healthy_nodes
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
-from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT
+from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT
+from nasclustergui.subsystems.share.nfs.model import NFS_PORT
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
 from nasclustergui.subsystems.share.smb.endpoints import smb_port
 from nasclustergui.subsystems.share.smb.round_trips import (
@@ -86,6 +87,9 @@ def benchmark_target(state: ShareState, name: str, node_name: str = "") -> Bench
     if state.nfs.config and any(export.volume == volume for export in state.nfs.config.probe_exports):
         export = {"export": f"/{probe_share_name(volume)}", "directory": TEST_DIRECTORY}
         clients["nfs"] = {"host": address, "port": NFS_PORT, "mount_port": MOUNT_PORT, **export}
+    if not clients and storage.is_failover:
+        text = _("NFS cannot be measured on a failover volume, because the benchmark needs NFS 3.")
+        raise InvalidInput(text, hint=_("Measure an SMB share of the volume instead."))
     if not clients:
         raise _no_round_trips_error()
     return BenchmarkTarget(

@@ -16,7 +16,7 @@ def add_commands(commands: CommandGroup) -> None:
     commands.subgroup("nfs").add_show_command(_("show an NFS export"), "nfs.cli:list_exports")
     add("setup", _("set up or repair NFS-Ganesha on the CTDB nodes"), "nfs.cli:set_up", runs_plan=True)
     create = add("create", _("export a volume or one of its directories"), "nfs.cli:create", name, runs_plan=True)
-    create.add_argument("--volume", required=True, help=_("the GlusterFS volume"))
+    create.add_argument("--volume", required=True, help=_("the GlusterFS volume or failover volume"))
     create.add_argument("--directory", default="", help=_("a directory in the volume (default: the whole volume)"))
     owner_help = _("who may write to the directory: UID:GID or “everyone” (default: everyone, if it is new)")
     create.add_argument("--owner", default="", help=owner_help)

@@ -188,6 +188,9 @@ def plan_delete_failover_volume(facts: FailoverFacts, name: str) -> Plan:
     if shares := [share.name for share in state.shares if f"{share.path}/".startswith(f"{mount_point}/")]:
         text = _("These shares are on the volume: {shares}.").format(shares=summarize_names(shares))
         raise InvalidInput(text, hint=_("Delete the shares first."))
+    if paths := [export.path for export in state.nfs.exports if export.is_on_failover_volume and export.volume == name]:
+        text = _("NFS exports: {names}.").format(names=summarize_names(paths))
+        raise InvalidInput(text, hint=_("Delete the exports first."))
     is_gone = command_succeeds(
         _("The image {name} does not exist").format(name=name), shell(_LACKS_IMAGE, FAILOVER_POOL, name, timeout=60.0)
     )

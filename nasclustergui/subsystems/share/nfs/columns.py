@@ -10,7 +10,7 @@ from nasclustergui.console.object_health import ObjectHealth
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import nfs_export_path
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.nfs.model import NFS_PORT, NfsExport, Squash, UnmanagedExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_text_rows
 from nasclustergui.ui.theme.states import DisplayState
@@ -58,6 +58,8 @@ def _unmanaged_status(export: UnmanagedExport) -> StatusBadge:
 
 
 def _status(state: ShareState, export: NfsExport) -> StatusBadge:
+    if export.is_on_failover_volume:
+        return _failover_status(state, export)
     servers = clustered_servers(state)
     serving = len(state.nfs.serving_nodes(export))
     label = _("{n} of {total} nodes").format(n=serving, total=len(servers))
@@ -66,6 +68,18 @@ def _status(state: ShareState, export: NfsExport) -> StatusBadge:
     if any(server.in_grace for server in servers):
         return StatusBadge(DisplayState.WAITING, _("Grace period"))
     return StatusBadge(DisplayState.OK, label)
+
+
+def _failover_status(state: ShareState, export: NfsExport) -> StatusBadge:
+    volume = state.failover_volumes.get(export.volume)
+    holder = state.nfs.server(volume.holder if volume else "")
+    if holder.error:
+        return StatusBadge(DisplayState.UNKNOWN, _("Unknown"))
+    if not holder.serves(export):
+        return StatusBadge(DisplayState.CRITICAL, _("Unavailable"))
+    if holder.volume_server(export.volume).in_grace:
+        return StatusBadge(DisplayState.WAITING, _("Grace period"))
+    return StatusBadge(DisplayState.OK, _("Available"))
 
 
 def squash_labels() -> dict[Squash, str]:
@@ -94,6 +108,11 @@ def mount_command(state: ShareState, export: NfsExport) -> str:
     With cached lookups, a save overwrites the file that another client has just renamed.
     Without `noacl`, an NFS 3 client of Ganesha 15 cannot create files.
     """
+    if export.is_on_failover_volume:
+        volume = state.failover_volumes.get(export.volume)
+        port = "" if export.port == NFS_PORT else f",port={export.port}"
+        options = f"hard,vers=4{port},lookupcache=none"
+        return f"mount -t nfs -o {options} {volume.address}:{export.path} /mnt" if volume else ""
     if not state.public_addresses:
         return ""
     address = state.general_addresses[crc32(export.volume.encode()) % len(state.general_addresses)]

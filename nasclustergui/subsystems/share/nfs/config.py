@@ -9,22 +9,24 @@ from ipaddress import ip_network
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.internal_names import CLUSTER_LOCK
 from nasclustergui.machines.files import parse_settings
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, NfsServer, Squash
 
 CONFIG_FILE = "/etc/ganesha/nascluster.conf"
 EVENT_SCRIPT = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
-NFS_PORT = 2049
 MOUNT_PORT = 20048
 RPCBIND_PORT = 111
 GRACE_SECONDS = 30
+VOLUME_GRACE_SECONDS = 60  # It ends sooner once all clients have returned.
 _SETTINGS_PREFIX = "# settings: "
 _SQUASH_OPTIONS = {Squash.ROOT: "root_squash", Squash.ALL: "all_squash", Squash.NONE: "no_root_squash"}
 
 
 def render_config(config: NfsConfig) -> str:
     """Return the file for validated settings. It is the same on all nodes."""
-    minor_versions = ", ".join(map(str, range(NFS_VERSIONS.index(config.highest_version))))
+    minor_versions = _minor_versions(config)
     server = f"""\
 # Written by NAS Cluster GUI. Changes to this file are overwritten.
 NFS_CORE_PARAM {{
@@ -50,12 +52,20 @@ NFSv4 {{
     Only_Numeric_Owners = true;
 }}
 """
-    exports = "".join(map(_render_export, config.all_exports))
+    exports = "".join(map(_render_export, (*config.node_exports, *config.probe_exports)))
+    for volume_exports in config.exports_by_failover_volume.values():
+        exports += _render_volume_server(config, volume_exports[0]) + "".join(map(_render_export, volume_exports))
     settings = to_json_data(config)
     # The file of an earlier release must not look as if it had been edited.
     for export in (*settings["exports"], *settings["probe_exports"]):
         if not export["allows_any_port"]:
             del export["allows_any_port"]
+        if not export["volume_port"]:
+            del export["volume_port"]
+    if config.has_node_servers:
+        del settings["has_node_servers"]
+    if not config.has_volume_servers:
+        del settings["has_volume_servers"]
     if not config.probe_exports:
         del settings["probe_exports"]
     return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(settings)}\n"
@@ -79,13 +89,61 @@ def edited_exports(config: NfsConfig, text: str) -> list[NfsExport]:
     """Return the exports whose block in the file was changed or removed. Comments and layout do not count."""
 
     def essence(block: str) -> str:
-        return re.sub(r"#.*|\s", "", block).lower()
+        return re.sub(r"#(?!volume ).*|\s", "", block).lower()
 
     content = essence(text)
     return [export for export in config.exports if essence(_render_export(export)) not in content]
 
 
+def _minor_versions(config: NfsConfig) -> str:
+    return ", ".join(map(str, range(NFS_VERSIONS.index(config.highest_version))))
+
+
+def _for_volume(volume: str, text: str) -> str:
+    """The node's own server skips these lines as comments. The volume's holder extracts them."""
+    return "".join(f"#volume {volume}: {line}\n" for line in text.removesuffix("\n").split("\n"))
+
+
+def _render_volume_server(config: NfsConfig, export: NfsExport) -> str:
+    """Samba changes the same files, so Ganesha caches neither directories nor attributes."""
+    text = f"""\
+NFS_CORE_PARAM {{
+    Protocols = 4;
+    NFS_Port = {export.port};
+    Clustered = false;
+    Enable_NLM = false;
+    Enable_RQUOTA = false;
+    Enable_UDP = false;
+    Allow_Set_Io_Flusher_Fail = true;
+}}
+MDCACHE {{
+    Dir_Chunk = 0;
+}}
+EXPORT_DEFAULTS {{
+    Attr_Expiration_Time = 0;
+}}
+NFSv4 {{
+    Minor_Versions = {_minor_versions(config)};
+    Lease_Lifetime = {GRACE_SECONDS};
+    Grace_Period = {VOLUME_GRACE_SECONDS};
+    RecoveryRoot = "{failover_mount_point(export.volume)}/{CLUSTER_LOCK}/nfs";
+    Server_Scope = "nascluster-{export.volume}";
+    Server_Owner = "nascluster-{export.volume}";
+    Only_Numeric_Owners = true;
+}}
+"""
+    return _for_volume(export.volume, text)
+
+
 def _render_export(export: NfsExport) -> str:
+    if export.is_on_failover_volume:
+        path = f"/run/nascluster-exports/{export.volume}/files/{export.directory}"
+        return _for_volume(export.volume, _render_block(export, path, ["Name = VFS"]))
+    back_end = ["Name = GLUSTER", 'Hostname = "localhost"', f'Volume = "{export.volume}"']
+    return _render_block(export, export.path, [*back_end, f'Volpath = "/{export.directory}"'])
+
+
+def _render_block(export: NfsExport, path: str, back_end: list[str]) -> str:
     access = dict.fromkeys(export.read_write, "RW") | dict.fromkeys(export.read_only, "RO")
     versions = ", ".join(map(str, export.versions))
     # Ganesha applies the first block that matches.
@@ -93,10 +151,11 @@ def _render_export(export: NfsExport) -> str:
         f"    CLIENT {{ Clients = {network}; Access_Type = {access[network]}; Protocols = {versions}; }}\n"
         for network in sorted(access, key=_prefix_length, reverse=True)
     )
+    settings = "".join(f"        {setting};\n" for setting in back_end)
     return f"""\
 EXPORT {{
     Export_Id = {export.id};
-    Path = "{export.path}";
+    Path = "{path}";
     Pseudo = "{export.path}";
     Protocols = {versions};
     Transports = TCP;
@@ -108,11 +167,7 @@ EXPORT {{
     Anonymous_Gid = {export.anonymous_gid};
     Access_Type = None;
 {clients}    FSAL {{
-        Name = GLUSTER;
-        Hostname = "localhost";
-        Volume = "{export.volume}";
-        Volpath = "/{export.directory}";
-    }}
+{settings}    }}
 }}
 """
 

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, is_edited_by_hand
+from nasclustergui.subsystems.share.nfs.failover import export_notes
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
 
 
@@ -84,6 +85,9 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         yield Consequence(Severity.WARN, title, text)
     if export.read_write:
         yield umask_note(Severity.WARN if shares else Severity.INFO)
+    if export.is_on_failover_volume:
+        yield from export_notes(state, export)
+        return
     yield stale_content_warning()
     if export.read_write:
         title = _("Clients that share files must mount from the same address")

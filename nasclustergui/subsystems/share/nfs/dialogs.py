@@ -19,6 +19,7 @@ from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_cr
 from nasclustergui.subsystems.share.nfs.servers import require_config
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
+from nasclustergui.subsystems.share.storage.lookup import shareable_volumes
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.state_form import StateForm
 from nasclustergui.ui.widgets.parts import combo, side_by_side
@@ -75,9 +76,11 @@ class NfsExportDialog(StateForm[ShareState]):
         super().__init__(context, title, description, _EXPORT_SIZE)
         self._initial = export
         self.name = QLineEdit(export.name)
-        volumes = sorted(volume.name for volume in context.state.volumes.values() if volume.is_started)
+        volumes = sorted(
+            shareable_volumes(context.state), key=lambda name: (name in context.state.failover_volumes, name)
+        )
         self.volume = combo((volume, volume) for volume in ([export.volume] if name else volumes))
-        self.directory = QLineEdit(export.directory, placeholderText=_("The whole volume"))
+        self.directory = QLineEdit(export.directory)
         for editor in (self.name, self.volume, self.directory):
             editor.setEnabled(not name)
         self.read_write = QLineEdit(", ".join(export.read_write))
@@ -89,7 +92,13 @@ class NfsExportDialog(StateForm[ShareState]):
         self.versions = combo((", ".join(map(str, versions)), versions) for versions in _VERSIONS)
         self.versions.setCurrentIndex(_VERSIONS.index(export.versions))
         self.owner = QLineEdit(placeholderText=_("Everyone, if the directory is new"))
+        self.volume.currentIndexChanged.connect(self._update_placeholder)
+        self._update_placeholder()
         self._add_fields()
+
+    def _update_placeholder(self) -> None:
+        needs_directory = self.volume.currentData() in self._state.failover_volumes
+        self.directory.setPlaceholderText("" if needs_directory else _("The whole volume"))
 
     def _add_fields(self) -> None:
         example = _("For example 192.168.1.0/24, or * for all clients.")
@@ -127,6 +136,7 @@ class NfsExportDialog(StateForm[ShareState]):
             versions=tuple(self.versions.currentData()),
             id=self._initial.id,
             allows_any_port=self._initial.allows_any_port,
+            volume_port=self._initial.volume_port,
         )
         if not self._initial.name:
             return plan_create_export(self._state, export, self._cluster_name, self.owner.text().strip())

@@ -19,10 +19,9 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.access.consequences import access_consequences
 from nasclustergui.subsystems.share.access.prediction import with_folder_acl
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.nfs.consequences import overlapping_shares
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
-from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
+from nasclustergui.subsystems.share.nfs.servers import directory_node, export_root, require_config
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
@@ -30,6 +29,7 @@ from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 EVERYONE = "everyone"
 # Not sticky: Linux would then refuse to open another user's file with O_CREAT, as shells and flock do.
 _EVERYONE_MODE = "777"
+_WITH_SUBVOLUMES = "has_subvolumes=yes\n"
 _HAS_OWNERSHIP = 'stat -c "%u:%g %a" -- "$1" | grep -Fx -- "$2 $3"'
 
 
@@ -56,7 +56,7 @@ def plan_set_export_owner(state: ShareState, name: str, owner: str, cluster: str
     return Plan(
         title=_("Set the owner of export {name}").format(name=export.name),
         cluster=cluster,
-        steps=(_set_owner_step(clustered_servers(state)[0].node, export, ownership),),
+        steps=(_set_owner_step(directory_node(state, export), export, ownership),),
         consequences=tuple(directory_consequences(state, export, owner)),
         undo_text=_("The step prints the previous owner and mode. Restore them with chown and chmod."),
         locked_resources=LOCKED_RESOURCES,
@@ -66,7 +66,7 @@ def plan_set_export_owner(state: ShareState, name: str, owner: str, cluster: str
 
 def directory_steps(state: ShareState, export: NfsExport, owner: str) -> Iterator[Step]:
     """Prepare the directory of a new export. One that is in use changes only if `owner` is given."""
-    node = clustered_servers(state)[0].node
+    node = directory_node(state, export)
     if owner:
         yield _set_owner_step(node, export, _parse_owner(state, export, owner), action="create-and-set")
     elif _may_be_unused(state, export):
@@ -134,7 +134,7 @@ def _may_be_unused(state: ShareState, export: NfsExport) -> bool:
 
 
 def _path(export: NfsExport) -> str:
-    return f"{mount_point(export.volume)}/{export.directory}".rstrip("/")
+    return f"{export_root(export)}/{export.directory}".rstrip("/")
 
 
 def _set_owner_step(node: str, export: NfsExport, ownership: DirectoryOwnership, action: str = "set") -> Step:
@@ -150,6 +150,8 @@ def _set_owner_step(node: str, export: NfsExport, ownership: DirectoryOwnership,
 
 def _directory_command(action: str, export: NfsExport, ownership: DirectoryOwnership) -> Command:
     script = load_script("share", "nfs", "directory.sh")
-    root = mount_point(export.volume)
+    if export.is_on_failover_volume:
+        script = _WITH_SUBVOLUMES + script
+    root = export_root(export)
     internal_names = () if export.directory else INTERNAL_NAMES
     return shell(script, action, root, export.directory, ownership.owner, ownership.mode, *internal_names)

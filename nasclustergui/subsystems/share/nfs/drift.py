@@ -30,7 +30,7 @@ def drifts(state: ShareState | None, _manager: object, cluster: Cluster, job: Jo
                 repair_action=Action("share.nfs.setup", subject="", label=_("Set up NFS…")),
             )
     caching = {volume: server.node for server in state.nfs.servers for volume in server.caching_volumes}
-    for volume in sorted(caching.keys() & {export.volume for export in config.exports}):
+    for volume in sorted(caching.keys() & {export.volume for export in config.node_exports}):
         yield Drift(
             key=f"share/nfs/volume/{volume}",
             setting=_("write-behind or quick-read on volume {volume}").format(volume=volume),

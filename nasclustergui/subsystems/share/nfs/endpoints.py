@@ -9,17 +9,18 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.mounts import mount_point
-from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, NFS_PORT, RPCBIND_PORT
-from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.nfs.config import MOUNT_PORT, RPCBIND_PORT
+from nasclustergui.subsystems.share.nfs.failover import volume_log_advice
+from nasclustergui.subsystems.share.nfs.model import NFS_PORT, NfsExport, NfsServer, Squash, UnmanagedExport
+from nasclustergui.subsystems.share.nfs.servers import export_root
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
     service_addresses,
     volume_causes,
-    volume_dependencies,
 )
 from nasclustergui.subsystems.share.reserved import probe_share_name
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 _RPCBIND_PROGRAM = 100000
 _NFS_PROGRAM = 100003
@@ -27,15 +28,14 @@ _NFS_PROGRAM = 100003
 
 def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
     for export in state.nfs.exports:
-        nodes = [node for node in state.nfs.serving_nodes(export) if _can_hold_addresses(state, node)]
-        addresses = list(service_addresses(state, profile, nodes))
-        probes = [probe for address in addresses for probe in _contact_probes(address, export.versions)]
+        nodes, addresses = _serving_nodes_and_addresses(state, profile, export)
+        probes = [probe for address in addresses for probe in _contact_probes(address, export)]
         probes += (probe for node in nodes for probe in _access_probes(state, node, export))
         probes += (probe for address in addresses for probe in _mount_probes(state, export, address))
         probes += _anonymous_user_probes(state, nodes, export)
         probes += ordinary_user_probes(state, nodes, export)
         floating = [address for address in addresses if address.host in state.addresses_on(address.node)]
-        if export.read_write and state.allows_round_trips(export.volume):
+        if export.read_write and not export.is_on_failover_volume and state.allows_round_trips(export.volume):
             probes += (_round_trip_probe(export, address, address.next_in(floating)) for address in floating)
         yield Endpoint(
             key=f"share/nfs/{export.name}",
@@ -43,12 +43,28 @@ def nfs_endpoints(state: ShareState, profile: Profile) -> Iterator[Endpoint]:
             name=export.path,
             probes=tuple(probes),
             nodes=tuple(nodes),
-            depends_on=volume_dependencies(export.volume),
+            depends_on=(storage_of(state, export).object_path(),),
             open_action_id="share.nfs",
         )
     for server in state.nfs.servers:
         for unmanaged in server.unmanaged_exports:
             yield _unmanaged_endpoint(state, profile, server, unmanaged)
+
+
+def _serving_nodes_and_addresses(
+    state: ShareState, profile: Profile, export: NfsExport
+) -> tuple[list[str], list[ServiceAddress]]:
+    if export.is_on_failover_volume:
+        volume = state.failover_volumes.get(export.volume)
+        if volume is None or not volume.holder:
+            return [], []
+        return [volume.holder], [ServiceAddress(volume.address, volume.holder)]
+    nodes = [node for node in state.nfs.serving_nodes(export) if _can_hold_addresses(state, node)]
+    return nodes, list(service_addresses(state, profile, nodes))
+
+
+def _server_cause(export: NfsExport, node: str) -> str:
+    return f"share/nfs/volume/{export.volume}" if export.is_on_failover_volume else f"share/nfs/{node}"
 
 
 def _can_hold_addresses(state: ShareState, node: str) -> bool:
@@ -70,10 +86,17 @@ def _null_call(target: str, address: ServiceAddress, port: int, program: int, ve
     )
 
 
-def _contact_probes(address: ServiceAddress, versions: tuple[int, ...]) -> Iterator[Probe]:
-    nfs = _null_call(_("NFS at {address}"), address, NFS_PORT, _NFS_PROGRAM, versions)
+def _contact_probes(address: ServiceAddress, export: NfsExport) -> Iterator[Probe]:
+    nfs = _null_call(_("NFS at {address}"), address, export.port, _NFS_PROGRAM, export.versions)
+    if export.is_on_failover_volume:
+        nfs = replace(
+            nfs,
+            service=f"nfs of {export.volume}",
+            explained_by=(_server_cause(export, address.node),),
+            advice=volume_log_advice(export.volume),
+        )
     yield nfs
-    if 3 in versions:
+    if 3 in export.versions:
         yield replace(
             nfs,
             kind="nfs.mount_service",
@@ -91,7 +114,7 @@ def _mount_probes(state: ShareState, export: NfsExport, address: ServiceAddress)
             _("NFS export {path}").format(path=export.path),
             {
                 "host": address.host,
-                "port": MOUNT_PORT if version == 3 else NFS_PORT,
+                "port": MOUNT_PORT if version == 3 else export.port,
                 "version": version,
                 "export": export.path,
             },
@@ -100,14 +123,18 @@ def _mount_probes(state: ShareState, export: NfsExport, address: ServiceAddress)
             node=address.node,
             is_standby=address.is_standby,
             interval=directory_interval(state),
-            explained_by=(f"share/nfs/{address.node}", f"share/nfs/export/{export.name}"),
-            advice=_("See /var/log/ganesha/ganesha.log on the node."),
+            explained_by=(_server_cause(export, address.node), f"share/nfs/export/{export.name}"),
+            advice=(
+                volume_log_advice(export.volume)
+                if export.is_on_failover_volume
+                else _("See /var/log/ganesha/ganesha.log on the node.")
+            ),
         )
 
 
 def _local_path(state: ShareState, name: str, export: NfsExport) -> str:
     """Ganesha does not use the node's mount, but that has the same permissions and free space."""
-    root = mount_point(export.volume)
+    root = export_root(export)
     node = state.node(name)
     return f"{root}/{export.directory}".rstrip("/") if node and node.is_on_mounted_volume(root) else ""
 
@@ -130,12 +157,12 @@ def _access_probes(state: ShareState, name: str, export: NfsExport) -> Iterator[
         site=ProbeSite.NODE,
         node=name,
         is_standby=not state.receives_clients(name),
-        is_lasting=True,
+        is_lasting=not export.is_on_failover_volume,  # The next holder may be another node.
         interval=directory_interval(state),
         explained_by=(
-            f"share/nfs/{name}",
+            _server_cause(export, name),
             f"share/nfs/export/{export.name}",
-            *volume_causes(export.volume, export.directory),
+            *storage_of(state, export).problem_causes(export.directory),
         ),
         advice=_("Check the owner, the mode, the mount and the free space of {path}.").format(path=path),
     )

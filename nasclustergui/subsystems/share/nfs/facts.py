@@ -13,18 +13,19 @@ from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY, read_central_
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, read_packages
-from nasclustergui.machines.programs.catalog import NFS_EVENTS
+from nasclustergui.machines.programs.catalog import FAILOVER_AGENT, NFS_EVENTS
 from nasclustergui.machines.programs.model import needs_installation
 from nasclustergui.machines.programs.read import parse_status, status_arguments, with_print_programs
 from nasclustergui.machines.scripts import require_tagged_lines, run_revised_script, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsServer
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer
 from nasclustergui.subsystems.share.nfs.read import read_server
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 
 PACKAGES = ("nfs-ganesha", "nfs-ganesha-gluster")
+VOLUME_PACKAGES = ("nfs-ganesha", "nfs-ganesha-vfs")
 # Their GlusterFS back end crashes whenever it releases the handle of a file.
 CRASHING_RELEASE_PATTERN = r"[56]\."
 
@@ -39,18 +40,17 @@ class NfsNodeFacts:
     codename: str = ""
     has_current_files: bool = False
     is_port_in_use: bool = False
+    has_current_agent: bool = False
 
     @property
     def has_crashing_release(self) -> bool:
         return bool(re.match(CRASHING_RELEASE_PATTERN, self.packages.installed.get("nfs-ganesha", "")))
 
-    @property
-    def needs_packages(self) -> bool:
-        return self.has_crashing_release or bool(self.packages.missing(PACKAGES))
+    def needs_packages(self, config: NfsConfig) -> bool:
+        return self.has_crashing_release or bool(self.packages.missing(required_packages(config)))
 
-    @property
-    def needs_backports(self) -> bool:
-        return self.needs_packages and self.codename == "trixie"
+    def needs_backports(self, config: NfsConfig) -> bool:
+        return self.needs_packages(config) and self.codename == "trixie"
 
 
 @dataclass(frozen=True)
@@ -69,6 +69,11 @@ class NfsCandidate:
     facts: NfsNodeFacts
 
 
+def required_packages(config: NfsConfig) -> tuple[str, ...]:
+    for_nodes = PACKAGES if config.has_node_servers else ()
+    return tuple(dict.fromkeys((*for_nodes, *(VOLUME_PACKAGES if config.has_volume_servers else ()))))
+
+
 def read_setup_facts(cluster: Cluster, state: ShareState, job: Job) -> NfsSetupFacts:
     nodes = [cluster.nodes[server.node] for server in require_reachable_servers(state)]
     facts = gather_or_raise({node.name: partial(read_node_facts, node) for node in nodes}, job)
@@ -78,16 +83,19 @@ def read_setup_facts(cluster: Cluster, state: ShareState, job: Job) -> NfsSetupF
 
 def read_node_facts(node: Node, job: Job) -> NfsNodeFacts:
     script = with_print_programs(load_script("share", "nfs", "facts.sh"))
-    command = replace(shell(script, *status_arguments(NFS_EVENTS)), read_only=True, identifying_words=4)
+    arguments = (*status_arguments(NFS_EVENTS), *status_arguments(FAILOVER_AGENT))
+    command = replace(shell(script, *arguments), read_only=True, identifying_words=4)
     result = run_revised_script(node, command, job, earlier_digests=("4292ee8b65ae508e",))
     tags = require_tagged_lines(node.name, result)
+    agent = parse_status(tags, FAILOVER_AGENT) if "installed" in tags else None
     return NfsNodeFacts(
         node=node.name,
-        packages=read_packages(node, PACKAGES, job),
+        packages=read_packages(node, sorted({*PACKAGES, *VOLUME_PACKAGES}) if agent else PACKAGES, job),
         firewall=read_firewall(node, job),
         codename=tags["codename"][0],
         has_current_files=not needs_installation(parse_status(tags, NFS_EVENTS)),
         is_port_in_use="port_in_use" in tags,
+        has_current_agent=not needs_installation(agent),
     )
 
 

@@ -8,7 +8,8 @@ from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
-from nasclustergui.subsystems.share.nfs.model import NfsServer
+from nasclustergui.subsystems.share.nfs.failover import volume_log_advice
+from nasclustergui.subsystems.share.nfs.model import NfsExport, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 
 
@@ -39,11 +40,48 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
         )
     if state.nfs.config is None:
         return
+    for volume, exports in state.nfs.config.exports_by_failover_volume.items():
+        yield from _volume_problems(state, volume, exports)
     for server in clustered_servers(state):
         if problem := _server_problem(state, server):
             yield problem
         if server.syntax_error_line:
             yield _syntax_problem(server)
+
+
+def _volume_problems(state: ShareState, name: str, exports: list[NfsExport]) -> Iterator[Problem]:
+    """A volume without a holder, and a holder that cannot be read, have problems of their own."""
+    volume = state.failover_volumes.get(name)
+    if volume is None or not volume.holder or (holder := state.nfs.server(volume.holder)).error:
+        return
+    missing = [
+        export for export in exports if not holder.serves(export) and export not in state.nfs.unavailable_exports
+    ]
+    restarts = holder.volume_server(name).restarts
+    if missing:
+        title = _("NFS-Ganesha on {node} has not loaded these exports: {exports}")
+    elif restarts:
+        title = _restarts_title(restarts)
+    else:
+        return
+    yield Problem(
+        key=f"share/nfs/volume/{name}",
+        severity=Severity.CRITICAL if missing else Severity.WARN,
+        title=title.format(node=holder.node, n=restarts, exports=summarize_names([export.path for export in missing])),
+        text=volume_log_advice(name),
+        action=_show_action(),
+        subject=holder.node,
+        fails_clients=bool(missing),
+        hidden_by_outage_of=holder.node,
+    )
+
+
+def _restarts_title(restarts: int) -> str:
+    return ngettext(
+        "NFS-Ganesha on {node} was restarted after {n} crash",
+        "NFS-Ganesha on {node} was restarted after {n} crashes",
+        restarts,
+    )
 
 
 def _unloaded_problem(node: str, paths: list[str]) -> Problem:
@@ -82,7 +120,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
     """Return the node's most important problem."""
     node = server.node
     unavailable = state.nfs.unavailable_exports
-    missing = [export for export in state.nfs.exports if not server.serves(export) and export not in unavailable]
+    missing = [export for export in state.nfs.node_exports if not server.serves(export) and export not in unavailable]
     fails_clients = any(state.addresses_on(node) or not state.nfs.serving_nodes(export) for export in missing)
     log = _("See /var/log/ganesha/ganesha.log on the node.")
     repair = _setup_action()
@@ -94,7 +132,11 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         title = _("{node} does not have the current NFS exports")
         text = _("Clients get different access when a floating address moves to this node.")
         action = repair
-    elif not server.responds:
+    elif _hinders_volume_exports(server):
+        title = _("{node} is not ready to export failover volumes")
+        text = _("Run the setup again to complete it.")
+        action = repair
+    elif server.has_node_server and not server.responds:
         title = _("NFS-Ganesha on {node} does not respond")
         text = log
         action = repair
@@ -121,11 +163,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         text = _("Run the setup again to complete it.")
         action = repair
     elif server.restarts:
-        title = ngettext(
-            "NFS-Ganesha on {node} was restarted after {n} crash",
-            "NFS-Ganesha on {node} was restarted after {n} crashes",
-            server.restarts,
-        )
+        title = _restarts_title(server.restarts)
         text = log
     else:
         return None
@@ -140,6 +178,12 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         hidden_by_outage_of=node,
         silenced_with_nodes=(node,),
     )
+
+
+def _hinders_volume_exports(server: NfsServer) -> bool:
+    if server.config is None or not server.config.has_volume_servers:
+        return False
+    return not server.can_serve_volumes or not (server.has_node_server or server.starts_at_boot)
 
 
 def _setup_action() -> Action:

@@ -17,7 +17,7 @@ def nfs_impact(state: NfsState, scenario: FailureScenario) -> Iterator[FailureEf
     unavailable = _("NFS export {path} would be unavailable")
     for export in state.exports:
         serving = set(state.serving_nodes(export))
-        if serving & scenario.failed_nodes and serving <= scenario.offline_nodes:
+        if serving & scenario.failed_nodes and {*serving, *state.capable_nodes(export)} <= scenario.offline_nodes:
             yield FailureEffect(Harm.OUTAGE, unavailable.format(path=export.path))
     for server in lost:
         for foreign in server.unmanaged_exports:  # No node could take it over, so this must not rule out every reboot.
@@ -33,10 +33,12 @@ def nfs_takeover_effects(state: ShareState, scenario: FailureScenario) -> Iterat
     lacking: set[str] = set()
     for address in state.public_addresses:
         if address.node in scenario.failed_nodes:
-            exports = list(filter(state.nfs.server(address.node).serves, state.nfs.exports))
+            volumes = {volume.name for volume in state.volumes_at(address.address)}
+            served = filter(state.nfs.server(address.node).serves, state.nfs.exports)
+            exports = [export for export in served if export.volume in volumes or not export.is_on_failover_volume]
             for node in set(address.configured_nodes) - scenario.offline_nodes:
                 member = state.ctdb_member(node)
-                if member and member.is_ok and not all(map(state.nfs.server(node).serves, exports)):
+                if member and member.is_ok and not all(map(state.nfs.server(node).can_take_over, exports)):
                     lacking.add(node)
     if lacking:
         title = _("NFS clients could move to a node that lacks their export: {nodes}")
@@ -49,7 +51,7 @@ def nfs_boot_effects(state: NfsState, nodes: Collection[str]) -> Iterator[Failur
         if server.error:
             title = _("The status of the NFS server on {node} cannot be read").format(node=server.node)
             yield FailureEffect(Harm.UNKNOWN, title, server.error)
-        elif server.config and not server.starts_at_boot:
+        elif server.config and server.has_node_server and not server.starts_at_boot:
             title = _("{name} would not start again on {node}").format(name="NFS-Ganesha", node=server.node)
             yield FailureEffect(Harm.OUTAGE, title, advice=_("Run the setup again to complete it."))
         elif is_edited_by_hand(server):
@@ -62,8 +64,8 @@ def pending_exports(state: NfsState, node: str) -> Iterator[str]:
     """List what a rolling maintenance must wait for before it takes down the next node."""
     server = state.server(node)
     for export in state.exports:
-        serving = state.serving_nodes(export)
-        if (server.config or server.error) and serving and node not in serving:
+        if (server.config or server.error) and state.serving_nodes(export) and not server.can_take_over(export):
             yield _("NFS export {path}").format(path=export.path)
-    if any(other.config and other.in_grace for other in state.servers):
+    volumes_in_grace = [own for other in state.servers for own in other.volume_servers if own.in_grace]
+    if volumes_in_grace or any(other.config and other.in_grace for other in state.servers):
         yield _("the end of the NFS grace period")

@@ -54,7 +54,7 @@ def nfs_join_steps(facts: SmbSetupFacts, joining: Iterable[str]) -> LifecycleSte
         if (candidate := facts.nfs_candidates.get(name)) is None:
             raise InvalidInput(facts.errors[name], field="nodes")
         steps += node_steps(state, candidate.server, candidate.facts, state.nfs.config)
-        warnings += node_warnings(candidate.facts)
+        warnings += node_warnings(candidate.facts, state.nfs.config)
     return LifecycleSteps(tuple(steps), tuple(dict.fromkeys(warnings)))
 
 

@@ -12,6 +12,8 @@ from nasclustergui.core.stored import stored_as
 
 UNIT = "nfs-ganesha"
 NFS_VERSIONS = ("3", "4.0", "4.1", "4.2")
+NFS_PORT = 2049
+VOLUME_PORTS = range(2050, 2070)
 NOBODY = 65534
 GANESHA_NOBODY = 2**32 - 2  # The default of Ganesha, which adopted exports may have
 ALL_CLIENTS = "*"
@@ -35,6 +37,7 @@ class NfsExport:
         versions: Major NFS versions.
         id: Part of every file handle, so it is the same on all nodes and never reused. 0 for a new export.
         allows_any_port: Whether clients may use unprivileged ports. Only adopted exports do.
+        volume_port: The port of the server that its failover volume has to itself. 0 on any other volume.
     """
 
     name: str
@@ -48,6 +51,15 @@ class NfsExport:
     versions: tuple[int, ...] = (4,)
     id: int = 0
     allows_any_port: bool = False
+    volume_port: int = 0
+
+    @property
+    def is_on_failover_volume(self) -> bool:
+        return bool(self.volume_port)
+
+    @property
+    def port(self) -> int:
+        return self.volume_port or NFS_PORT
 
     @property
     def path(self) -> str:
@@ -69,16 +81,33 @@ class NfsConfig:
     Attributes:
         revision: Counts the changes, and provides the IDs of new exports.
         probe_exports: The hidden exports for round trips.
+        has_node_servers: Whether each node runs a server for the volumes that all nodes mount.
+        has_volume_servers: Whether the nodes are prepared to run a server for each failover volume that they hold.
     """
 
     exports: tuple[NfsExport, ...] = ()
     highest_version: str = NFS_VERSIONS[-1]
     revision: int = 0
     probe_exports: tuple[NfsExport, ...] = ()
+    has_node_servers: bool = True
+    has_volume_servers: bool = False
 
     @property
     def all_exports(self) -> tuple[NfsExport, ...]:
         return (*self.exports, *self.probe_exports)
+
+    @property
+    def node_exports(self) -> tuple[NfsExport, ...]:
+        """The exports that every node serves."""
+        return tuple(export for export in self.exports if not export.is_on_failover_volume)
+
+    @property
+    def exports_by_failover_volume(self) -> dict[str, list[NfsExport]]:
+        volumes: dict[str, list[NfsExport]] = {}
+        for export in self.exports:
+            if export.is_on_failover_volume:
+                volumes.setdefault(export.volume, []).append(export)
+        return volumes
 
     def find_export(self, name: str) -> NfsExport | None:
         return next((export for export in self.exports if name in (export.name, export.path)), None)
@@ -102,6 +131,21 @@ class UnmanagedExport:
     in_kernel: bool = False
     clients: tuple[str, ...] = ()
     is_unloaded: bool = False
+
+
+@dataclass(frozen=True)
+class VolumeServer:
+    """The Ganesha of a failover volume, as its holder reports it. The attributes are as for `NfsServer`."""
+
+    volume: str
+    responds: bool = False
+    in_grace: bool = False
+    restarts: int = 0
+    loaded_export_ids: tuple[int, ...] = ()
+    unavailable_export_ids: tuple[int, ...] = ()
+
+    def serves(self, export: NfsExport) -> bool:
+        return self.responds and export.id in self.loaded_export_ids and export.id not in self.unavailable_export_ids
 
 
 @stored_as(
@@ -130,8 +174,9 @@ class NfsServer:
         has_mount_service: Whether rpcbind leads to the service with which NFS 3 clients mount.
         caching_volumes: The volumes that have write-behind or quick-read turned on.
         has_unmanaged_server: Whether the kernel's server runs, or Ganesha has a configuration of its own.
-        clients: The addresses that are connected to port 2049.
+        clients: The addresses that are connected to any of its NFS servers.
         has_unmanaged_nfs3: Whether the files of a hand-configured Ganesha ask for NFS 3.
+        can_serve_volumes: Whether it has the programs to export a failover volume.
     """
 
     node: str
@@ -155,6 +200,12 @@ class NfsServer:
     listens_on_all_addresses: bool = False
     edited_export_ids: tuple[int, ...] = ()
     has_unmanaged_nfs3: bool = False
+    volume_servers: tuple[VolumeServer, ...] = ()
+    can_serve_volumes: bool = True
+
+    @property
+    def has_node_server(self) -> bool:
+        return self.config is None or self.config.has_node_servers
 
     @property
     def fails_nfs3_mounts(self) -> bool:
@@ -163,9 +214,21 @@ class NfsServer:
 
     @property
     def needs_restart(self) -> bool:
-        return not self.responds or self.fails_nfs3_mounts or bool(self.replaced_dir_export_ids)
+        has_fault = not self.responds or self.fails_nfs3_mounts or bool(self.replaced_dir_export_ids)
+        return has_fault and self.has_node_server
+
+    def volume_server(self, volume: str) -> VolumeServer:
+        return next((server for server in self.volume_servers if server.volume == volume), VolumeServer(volume))
+
+    def can_take_over(self, export: NfsExport) -> bool:
+        """Return whether clients would find the export here after their address has moved."""
+        if export.is_on_failover_volume:
+            return self.can_serve_volumes and not self.error and export in (self.config.exports if self.config else ())
+        return self.serves(export)
 
     def serves(self, export: NfsExport) -> bool:
+        if export.is_on_failover_volume:
+            return self.volume_server(export.volume).serves(export)
         is_loaded = self.responds and self.config is not None and export.id in self.loaded_export_ids
         return is_loaded and export.id not in (*self.unavailable_export_ids, *self.replaced_dir_export_ids)
 
@@ -185,9 +248,15 @@ class NfsState:
         return self.config.exports if self.config else ()
 
     @property
+    def node_exports(self) -> tuple[NfsExport, ...]:
+        return self.config.node_exports if self.config else ()
+
+    @property
     def unavailable_exports(self) -> tuple[NfsExport, ...]:
         """The exports that no node can serve because their volume or directory is gone."""
         ids = {export_id for server in self.servers for export_id in server.unavailable_export_ids}
+        for server in self.servers:
+            ids.update(*(own.unavailable_export_ids for own in server.volume_servers))
         return tuple(export for export in self.exports if export.id in ids and not self.serving_nodes(export))
 
     def server(self, node: str) -> NfsServer:
@@ -195,3 +264,6 @@ class NfsState:
 
     def serving_nodes(self, export: NfsExport) -> list[str]:
         return [server.node for server in self.servers if server.serves(export)]
+
+    def capable_nodes(self, export: NfsExport) -> list[str]:
+        return [server.node for server in self.servers if server.can_take_over(export)]

@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.nfs.consequences import (
     readdir_failure_note,
 )
 from nasclustergui.subsystems.share.nfs.directory import directory_consequences, directory_steps
+from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_volume_port
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
@@ -48,15 +49,18 @@ from nasclustergui.subsystems.share.volume_options import (
 def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner: str = "") -> Plan:
     """Plan a new export. `owner` is as for `plan_set_export_owner`, or "" for the default."""
     config = require_config(state)
-    export = replace(validate_export(export), id=config.revision + 1)
+    require_feature(storage_named(state, export.volume), StorageFeature.NFS, field="volume")
+    export = replace(validate_export(with_volume_port(state, config, export)), id=config.revision + 1)
     if existing := config.find_export(export.name):
         error = AlreadyInEffect if existing == replace(export, id=existing.id) else NameTaken
         raise error(_("Export {name} already exists.").format(name=export.name), field="name")
-    require_feature(storage_named(state, export.volume), StorageFeature.NFS, field="volume")
-    if export.volume not in state.volumes or not state.volumes[export.volume].is_started:
+    volume = state.volumes.get(export.volume)
+    if not export.is_on_failover_volume and not (volume and volume.is_started):
         text = _("There is no started volume named “{volume}”.").format(volume=export.volume)
         raise InvalidInput(text, field="volume")
+    require_server_for(config, export)
     locking_steps = tuple(posix_locking_steps(state, export, (*config.exports, export)))
+    notes = () if export.is_on_failover_volume else (readdir_failure_note(), volume_options_consequence(export.volume))
     plan = _plan_exports(
         state,
         (*config.exports, export),
@@ -66,21 +70,20 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
             *export_warnings(state, export),
             *directory_consequences(state, export, owner),
             *posix_locking_consequences(locking_steps),
-            readdir_failure_note(),
-            volume_options_consequence(export.volume),
+            *notes,
         ),
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
-    steps = (
-        *volume_steps(state, export.volume, plan.nodes),
-        *directory_steps(state, export, owner),
-        *_round_trip_steps(state, export.volume),
-        *locking_steps,
-        *plan.steps,
-    )
-    locked = (*LOCKED_RESOURCES, f"gluster/{export.volume}/settings", *(["share/smb"] if locking_steps else []))
-    return replace(plan, steps=steps, locked_resources=locked)
+    preparation = tuple(directory_steps(state, export, owner))
+    locked = list(LOCKED_RESOURCES)
+    if not export.is_on_failover_volume:
+        mounting = volume_steps(state, export.volume, plan.nodes)
+        preparation = (*mounting, *preparation, *_round_trip_steps(state, export.volume))
+        locked.append(f"gluster/{export.volume}/settings")
+    if locking_steps:
+        locked.append("share/smb")
+    return replace(plan, steps=(*preparation, *locking_steps, *plan.steps), locked_resources=tuple(locked))
 
 
 @rebuildable_from_fresh_state

@@ -5,10 +5,11 @@ from __future__ import annotations
 import json
 import re
 from base64 import b64decode
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 
+from nasclustergui.core.codec import from_json_data
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
@@ -17,7 +18,7 @@ from nasclustergui.core.resources import load_compact_script, resource_text
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, edited_exports, parse_config
-from nasclustergui.subsystems.share.nfs.model import NfsServer, NfsState, UnmanagedExport
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer, NfsState, UnmanagedExport, VolumeServer
 from nasclustergui.subsystems.share.nfs.syntax import find_syntax_error
 from nasclustergui.subsystems.share.nfs.unmanaged import unlisted_exports
 
@@ -55,6 +56,7 @@ def parse_server(node: str, result: Result) -> NfsServer:
         restarts = int(tags.get("NRestarts", ["0"])[0])
         unavailable_ids = tuple(map(int, tags.get("unavailable", ())))
         replaced_ids = tuple(map(int, tags.get("replaced", ())))
+        volume_servers = tuple(from_json_data(VolumeServer, json.loads(line)) for line in tags.get("volume", ()))
     except (ValueError, LookupError, TypeError) as error:
         raise unexpected_output_error(node, result) from error
     config = parse_config(node, text) if text else None
@@ -70,7 +72,7 @@ def parse_server(node: str, result: Result) -> NfsServer:
         config=config,
         config_text=text,
         syntax_error_line=find_syntax_error(text),
-        starts_at_boot=tags.get("UnitFileState") == ["enabled"] and "event_script_disabled" not in tags,
+        starts_at_boot=_is_ready_for_boot(tags, config),
         responds="responds" in tags,
         in_grace="grace" in tags,
         restarts=restarts,
@@ -86,7 +88,15 @@ def parse_server(node: str, result: Result) -> NfsServer:
         unmanaged_exports=(*foreign, *_parse_kernel_exports(tags.get("kernel_export", ()))),
         clients=tuple(sorted(clients - {"127.0.0.1"})),
         listens_on_all_addresses=not {"*:2049", "0.0.0.0:2049"}.isdisjoint(tags.get("listener", ())),
+        volume_servers=volume_servers,
+        can_serve_volumes="no_volume_server" not in tags,
     )
+
+
+def _is_ready_for_boot(tags: Mapping[str, list[str]], config: NfsConfig | None) -> bool:
+    if config and not config.has_node_servers:  # The package's server would take the port of a volume.
+        return tags.get("UnitFileState") == ["masked"]
+    return tags.get("UnitFileState") == ["enabled"] and "event_script_disabled" not in tags
 
 
 def _parse_kernel_exports(lines: Iterable[str]) -> list[UnmanagedExport]:

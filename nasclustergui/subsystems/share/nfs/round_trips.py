@@ -16,7 +16,7 @@ def with_probe_exports(state: ShareState, config: NfsConfig, volumes: Collection
     account_id = probe_account_id(state.nodes)
     revision = config.revision
     exports = []
-    for volume in sorted(volumes):
+    for volume in sorted(set(volumes) - config.exports_by_failover_volume.keys()):
         export = NfsExport(
             name=probe_share_name(volume),
             volume=volume,

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer
+from nasclustergui.subsystems.share.mounts import mount_point
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 
 
 def clustered_servers(state: ShareState) -> list[NfsServer]:
@@ -28,3 +32,15 @@ def require_config(state: ShareState) -> NfsConfig:
     if state.nfs.config is None or not all(server.config for server in servers):
         raise InvalidInput(_("NFS is not set up on all share nodes."), hint=_("Set up NFS first."))
     return state.nfs.config
+
+
+def export_root(export: NfsExport) -> str:
+    """Return where the nodes mount the export's volume."""
+    return failover_mount_point(export.volume) if export.is_on_failover_volume else mount_point(export.volume)
+
+
+def directory_node(state: ShareState, export: NfsExport) -> str:
+    """Return a node on which the export's directory can be changed. Raises InvalidInput."""
+    if export.is_on_failover_volume:
+        return storage_of(state, export).prepare_share("", require_admin_node(state)).node.name
+    return clustered_servers(state)[0].node

@@ -26,24 +26,23 @@ from nasclustergui.subsystems.share.nfs.config import (
     CONFIG_FILE,
     EVENT_SCRIPT,
     MOUNT_PORT,
-    NFS_PORT,
     RPCBIND_PORT,
     render_config,
 )
 from nasclustergui.subsystems.share.nfs.consequences import failover_note, overwrite_warnings, readdir_failure_note
 from nasclustergui.subsystems.share.nfs.facts import (
     CRASHING_RELEASE_PATTERN,
-    PACKAGES,
     NfsNodeFacts,
     NfsSetupFacts,
+    required_packages,
     service_files,
 )
-from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsServer
+from nasclustergui.subsystems.share.nfs.failover import agent_update_steps, mask_step, with_needed_servers
+from nasclustergui.subsystems.share.nfs.model import NFS_PORT, UNIT, VOLUME_PORTS, NfsConfig, NfsServer
 from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
 from nasclustergui.subsystems.share.nfs.steps import LOCKED_RESOURCES, config_step
 from nasclustergui.subsystems.share.nfs.version import parse_version
 
-_PORTS = (PortRule(NFS_PORT), PortRule(RPCBIND_PORT), PortRule(MOUNT_PORT))
 _IS_STABLE = f"""release=$(ganesha.nfsd -v | grep Release) || exit
 ! echo "$release" | grep 'V{CRASHING_RELEASE_PATTERN}' >&2"""
 
@@ -54,16 +53,18 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
     _require_shared_directory(state)
     servers = require_reachable_servers(state)
     config = state.nfs.config or NfsConfig(highest_version=parse_version(facts.central_config_version or "4"))
+    config = with_needed_servers(state, config)
     title = _("Set up NFS")
     steps = [step for node in facts.nodes for step in node_steps(state, state.nfs.server(node.node), node, config)]
     if not steps:
         raise AlreadyInEffect(_("NFS is already set up on all share nodes."))
-    warnings = dict.fromkeys(warning for node in facts.nodes for warning in node_warnings(node))
+    warnings = dict.fromkeys(warning for node in facts.nodes for warning in node_warnings(node, config))
+    notes = (failover_note(), readdir_failure_note()) if config.has_node_servers else ()
     return Plan(
         title=title,
         cluster=cluster,
         steps=tuple(steps) if config.exports else in_parallel(title, steps),
-        consequences=(*overwrite_warnings(servers), *warnings, failover_note(), readdir_failure_note()),
+        consequences=(*overwrite_warnings(servers), *warnings, *notes),
         undo_text=_("To end NFS access to the files, delete the exports."),
         locked_resources=LOCKED_RESOURCES,
         estimated_seconds=60.0,
@@ -72,7 +73,10 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
 
 
 def _require_shared_directory(state: ShareState) -> str:
-    """Return the directory of CTDB's cluster lock, in which the nodes also keep their lists of NFS clients."""
+    """Return the directory of CTDB's cluster lock, in which the nodes also keep their lists of NFS clients.
+
+    Return "" if the lock is in Ceph. Only failover volumes can then be exported, which have lists of their own.
+    """
     if state.ctdb is None or not state.public_addresses:
         raise InvalidInput(_("NFS needs CTDB and its floating addresses."), hint=_("Set up clustered SMB first."))
     if unknown := [member.node for member in state.ctdb.members if state.node(member.node) is None]:
@@ -81,8 +85,9 @@ def _require_shared_directory(state: ShareState) -> str:
     for word in reversed(state.ctdb.cluster_lock.split()):  # A path, or a helper with arguments
         if any(node.mount_of(word) for node in state.nodes):
             return str(PurePosixPath(word).parent)
-    hint = _("Failover volumes cannot be exported over NFS yet.") if state.has_lock_in_ceph else ""
-    raise InvalidInput(_("NFS needs CTDB's cluster lock to be on a GlusterFS volume."), hint=hint)
+    if state.has_lock_in_ceph:
+        return ""
+    raise InvalidInput(_("NFS needs CTDB's cluster lock to be on a GlusterFS volume."))
 
 
 def removal_step(node: str) -> Step:
@@ -99,30 +104,56 @@ def node_steps(state: ShareState, server: NfsServer, facts: NfsNodeFacts, config
     if server.has_unmanaged_server or facts.is_port_in_use:
         text = _("{node} already has an NFS server, or another program uses port 2049.").format(node=node)
         raise InvalidInput(text, hint=_("The existing service is left unchanged. A node can run only one NFS server."))
-    if facts.needs_packages:
-        yield ganesha_install_step(facts)
-    yield from firewall_steps(node, facts.firewall, _PORTS)
-    is_incomplete = facts.needs_packages or not (facts.has_current_files and server.starts_at_boot and server.config)
+    needs_packages = facts.needs_packages(config)
+    if needs_packages:
+        yield ganesha_install_step(facts, config)
+    yield from firewall_steps(node, facts.firewall, _port_rules(config))
+    if config.has_volume_servers and not facts.has_current_agent:
+        yield from agent_update_steps(node)
+    is_incomplete = needs_packages or not (server.starts_at_boot and server.config)
+    if config.has_node_servers:
+        is_incomplete = is_incomplete or not facts.has_current_files
     if is_incomplete:
-        write = program_step(NFS_EVENTS, node, _("Write the unit and CTDB's event script for NFS"))
-        removal = removal_step(node)
-        yield (
-            write
-            if server.config
-            else replace(write, undo_command=removal.command, undo_postconditions=removal.postconditions)
-        )
-        command = shell(load_script("share", "nfs", "enable.sh"), directory, EVENT_SCRIPT, UNIT)
-        enable = Step(_("Start NFS-Ganesha at boot"), node, command, driver="nodes")
-        yield enable.with_postconditions(unit_is_enabled(UNIT))
-    if is_incomplete or server.needs_restart or server.config_text != render_config(config):
-        yield config_step(server, config, restart=True, exports_allowed_to_fail=state.nfs.unavailable_exports)
+        yield from _unit_steps(server, directory) if config.has_node_servers else [mask_step(node)]
+    restart = is_incomplete or server.needs_restart or _differs_for_node_server(server, config)
+    if restart or server.config_text != render_config(config):
+        yield config_step(server, config, restart=restart, exports_allowed_to_fail=state.nfs.unavailable_exports)
 
 
-def ganesha_install_step(facts: NfsNodeFacts) -> Step:
-    step = install_step(facts.node, PACKAGES)
-    if facts.needs_backports:
+def _differs_for_node_server(server: NfsServer, config: NfsConfig) -> bool:
+    """Preparing the nodes for failover volumes is no reason to restart their own servers."""
+    if server.config is None:
+        return True
+    comparable = replace(config, has_volume_servers=server.config.has_volume_servers, revision=server.config.revision)
+    return server.config_text != render_config(comparable)
+
+
+def _unit_steps(server: NfsServer, directory: str) -> Iterator[Step]:
+    node = server.node
+    write = program_step(NFS_EVENTS, node, _("Write the unit and CTDB's event script for NFS"))
+    removal = removal_step(node)
+    yield (
+        write
+        if server.config
+        else replace(write, undo_command=removal.command, undo_postconditions=removal.postconditions)
+    )
+    command = shell(load_script("share", "nfs", "enable.sh"), directory, EVENT_SCRIPT, UNIT)
+    enable = Step(_("Start NFS-Ganesha at boot"), node, command, driver="nodes")
+    yield enable.with_postconditions(unit_is_enabled(UNIT))
+
+
+def _port_rules(config: NfsConfig) -> tuple[PortRule, ...]:
+    for_nfs3 = (PortRule(RPCBIND_PORT), PortRule(MOUNT_PORT)) if config.has_node_servers else ()
+    for_volumes = (PortRule(VOLUME_PORTS[0], VOLUME_PORTS[-1]),) if config.has_volume_servers else ()
+    return (PortRule(NFS_PORT), *for_nfs3, *for_volumes)
+
+
+def ganesha_install_step(facts: NfsNodeFacts, config: NfsConfig) -> Step:
+    packages = required_packages(config)
+    step = install_step(facts.node, packages)
+    if facts.needs_backports(config):
         script = with_replace_file(load_compact_script("share", "nfs/backports.sh"))
-        step = replace(step, command=apt_script_command(script, "trixie-backports", *PACKAGES))
+        step = replace(step, command=apt_script_command(script, "trixie-backports", *packages))
     elif facts.has_crashing_release:
         text = _("{node} has NFS-Ganesha 5 or 6, which crashes with GlusterFS.").format(node=facts.node)
         raise InvalidInput(text, hint=_("Install release 4, or 9 or later."))
@@ -130,8 +161,8 @@ def ganesha_install_step(facts: NfsNodeFacts) -> Step:
     return step.with_postconditions(command_succeeds(description, shell(_IS_STABLE)))
 
 
-def node_warnings(facts: NfsNodeFacts) -> Iterator[Consequence]:
-    yield from firewall_warnings(facts.node, facts.firewall, _PORTS)
-    if facts.needs_backports:
+def node_warnings(facts: NfsNodeFacts, config: NfsConfig) -> Iterator[Consequence]:
+    yield from firewall_warnings(facts.node, facts.firewall, _port_rules(config))
+    if facts.needs_backports(config):
         text = _("Debian 13's own release 6.5 crashes with GlusterFS. The package source is added if it is missing.")
         yield Consequence(Severity.WARN, _("NFS-Ganesha is installed from trixie-backports"), text)

@@ -25,6 +25,7 @@ def nfs_json(state: ShareState, health: ObjectHealth = UNASSESSED) -> dict[str, 
             "responds": server.responds,
             "in_grace": server.in_grace,
             "restarts": server.restarts,
+            "volume_servers": to_json_data(server.volume_servers),
             "clients": list(server.clients),
             "unmanaged_exports": to_json_data(server.unmanaged_exports),
         }

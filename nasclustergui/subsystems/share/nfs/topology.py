@@ -26,8 +26,10 @@ def nfs_row(state: ShareState) -> TopologyRow:
 def _member(state: NfsState, server: NfsServer) -> TopologyMember:
     if server.error:
         return TopologyMember(server.node, DisplayState.UNKNOWN, _("Unknown"))
-    if not server.responds:
+    if server.has_node_server and not server.responds:
         return TopologyMember(server.node, DisplayState.CRITICAL, _("Unavailable"))
-    if server.fails_nfs3_mounts or not all(map(server.serves, state.exports)):
+    if server.fails_nfs3_mounts or not all(map(server.can_take_over, state.exports)):
         return TopologyMember(server.node, DisplayState.WARNING, _("Degraded"))
+    if not all(own.responds for own in server.volume_servers):
+        return TopologyMember(server.node, DisplayState.CRITICAL, _("Unavailable"))
     return TopologyMember(server.node)

@@ -42,6 +42,12 @@ def validate_export(export: NfsExport, *, is_new: bool = True) -> NfsExport:
         raise InvalidInput(text, field="read_only")
     if not export.versions or not set(export.versions) <= {3, 4}:
         raise InvalidInput(_("Choose NFS 3, NFS 4 or both."), field="versions")
+    if export.is_on_failover_volume and 3 in export.versions:
+        text = _("Failover volumes are exported with NFS 4 only, because NFS 3 has no locks that could move with them.")
+        raise InvalidInput(text, field="versions")
+    if export.is_on_failover_volume and not directory:
+        text = _("A failover volume cannot be exported as a whole, because NFS would not reach its shares' subvolumes.")
+        raise InvalidInput(text, field="directory", hint=_("Export a directory instead."))
     anonymous_ids = {export.anonymous_uid, export.anonymous_gid} - (set() if is_new else {GANESHA_NOBODY})
     if not all(0 < number <= MAX_ID for number in anonymous_ids):
         raise InvalidInput(_("The anonymous IDs must be between 1 and {maximum}.").format(maximum=MAX_ID))

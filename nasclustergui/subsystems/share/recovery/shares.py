@@ -16,6 +16,7 @@ from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare, V
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.nfs.directory import directory_steps
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts
+from nasclustergui.subsystems.share.nfs.failover import require_server_for, with_needed_servers, with_volume_port
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsState
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
@@ -118,8 +119,10 @@ def _merged_exports(state: ShareState, saved: SavedServer) -> NfsConfig | None:
     """The exports get IDs that the former server has not used, because its clients' file handles are void."""
     if saved.nfs is None or not saved.exports:
         return state.nfs.config
-    config = state.nfs.config or NfsConfig(highest_version=saved.nfs.highest_version)
-    for export in saved.exports:
+    config = with_needed_servers(state, state.nfs.config or NfsConfig(highest_version=saved.nfs.highest_version))
+    for saved_export in saved.exports:
+        export = with_volume_port(state, config, saved_export)
+        require_server_for(config, export)
         if not _has_export(config, export):
             revision = max(config.revision, saved.nfs.revision) + 1
             restored = replace(validate_export(export, is_new=False), id=revision)
@@ -182,4 +185,4 @@ def share_consequences(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts
         text = _("If you restricted a share with Windows' Computer Management or sharesec, do that again.")
         yield Consequence(Severity.WARN, _("This backup lacks the share permissions"), text)
     for facts in nfs.nodes:
-        yield from node_warnings(facts)
+        yield from node_warnings(facts, _merged_exports(state, saved) or config)

@@ -29,7 +29,6 @@ class FailoverStorage(ShareStorage):
         return {
             StorageFeature.PREVIOUS_VERSIONS: _("Failover volumes have no snapshots and previous versions yet."),
             StorageFeature.SIZE_LIMITS: _("Shares on failover volumes have no size limits yet."),
-            StorageFeature.NFS: _("Failover volumes cannot be exported over NFS yet."),
             StorageFeature.BACKUPS: _("Failover volumes cannot be backed up or restored yet."),
             StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
             StorageFeature.TUNING: _("Tuning sets GlusterFS options, which a failover volume does not have."),

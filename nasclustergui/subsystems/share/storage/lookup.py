@@ -5,12 +5,13 @@ from __future__ import annotations
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.gluster import GlusterStorage
 from nasclustergui.subsystems.share.storage.interface import ShareStorage, StorageFeature
 
 
-def storage_of(state: ShareState, share: SmbShare) -> ShareStorage:
+def storage_of(state: ShareState, share: SmbShare | NfsExport) -> ShareStorage:
     return (FailoverStorage if share.is_on_failover_volume else GlusterStorage)(state, share.volume)
 
 

@@ -9,6 +9,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.subsystems.share.nfs.model import UnmanagedExport
 from nasclustergui.subsystems.share.page.page import SharesPage
 from tests.gui.page_pictures import save_screenshot, show_with_header
+from tests.support import failover_nfs
 from tests.support.nfs import NOT_SET_UP, SERVING, with_servers
 from tests.support.shares import PROFILE
 
@@ -59,5 +60,27 @@ def test_owner_is_chosen_for_a_new_or_an_existing_export(qtbot: QtBot, output: P
     panel = table.dialog.consequences_panel
     qtbot.waitUntil(lambda: panel.height() >= panel.heightForWidth(panel.width()) > 100)
     save_screenshot(table.dialog, output / "nfs-create-dialog.png")
+    table.dialog.reject()
+    window.close()
+
+
+def test_a_failover_volume_is_exported(qtbot: QtBot, output: Path) -> None:
+    page = SharesPage(PROFILE)
+    page.set_state(failover_nfs.SERVING)
+    window = show_with_header(page, "Shares", qtbot, QSize(1142, 640))
+    table = page.tables["nfs"]
+    page.run_action("share.nfs.copy:/projects")
+    assert "port=2050" in QApplication.clipboard().text()
+    save_screenshot(window, output / "nfs-failover-export.png")
+    table.trigger_action("create")
+    table.dialog.volume.setCurrentIndex(table.dialog.volume.findData("fast"))
+    table.dialog.name.setText("new")
+    table.dialog.read_write.setText("10.20.0.9")
+    assert not table.dialog.review_button.isEnabled()
+    table.dialog.directory.setText("projects")
+    assert "Clients mount from 10.20.0.210, port 2050" in [note.title for note in table.dialog.plan.consequences]
+    panel = table.dialog.consequences_panel
+    qtbot.waitUntil(lambda: panel.height() >= panel.heightForWidth(panel.width()) > 100)
+    save_screenshot(table.dialog, output / "nfs-failover-dialog.png")
     table.dialog.reject()
     window.close()

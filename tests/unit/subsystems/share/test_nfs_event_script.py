@@ -20,15 +20,17 @@ pytestmark = needs_linux("the tools of a node")
 def event(tmp_path: Path) -> Callable[[str], None]:
     script = resource_text("share", "nfs", "events.sh")
     script = script.replace("=/var/lib/nascluster/", f"={tmp_path}/").replace("=/run/", f"={tmp_path}/run/")
-    for name, text in {"events": script, "busctl": f"#!/bin/sh\necho >>{tmp_path}/graces", "ctdb": "#!/bin/sh"}.items():
+    script = script.replace("/etc/nascluster-volumes", str(tmp_path))
+    ctdb = f"#!/bin/sh\ncat {tmp_path}/ctdb$1 2>/dev/null"
+    for name, text in {"events": script, "busctl": f"#!/bin/sh\necho >>{tmp_path}/graces", "ctdb": ctdb}.items():
         (tmp_path / name).write_text(text)
         (tmp_path / name).chmod(0o755)
     for client in ("own/v4recov/node1/anna", "own/v4recov/node2/outdated", "peer/v4old/node1/bert"):
         (tmp_path / "nfs-shared/nfs" / client).mkdir(parents=True)
     (tmp_path / "nfs-recovery").symlink_to("nfs-shared/nfs/own")
 
-    def run(name: str) -> None:
-        subprocess.run([tmp_path / "events", name], env={"PATH": f"{tmp_path}:{os.defpath}"}, check=True)
+    def run(line: str) -> None:
+        subprocess.run([tmp_path / "events", *line.split()], env={"PATH": f"{tmp_path}:{os.defpath}"}, check=True)
 
     return run
 
@@ -45,6 +47,21 @@ def test_a_takeover_run_waits_for_one_grace_period(event: Callable[[str], None],
         for name in ("takeip", "takeip", "takeip", "ipreallocated"):
             event(name)
         assert len((tmp_path / "graces").read_text()) == runs
+
+
+@pytest.mark.parametrize(("connections", "graces"), [("", 0), ("192.0.2.9:800 192.0.2.20:2049", 1)])
+def test_a_failover_volumes_address_starts_a_grace_period_only_for_clients_of_this_server(
+    event: Callable[[str], None], tmp_path: Path, connections: str, graces: int
+) -> None:
+    (tmp_path / "fast.json").write_text('{"address": "192.0.2.20"}')
+    (tmp_path / "ctdbgettickles").write_text(connections)
+    (tmp_path / "ctdb-X").write_text("|192.0.2.2|0|\n|192.0.2.20|0|\n")
+    event("ipreallocated")
+    (tmp_path / "ctdb-X").write_text("|192.0.2.2|0|\n|192.0.2.20|1|\n")
+    for line in ("takeip eth0 192.0.2.20 24", "ipreallocated"):
+        (tmp_path / "graces").write_text("")
+        event(line)
+        assert len((tmp_path / "graces").read_text()) == graces
 
 
 class MonitoredNode:
