@@ -67,6 +67,7 @@ nav:
           - user/storage/s3.md
           - user/storage/cephfs.md
           - user/storage/failover-volumes.md
+          - user/storage/failover-snapshots.md
       - Client access:
           - user/client-access/clustered-smb.md
           - user/client-access/permissions.md
@@ -179,6 +180,7 @@ nav:
           - de/storage/s3.md
           - de/storage/cephfs.md
           - de/storage/failover-volumes.md
+          - de/storage/failover-snapshots.md
       - Client-Zugriff:
           - de/client-access/clustered-smb.md
           - de/client-access/permissions.md

@@ -16,11 +16,11 @@ from nasclustergui.subsystems.gluster.snapshots import plans
 from nasclustergui.subsystems.gluster.snapshots.dialogs import (
     CloneSnapshotDialog,
     RestoreSnapshotDialog,
-    ScheduleDialog,
     TakeSnapshotDialog,
 )
 from nasclustergui.subsystems.gluster.snapshots.view.section import SnapshotsSection
 from nasclustergui.ui.jobs.runner import is_finished
+from nasclustergui.ui.plans.snapshot_schedule import ScheduleDialog
 from nasclustergui.ui.theme import manager as theme
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab

@@ -9,6 +9,7 @@ from nasclustergui.cluster.probes.model import RoundTripSteps
 from nasclustergui.cluster.probes.plans import plan_disable_round_trips, plan_enable_round_trips
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.attributes.plans import (
     plan_repair_attributes,
 )
@@ -57,12 +58,7 @@ from nasclustergui.subsystems.gluster.snapshots import plans as snapshots
 from nasclustergui.subsystems.gluster.snapshots import schedule_plans
 from nasclustergui.subsystems.gluster.snapshots.boot_mounts import SharedUuidMounts, with_mount_corrections
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotConfig, SnapshotInventory
-from nasclustergui.subsystems.gluster.snapshots.schedule import (
-    NodeSchedule,
-    SchedulePeriod,
-    ScheduleStatus,
-    SnapshotSchedule,
-)
+from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, ScheduleStatus
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry, SplitBrainKind
 from nasclustergui.subsystems.gluster.split_brain.plans import plan_resolve
 from nasclustergui.subsystems.gluster.split_brain.policy import ResolutionPolicy, decide

@@ -58,6 +58,7 @@ from tests.support import (
     probe_states,
     scaling_states,
     shares,
+    subvolume_states,
 )
 
 DOWN = {"online": False}
@@ -101,7 +102,11 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     no_ipvs = probe_states.probed_cluster(causes=(ipvs_problem(["node1"], ["web:8080"]),))
     yield "the routing mesh has no IPVS", no_ipvs
     with_shares = replace(cluster_scenes.healthy(), profile=shares.PROFILE)
-    for description, samba in (*shares.TROUBLES.items(), *failover_states.TROUBLES.items()):
+    for description, samba in (
+        *shares.TROUBLES.items(),
+        *failover_states.TROUBLES.items(),
+        *subvolume_states.TROUBLES.items(),
+    ):
         yield description, having(with_shares, share=samba)
     yield "a domain join was interrupted", having(with_shares, share=domain.HALF_JOINED)
     causes = tuple(domain_problems({"node1": replace(domain.LOOKUP, controllers=())}))

@@ -9,6 +9,7 @@ from nasclustergui.subsystems.share.ctdb.dialogs import FloatingAddressesDialog,
 from nasclustergui.subsystems.share.failover import dialogs as failover
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
+from nasclustergui.subsystems.share.subvolumes import dialogs as snapshots
 from nasclustergui.subsystems.share.tuning.dialogs import TuneShareDialog
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.subsystems.share.users.dialogs import (
@@ -20,7 +21,7 @@ from nasclustergui.subsystems.share.users.dialogs import (
 from nasclustergui.subsystems.share.users.import_dialog import ImportUsersDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from tests.support import failover_states
+from tests.support import failover_states, subvolume_states
 from tests.support.domain_dialogs import domain_dialogs
 from tests.support.shares import OFFICE, PROFILE, WITH_ROUND_TRIPS
 
@@ -42,6 +43,12 @@ def share_dialogs(window: QWidget) -> Iterator[QDialog]:
     yield MoveAddressDialog(context, "node2")
     yield FloatingAddressesDialog(context)
     yield from _failover_dialogs(context._replace(state=failover_states.HEALTHY))
+    for kind in (
+        snapshots.CreateShareSnapshotDialog,
+        snapshots.ShareScheduleDialog,
+        snapshots.RemoveShareScheduleDialog,
+    ):
+        yield kind(context._replace(state=subvolume_states.HEALTHY), "projects")
 
 
 def _failover_dialogs(context: DialogContext) -> Iterator[QDialog]:

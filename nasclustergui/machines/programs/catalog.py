@@ -20,6 +20,7 @@ _NFS_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
 _FAILOVER = "/usr/local/lib/nascluster-volume"
 FAILOVER_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-volumes.script"
 _FAILOVER_DROP_IN = f"{UNITS_DIR}/ctdb.service.d/nascluster-volumes.conf"
+_SUBVOLUMES = "/usr/local/lib/nascluster-subvolumes"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
 _FOLLOW = "/usr/local/lib/nascluster-follow"
@@ -39,6 +40,7 @@ _VERIFY_UNITS = (
     *("nascluster-verify-agent.socket", "nascluster-verify.timer", "nascluster-verify-watch.service"),
 )
 _RECYCLE_UNITS = ("nascluster-recycle.service", "nascluster-recycle.timer")
+_SUBVOLUMES_UNITS = ("nascluster-subvolumes.service", "nascluster-subvolumes.timer")
 _ANNOUNCE_UNITS = ("nascluster-announce.service", "nascluster-announce-wsd.service", "nascluster-announce-mdns.service")
 _DNS_UNITS = ("nascluster-dns.service", "nascluster-dns.timer")
 _SMARTD_UNITS = ("nascluster-smartd.service", "nascluster-disk-health.service", "nascluster-disk-health.timer")
@@ -219,6 +221,21 @@ FAILOVER_AGENT = NodeProgram(
     in_use_test="ls /etc/nascluster-volumes/*.json",
     removal_command="failover-volume delete",
 )
+SUBVOLUME_MAINTENANCE = NodeProgram(
+    name="subvolumes",
+    title=N_("Snapshots and size limits of failover volumes"),
+    version=1,
+    own_files=lambda: {
+        **_copies(_SUBVOLUMES, "subvolumes", "nascluster-subvolumes", "free-space", "nascluster_subvolumes/*.py"),
+        **_copies(UNITS_DIR, "subvolumes", *_SUBVOLUMES_UNITS),
+    },
+    main_file=f"{_SUBVOLUMES}/nascluster-subvolumes",
+    paths=(_SUBVOLUMES,),
+    units=_SUBVOLUMES_UNITS,
+    packages=("python3", "btrfs-progs"),
+    in_use_test="ls /etc/nascluster-volumes/*.json",
+    removal_command="failover-volume delete",
+)
 FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
@@ -383,6 +400,7 @@ NODE_PROGRAMS = (
     DNS_RENEWAL,
     NFS_EVENTS,
     FAILOVER_AGENT,
+    SUBVOLUME_MAINTENANCE,
     FILE_IMPORT,
     BACKUP_RUNNER,
     BACKEND_SYNC_AGENT,

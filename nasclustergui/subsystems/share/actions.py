@@ -26,6 +26,7 @@ from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.interface import StorageFeature
 from nasclustergui.subsystems.share.storage.lookup import storage_of
+from nasclustergui.subsystems.share.subvolumes.actions import share_snapshot_actions, snapshot_actions
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
 
@@ -37,6 +38,7 @@ def row_actions() -> dict[str, list[RowAction]]:
         "smb": _share_actions(),
         "nfs": _export_actions(),
         "failover": _failover_actions(),
+        "snapshots": snapshot_actions(),
         "sessions": [RowAction("remove", _("Close session…"), "unplug", plan_close_session)],
         "files": [RowAction("remove", _("Close file…"), "lock-open", plan_close_file)],
         "users": [*_user_actions(), *domain_actions()],
@@ -204,6 +206,7 @@ def _share_actions() -> list[RowAction]:
             has_button=False,
             keywords="chmod world readable",
         ),
+        *share_snapshot_actions(),
         *_speed_actions(applies_to=lambda share: share.volume),
         RowAction(
             "server",

@@ -220,7 +220,10 @@ def is_share_full(state: ShareState, share: SmbShare) -> bool:
     is_writable = not parse_smb_bool(share.parameter_value("read only", "yes"))
     if share.is_on_failover_volume:
         space = state.require_failover_volume(share.volume).space
-        return is_writable and space is not None and not space.available
+        # btrfs reserves room for each write, so it refuses them shortly before the limit.
+        limited = (usage for usage in state.usage if usage.share == share.name and usage.total)
+        is_at_limit = any(usage.total - usage.used < min(2**20, usage.total / 20) for usage in limited)
+        return is_writable and (is_at_limit or (space is not None and not space.available))
     directories = (node.directory(share.path) for node in state.nodes if node.name in share.nodes and not node.error)
     is_at_limit = any(usage.share == share.name and 0 < usage.total <= usage.used for usage in state.usage)
     return is_writable and (is_at_limit or any(directory and directory.is_full for directory in directories))

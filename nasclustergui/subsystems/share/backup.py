@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.packages import install_step
-from nasclustergui.machines.programs.catalog import DNS_RENEWAL, FAILOVER_AGENT, FILE_IMPORT
+from nasclustergui.machines.programs.catalog import DNS_RENEWAL, FAILOVER_AGENT, FILE_IMPORT, SUBVOLUME_MAINTENANCE
 from nasclustergui.machines.scripts import require_tagged_lines
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node
@@ -50,6 +50,7 @@ def backup_services() -> Iterator[BackupService]:
             agent_unit("*"),
             f"{CLEANER_UNIT}.*",
             *DNS_RENEWAL.units,
+            *SUBVOLUME_MAINTENANCE.units,
         ),
         paths=(
             "/etc/samba",
@@ -62,6 +63,7 @@ def backup_services() -> Iterator[BackupService]:
             *FILE_IMPORT.paths,
             *FAILOVER_AGENT.paths,
             "/etc/systemd/system/nascluster-nfs@.service",
+            *SUBVOLUME_MAINTENANCE.paths,
             DEFINITIONS,
         ),
         packages=(

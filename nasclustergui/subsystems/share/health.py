@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.smb.prerequisites import prerequisite_proble
 from nasclustergui.subsystems.share.smb.program_health import program_problems
 from nasclustergui.subsystems.share.smb.unsafe_parameters import unsafe_parameter_problems
 from nasclustergui.subsystems.share.smb.updates import update_problems
+from nasclustergui.subsystems.share.subvolumes.health import subvolume_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
 
@@ -40,6 +41,7 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *update_problems(state),
         *prerequisite_problems(state, state.shares),
         *size_limit_problems(state),
+        *subvolume_problems(state),
         *full_bin_problems(state),
         *announcement_problems(state),
         *import_problems(state),

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.share.read import POLL_TIMEOUT, READ_TIMEOUT, Samb
 from nasclustergui.subsystems.share.size_limits.read import read_usage
 from nasclustergui.subsystems.share.smb.restrictions import find_new_restrictions
 from nasclustergui.subsystems.share.smb.updates import with_outdated_settings
+from nasclustergui.subsystems.share.subvolumes.read import SubvolumeReader
 
 
 class ShareManager(Manager[ShareState]):
@@ -35,6 +36,7 @@ class ShareManager(Manager[ShareState]):
         self.cluster = cluster
         self.nodes = cluster.nodes
         self._samba = SambaReader(cluster.nodes)
+        self._subvolumes = SubvolumeReader(cluster.nodes)
         self._nfs = NfsState()
 
     @record_and_replay
@@ -58,7 +60,7 @@ class ShareManager(Manager[ShareState]):
             "nfs": lambda inner: read_nfs(nodes, self._nfs, inner, timeout),
         }
         results = gather_or_raise(readers, job)
-        samba: ShareState = results["samba"]
+        samba = self._subvolumes.with_subvolumes(results["samba"], job, timeout)
         state = replace(
             samba,
             nfs=results["nfs"],
@@ -77,6 +79,7 @@ class ShareManager(Manager[ShareState]):
 
     def invalidate_cache(self) -> None:
         self._samba.mark_due()
+        self._subvolumes.mark_due()
 
     allow_retry = invalidate_cache
 

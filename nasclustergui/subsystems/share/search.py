@@ -22,6 +22,7 @@ def tab_titles() -> dict[str, str]:
         "smb": _("SMB shares"),
         "nfs": _("NFS exports"),
         "failover": _("Failover volumes"),
+        "snapshots": _("Snapshots"),
         "sessions": pgettext("SMB", "Sessions"),
         "files": _("Open files"),
         "users": _("Users and groups"),

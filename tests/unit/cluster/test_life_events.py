@@ -16,6 +16,7 @@ from nasclustergui.cluster.membership.leave.plans import plan_remove_node
 from nasclustergui.cluster.power.ups.desired import ups_leave_steps
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.machines.programs.catalog import BOOT_GUARD, BRICK_GUARD, REPLICA_VERIFICATION
 from nasclustergui.machines.programs.model import InstalledProgram, ProgramInventory
 from nasclustergui.machines.ups import NutState
@@ -30,12 +31,7 @@ from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.gluster.desired import program_needs, schedule_needs
 from nasclustergui.subsystems.gluster.disk_replacement.plans import plan_reset
-from nasclustergui.subsystems.gluster.snapshots.schedule import (
-    NodeSchedule,
-    SchedulePeriod,
-    ScheduleStatus,
-    SnapshotSchedule,
-)
+from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, ScheduleStatus
 from nasclustergui.subsystems.monitoring.alerts.spare_secrets import SecretCopies, spare_steps
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, Receivers
 from nasclustergui.subsystems.monitoring.rebuild import rebuild_steps

@@ -18,6 +18,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat import commands as heartbeat
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
@@ -39,7 +40,6 @@ from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.boot_guard.read import read_snapshot_stores
 from nasclustergui.subsystems.gluster.guard.plans import install_guard_steps
 from nasclustergui.subsystems.gluster.replicas.program import install_steps as verification_steps
-from nasclustergui.subsystems.gluster.snapshots.schedule import SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import install_schedule_step
 from nasclustergui.subsystems.monitoring import health as monitoring_health
 from nasclustergui.subsystems.monitoring.alerts.receivers import load_receivers_steps
@@ -62,6 +62,7 @@ from nasclustergui.subsystems.share.file_import.plans import plan_create_import
 from nasclustergui.subsystems.share.file_import.read import read_import_facts
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps
+from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
 from tests.plans import share_import
 from tests.recorded import pools
 from tests.recorded.gluster_troubles import SNAPSHOT_BRICK
@@ -156,6 +157,7 @@ CHANGES: dict[NodeProgram, Callable[[], Iterable[Step]]] = {
     catalog.DNS_RENEWAL: lambda: dns_renewal_steps(["node1"]),
     catalog.NFS_EVENTS: lambda: plan_setup_nfs(nfs.NOT_SET_UP, nfs.setup_facts(), "lab").steps,
     catalog.FAILOVER_AGENT: lambda: agent_installation_steps("node1"),
+    catalog.SUBVOLUME_MAINTENANCE: lambda: installation_steps("node1"),
     catalog.FILE_IMPORT: create_import,
     catalog.BACKUP_RUNNER: prepare_backup_node,
     catalog.BACKEND_SYNC_AGENT: follow_service,

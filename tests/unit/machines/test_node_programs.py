@@ -27,6 +27,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.resources import bundled_path
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.machines.programs import catalog
 from nasclustergui.machines.programs.catalog import NODE_PROGRAMS
 from nasclustergui.machines.programs.downgrade import programs_installed_by, refuse_downgrades
@@ -46,7 +47,6 @@ from nasclustergui.subsystems.backup.steps import runner_steps
 from nasclustergui.subsystems.gluster.boot_guard.program import boot_guard_steps
 from nasclustergui.subsystems.gluster.guard.plans import install_guard_steps
 from nasclustergui.subsystems.gluster.replicas.program import install_steps as verification_steps
-from nasclustergui.subsystems.gluster.snapshots.schedule import SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import install_schedule_step
 from nasclustergui.subsystems.monitoring.model import MonitoredProbes, MonitoringState, ScrapingFacts
 from nasclustergui.subsystems.monitoring.plans import plan_setup

@@ -9,13 +9,18 @@ from nasclustergui.cluster.setup.steps.disks import all_disks_are_thin, describe
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Step, in_parallel
+from nasclustergui.core.snapshot_schedules import (
+    DEFAULT_KEEP_COUNTS,
+    SchedulePeriod,
+    SnapshotSchedule,
+    describe_schedule,
+)
 from nasclustergui.machines.block_devices.steps import fstab_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step
 from nasclustergui.subsystems.gluster.snapshots.postconditions import snapshot_setting_is
 from nasclustergui.subsystems.gluster.snapshots.read import snapshot_command
-from nasclustergui.subsystems.gluster.snapshots.schedule import DEFAULT_KEEP_COUNTS, SchedulePeriod, SnapshotSchedule
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import describe_schedule, install_for_all_peers_step
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import install_for_all_peers_step
 
 _ACTIVATE = "activate-on-create"
 

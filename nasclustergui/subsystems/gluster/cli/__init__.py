@@ -16,6 +16,7 @@ from nasclustergui.console.commands import (
     complete_keywords,
     whole_number,
 )
+from nasclustergui.console.snapshot_schedules import add_schedule_arguments
 from nasclustergui.core.i18n import _
 
 HEAL_WATCH_SECONDS = 25.0  # long enough for a running heal to show progress
@@ -341,13 +342,7 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
     )
     schedule = change("schedule", _("create snapshots on a schedule"))
     schedule.add_argument("volume", metavar="VOLUME", help=_("volume name"))
-    schedule.add_argument("period", choices=("hourly", "daily", "weekly"), help=_("how often to create a snapshot"))
-    schedule.add_argument("operation", nargs="?", choices=["remove"], help=_("remove the schedule"))
-    schedule.add_argument("--keep", type=int, metavar="N", help=_("number of snapshots to keep"))
-    schedule.add_argument(
-        "--at", dest="time_of_day", default="", metavar="HH:MM", help=_("time of day on the nodes; hourly uses only MM")
-    )
-    schedule.add_argument("--day", default="", metavar="MON", help=_("with weekly: day of the week"))
+    add_schedule_arguments(schedule)
 
 
 def _add_guard_commands(group: CommandGroup) -> None:

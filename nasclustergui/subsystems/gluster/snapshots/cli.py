@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-import re
 from argparse import Namespace
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.snapshot_schedules import schedule_from_options
 from nasclustergui.console.table import pick_by_json_names, print_result, print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.snapshot_schedules import (
+    SchedulePeriod,
+    describe_schedule,
+)
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli.pool import read_pool, read_pool_without_status, require_volume, run_query
@@ -23,15 +27,8 @@ from nasclustergui.subsystems.gluster.snapshots.boot_mounts import read_shared_u
 from nasclustergui.subsystems.gluster.snapshots.brick_storage import read_brick_storage
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory, supports_snapshots
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory, read_verified_bricks
-from nasclustergui.subsystems.gluster.snapshots.schedule import (
-    DAYS,
-    DEFAULT_KEEP_COUNTS,
-    SchedulePeriod,
-    ScheduleStatus,
-    SnapshotSchedule,
-    read_schedules,
-)
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import describe_schedule, peers_in_failover_order
+from nasclustergui.subsystems.gluster.snapshots.schedule import ScheduleStatus, read_schedules
+from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
 from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_storage
 
 BOOLEAN_WORDS = {"on": True, "enable": True, "off": False, "disable": False}
@@ -150,48 +147,11 @@ def _plan_schedule(session: Session, options: Namespace, state: GlusterState, in
         return schedule_plans.plan_unschedule(status, cluster)
     volume = require_volume(state, options.volume)
     _check_supported(session, [volume])
-    desired = schedule_from_options(options, status.schedule if status is not None else None)
+    desired = schedule_from_options(options, options.volume, status.schedule if status is not None else None)
     plan = schedule_plans.plan_schedule(
         desired, volume, status=status, inventory=inventory, state=state, cluster=cluster
     )
     return with_mount_corrections(plan, run_query(session, read_shared_uuid_mounts, [volume]))
-
-
-def schedule_from_options(options: Namespace, current: SnapshotSchedule | None) -> SnapshotSchedule:
-    """Build the requested schedule, keeping the current value of any option not given. Raises InvalidInput."""
-    period = SchedulePeriod(options.period)
-    base = current or SnapshotSchedule(
-        options.volume, period, DEFAULT_KEEP_COUNTS[period], hour=0 if period is SchedulePeriod.HOURLY else 2
-    )
-    hour = base.hour
-    minute = base.minute
-    day = base.weekday
-    if options.time_of_day:
-        match = re.fullmatch(r"(?:(\d{1,2})?:)?(\d{2})", options.time_of_day)
-        if match is None:
-            raise InvalidInput(
-                _("“{time}” is not a valid time.").format(time=options.time_of_day), field="at", hint="--at 02:30"
-            )
-        hour = int(match[1] or 0)
-        minute = int(match[2])
-    if options.day:
-        names = [name.casefold() for name in DAYS]
-        if options.day[:3].casefold() not in names:
-            raise InvalidInput(
-                _("“{day}” is not a day of the week.").format(day=options.day), field="day", hint=", ".join(DAYS)
-            )
-        day = names.index(options.day[:3].casefold())
-    if period is SchedulePeriod.HOURLY:
-        hour = 0
-    keep = options.keep if options.keep is not None else base.keep
-    return SnapshotSchedule(
-        volume=options.volume,
-        period=period,
-        keep=keep,
-        minute=minute,
-        hour=hour,
-        weekday=day if period is SchedulePeriod.WEEKLY else 0,
-    )
 
 
 def show_list(session: Session, options: Namespace) -> Exit:

@@ -1,4 +1,4 @@
-"""Dialogs for creating, cloning and restoring snapshots, and for their limits and schedules."""
+"""Dialogs for creating, cloning and restoring snapshots, and for their limits."""
 
 from __future__ import annotations
 
@@ -6,19 +6,16 @@ import re
 from collections.abc import Callable, Sequence
 from datetime import datetime
 
-from PySide6.QtCore import QTime
-from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QTimeEdit, QWidget
+from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QWidget
 
-from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog
 from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS, Snapshot, SnapshotConfig
 from nasclustergui.subsystems.gluster.snapshots.plans import SnapshotConfigSpec
-from nasclustergui.subsystems.gluster.snapshots.schedule import DEFAULT_KEEP_COUNTS, SchedulePeriod, SnapshotSchedule
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import day_names
-from nasclustergui.ui.widgets.parts import FLEXIBLE_SPACE, Field, Label, as_widget, col, combo, row
+from nasclustergui.ui.widgets.parts import Field, Label, as_widget, col
 
 TIMESTAMP_FORMAT = "%Y%m%d-%H%M"
 
@@ -160,82 +157,3 @@ class SnapshotLimitsDialog(CompactPlanDialog):
             self.auto_delete.isChecked(),
             self.activate_on_create.isChecked(),
         )
-
-
-class ScheduleDialog(CompactPlanDialog):
-    """Creates or edits a snapshot schedule. A volume has at most one schedule per period."""
-
-    def __init__(
-        self,
-        volume: str,
-        existing: dict[SchedulePeriod, SnapshotSchedule],
-        period: SchedulePeriod,
-        plan_factory: Callable[[SnapshotSchedule], Plan],
-        profile: Profile | None,
-        parent: QWidget,
-    ) -> None:
-        """`existing` holds the volume's current schedules. `period` is selected initially."""
-        subtitle = _("A timer on the nodes takes the snapshots, even when the application is not running.")
-        super().__init__(_("Schedule snapshots of {volume}").format(volume=volume), subtitle, profile, parent)
-        self._volume = volume
-        self._existing = existing
-        periods = {
-            _("Hourly"): SchedulePeriod.HOURLY,
-            _("Daily"): SchedulePeriod.DAILY,
-            _("Weekly"): SchedulePeriod.WEEKLY,
-        }
-        self.period = combo(periods.items())
-        self.day = combo((name, n) for n, name in enumerate(day_names()))
-        self.time_edit = QTimeEdit()
-        self.minute = QSpinBox(minimum=0, maximum=59)
-        self.time_edit.setDisplayFormat("HH:mm")
-        self.keep_count = QSpinBox(minimum=1, maximum=MAX_SNAPSHOTS - 1)
-        self._period_field = Field(_("Frequency"), self.period)
-        self._day_field = Field(pgettext("weekday", "Day"), self.day)
-        self._time_field = Field(_("Time (node time zone)"), self.time_edit)
-        self._minute_field = Field(_("Minute"), self.minute)
-        self._keep_field = Field(_("Snapshots to keep"), self.keep_count)
-        self.fields = {"keep": self._keep_field, "at": self._time_field}
-        self._retention_label = Label("", "caption", "text_muted", wrap=True)
-        when = row(
-            self._period_field,
-            self._day_field,
-            self._time_field,
-            self._minute_field,
-            self._keep_field,
-            FLEXIBLE_SPACE,
-            gap=16,
-        )
-        self.set_form([when, self._retention_label], lambda: plan_factory(self.schedule()))
-        self.period.currentIndexChanged.connect(self._on_period_changed)
-        self.period.setCurrentIndex(self.period.findData(period))
-        self._on_period_changed()
-
-    def schedule(self) -> SnapshotSchedule:
-        time = self.time_edit.time()
-        period = SchedulePeriod(self.period.currentData())
-        hourly = period is SchedulePeriod.HOURLY
-        return SnapshotSchedule(
-            self._volume,
-            period,
-            self.keep_count.value(),
-            minute=self.minute.value() if hourly else time.minute(),
-            hour=0 if hourly else time.hour(),
-            weekday=self.day.currentData() if period is SchedulePeriod.WEEKLY else 0,
-        )
-
-    def _on_period_changed(self) -> None:
-        period = SchedulePeriod(self.period.currentData())
-        current = self._existing.get(period) or SnapshotSchedule(
-            self._volume, period, DEFAULT_KEEP_COUNTS[period], hour=2
-        )
-        self.time_edit.setTime(QTime(current.hour, current.minute))
-        self.minute.setValue(current.minute)
-        self.day.setCurrentIndex(current.weekday)
-        self.keep_count.setValue(current.keep)
-        self._day_field.setVisible(period is SchedulePeriod.WEEKLY)
-        self._time_field.setVisible(period is not SchedulePeriod.HOURLY)
-        self._minute_field.setVisible(period is SchedulePeriod.HOURLY)
-        text = _("This schedule already exists and will be changed.") if period in self._existing else ""
-        retention_note = _("The schedule deletes only its own snapshots, and only after it has taken a new one.")
-        self._retention_label.set_text(f"{text} {retention_note}".strip())

@@ -8,25 +8,16 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
+from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.snapshot_schedules import DAYS, SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule
 from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, parse_timestamp, query_in_parallel
-from nasclustergui.subsystems.gluster.snapshots.model import MAX_SNAPSHOTS
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import LIST_SCRIPT, SCRIPT_PATH, UNIT_PREFIX
-
-SCHEDULED_PREFIX = "auto-"  # snapshot names with this prefix are reserved for schedules
-DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
-
-
-class SchedulePeriod(StrEnum):
-    HOURLY = "hourly"
-    DAILY = "daily"
-    WEEKLY = "weekly"
 
 
 class RunOutcome(StrEnum):
@@ -38,53 +29,14 @@ class RunOutcome(StrEnum):
     FAILED = "failed"
 
 
-DEFAULT_KEEP_COUNTS = {SchedulePeriod.HOURLY: 24, SchedulePeriod.DAILY: 7, SchedulePeriod.WEEKLY: 4}
+def unit_name(schedule: SnapshotSchedule) -> str:
+    """Return the name of the schedule's systemd units, without the suffix."""
+    return f"{UNIT_PREFIX}{schedule.volume}-{schedule.period.value}"
 
 
-@dataclass(frozen=True)
-class SnapshotSchedule:
-    """When snapshots of a volume are taken and how many are kept. Times are in the nodes' local time.
-
-    Attributes:
-        keep: The number of most recent snapshots to keep.
-        minute: 0 to 59.
-        hour: 0 to 23, for daily and weekly schedules.
-        weekday: 0 is Monday, for weekly schedules.
-    """
-
-    volume: str
-    period: SchedulePeriod
-    keep: int
-    minute: int = 0
-    hour: int = 0
-    weekday: int = 0
-
-    @property
-    def calendar(self) -> str:
-        """The systemd calendar expression, such as "Mon *-*-* 02:00:00"."""
-        hour = "*" if self.period is SchedulePeriod.HOURLY else f"{self.hour:02}"
-        day = f"{DAYS[self.weekday]} " if self.period is SchedulePeriod.WEEKLY else ""
-        return f"{day}*-*-* {hour}:{self.minute:02}:00"
-
-    @property
-    def unit_name(self) -> str:
-        """The name of the schedule's systemd units, without the suffix."""
-        return f"{UNIT_PREFIX}{self.volume}-{self.period.value}"
-
-    @property
-    def prefix(self) -> str:
-        """The prefix of the names of this schedule's snapshots."""
-        return f"{SCHEDULED_PREFIX}{self.volume}-{self.period.value}_"
-
-    def validate(self) -> None:
-        """Raise InvalidInput if a value is out of range."""
-        if not 1 <= self.keep < MAX_SNAPSHOTS:
-            raise InvalidInput(
-                _("The number of snapshots to keep must be between 1 and {maximum}.").format(maximum=MAX_SNAPSHOTS - 1),
-                field="keep",
-            )
-        if not (0 <= self.minute <= 59 and 0 <= self.hour <= 23 and 0 <= self.weekday <= 6):
-            raise InvalidInput(_("This is not a valid time."), field="at")
+def name_prefix(schedule: SnapshotSchedule) -> str:
+    """Return the prefix of the names of the schedule's snapshots."""
+    return f"{SCHEDULED_PREFIX}{schedule.volume}-{schedule.period.value}_"
 
 
 @stored_as(outcome_message="text", timer_active="active")

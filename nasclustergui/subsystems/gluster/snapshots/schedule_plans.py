@@ -12,6 +12,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.resources import load_script
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule, describe_schedule
 from nasclustergui.machines.programs.catalog import SNAPSHOT_SCRIPT
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.gluster.checks import VolumeExists
@@ -20,12 +21,7 @@ from nasclustergui.subsystems.gluster.plans.steps import gluster_step, volume_re
 from nasclustergui.subsystems.gluster.postconditions import path_is_free
 from nasclustergui.subsystems.gluster.snapshots import schedule_script
 from nasclustergui.subsystems.gluster.snapshots.model import SnapshotInventory
-from nasclustergui.subsystems.gluster.snapshots.schedule import (
-    NodeSchedule,
-    SchedulePeriod,
-    ScheduleStatus,
-    SnapshotSchedule,
-)
+from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, ScheduleStatus, name_prefix, unit_name
 
 
 def peers_in_failover_order(state: GlusterState) -> tuple[Peer, ...]:
@@ -90,9 +86,9 @@ def install_schedule_step(
     timer = schedule_script.TIMER_TEMPLATE.format(schedule=schedule)
     title = _("Install the schedule on {node}").format(node=node)
     files = (schedule_script.SCRIPT, service, timer)
-    command = shell(schedule_script.INSTALL_SCRIPT, schedule.unit_name, *files, str(SNAPSHOT_SCRIPT.version))
+    command = shell(schedule_script.INSTALL_SCRIPT, unit_name(schedule), *files, str(SNAPSHOT_SCRIPT.version))
     undo_text = _("Undo: remove it from the node") if is_new else _("The previous schedule can be set again")
-    undo = shell(schedule_script.REMOVE_SCRIPT, schedule.unit_name) if is_new else None
+    undo = shell(schedule_script.REMOVE_SCRIPT, unit_name(schedule)) if is_new else None
     risk = Risk.CAUTION if keeps_fewer else Risk.SAFE
     step = gluster_step(
         title,
@@ -104,7 +100,7 @@ def install_schedule_step(
         risk=risk,
         export_success_marker="",
     )
-    unit = f"{schedule.unit_name}.timer"
+    unit = f"{unit_name(schedule)}.timer"
     return step.with_postconditions(unit_is_active(unit), unit_is_enabled(unit))
 
 
@@ -127,7 +123,7 @@ def schedule_update_steps(
 
 
 def remove_schedule_step(copy: NodeSchedule) -> Step:
-    unit = SnapshotSchedule(copy.volume, copy.period, keep=1).unit_name  # the name does not depend on `keep`
+    unit = unit_name(SnapshotSchedule(copy.volume, copy.period, keep=1))  # the name does not depend on `keep`
     return gluster_step(
         title=_("Remove the schedule from {node}").format(node=copy.node),
         node=copy.node,
@@ -187,25 +183,6 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
     )
 
 
-def describe_schedule(schedule: SnapshotSchedule) -> str:
-    """Describe a schedule, for example "daily at 02:00, keep the latest 7"."""
-    retention_text = ngettext("keep the latest {n}", "keep the latest {n}", schedule.keep).format(n=schedule.keep)
-    at = f"{schedule.hour:02}:{schedule.minute:02}"
-    match schedule.period:
-        case SchedulePeriod.HOURLY:
-            schedule_text = _("hourly at minute {minute}").format(minute=schedule.minute)
-        case SchedulePeriod.DAILY:
-            schedule_text = _("daily at {time}").format(time=at)
-        case SchedulePeriod.WEEKLY:
-            schedule_text = _("weekly on {day} at {time}").format(day=day_names()[schedule.weekday], time=at)
-    return f"{schedule_text}, {retention_text}"
-
-
-def day_names() -> tuple[str, ...]:
-    """Return the translated weekday names, starting with Monday."""
-    return _("Monday"), _("Tuesday"), _("Wednesday"), _("Thursday"), _("Friday"), _("Saturday"), _("Sunday")
-
-
 def _consequences(
     schedule: SnapshotSchedule,
     peers: tuple[Peer, ...],
@@ -235,7 +212,7 @@ def _consequences(
         "new snapshot fails."
     )
     title = _("Only this schedule's snapshots are deleted, oldest first")
-    consequences.append(Consequence(Severity.INFO, title, text.format(prefix=schedule.prefix)))
+    consequences.append(Consequence(Severity.INFO, title, text.format(prefix=name_prefix(schedule))))
     if inventory.config.auto_delete:
         text = _("Gluster then also deletes the oldest snapshot automatically, regardless of who created it.")
         consequences.insert(0, Consequence(Severity.WARN, _("Auto-delete is enabled for the pool"), text))

@@ -7,13 +7,13 @@ from collections.abc import Sequence
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.snapshots.model import (
     BrickSnapshotSupport,
     SnapshotInventory,
     supports_snapshots,
 )
-from nasclustergui.subsystems.gluster.snapshots.schedule import SCHEDULED_PREFIX
 from nasclustergui.subsystems.gluster.thin_pools.model import AUTOMOUNT_DEVICE
 
 MAX_NAME_LENGTH = 128  # gluster allows 254, but the name becomes part of paths

@@ -13,6 +13,7 @@ from nasclustergui.subsystems.share.cli import (
     permission_arguments,
     setup_arguments,
     smb_arguments,
+    snapshot_arguments,
     speed_arguments,
 )
 
@@ -22,6 +23,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.share", add_common_options)
     setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)
+    snapshot_arguments.add_commands(commands)
     speed_arguments.add_commands(commands)
     permission_arguments.add_commands(commands)
     import_arguments.add_commands(commands)

@@ -15,6 +15,11 @@ def failover_mount_point(name: str) -> str:
     return f"{MOUNT_ROOT}/{name}"
 
 
+def snapshot_directory(volume: str, subvolume: str) -> str:
+    """Return the directory whose entries are the subvolume's snapshots, as `nascluster_node.failover` does."""
+    return f"{failover_mount_point(volume)}/.snaps/" + (f"shares/{subvolume}" if subvolume else "volume")
+
+
 def agent_unit(name: str) -> str:
     return f"nascluster-volume@{name}.service"
 
@@ -60,6 +65,66 @@ class PoolSpace:
 
 
 @dataclass(frozen=True)
+class SubvolumeSnapshot:
+    """`name` is LABEL_TIME, such as "auto-daily_20270131-020000", and `created_at` a Unix time."""
+
+    name: str
+    created_at: float
+
+    @property
+    def label(self) -> str:
+        return self.name.partition("_")[0]
+
+
+@dataclass(frozen=True)
+class SubvolumeQuota:
+    """In bytes. `limit` is 0 for none. While btrfs's accounting is inconsistent, `used` is wrong."""
+
+    limit: int
+    used: int
+    is_enforced: bool = True
+
+
+@dataclass(frozen=True)
+class Subvolume:
+    """A top-level directory with snapshots and a limit of its own, or with the name "" the rest of the volume.
+
+    Attributes:
+        snapshots: The oldest comes first.
+        quota: None while the volume's quotas are off.
+        current_periods: The schedule periods, such as "daily", whose latest snapshot is not overdue.
+        schedule_error: Why the last run of its snapshot schedules has failed.
+    """
+
+    name: str
+    snapshots: tuple[SubvolumeSnapshot, ...] = ()
+    quota: SubvolumeQuota | None = None
+    current_periods: tuple[str, ...] = ()
+    schedule_error: str = ""
+
+    @property
+    def limit(self) -> int:
+        return self.quota.limit if self.quota else 0
+
+
+@dataclass(frozen=True)
+class SubvolumeReport:
+    """What one node says about the subvolumes of one volume.
+
+    Attributes:
+        program_version: That of its program for snapshots and limits, or 0 unless that is installed and runs.
+        subvolumes: None unless it holds the volume.
+        limit_error: Why it cannot bring the limits back into force.
+        error: Why it cannot be read. The other fields then say nothing.
+    """
+
+    program_version: int = 0
+    subvolumes: tuple[Subvolume, ...] | None = None
+    limit_error: str = ""
+    error: str = ""
+
+
+@dataclass(frozen=True)
 class VolumeAgent:
     """What one node says about one volume.
 
@@ -82,6 +147,7 @@ class VolumeAgent:
     size: int = 0
     space: VolumeSpace | None = None
     pool: PoolSpace | None = None
+    subvolume_report: SubvolumeReport | None = None
 
     @property
     def is_serving(self) -> bool:
@@ -123,6 +189,22 @@ class FailoverVolume:
     @property
     def space(self) -> VolumeSpace | None:
         return self.agents[self.holder].space if self.holder else None
+
+    @property
+    def subvolume_report(self) -> SubvolumeReport | None:
+        return self.agents[self.holder].subvolume_report if self.holder else None
+
+    @property
+    def subvolumes(self) -> dict[str, Subvolume] | None:
+        """By name, or None if they are unknown."""
+        report = self.subvolume_report
+        if report is None or report.subvolumes is None:
+            return None
+        return {subvolume.name: subvolume for subvolume in report.subvolumes}
+
+    def subvolume_of(self, directory: str) -> Subvolume | None:
+        """Return the subvolume that is the directory's top folder, or None if it is none or that is unknown."""
+        return (self.subvolumes or {}).get(directory.partition("/")[0])
 
     @property
     def pool(self) -> PoolSpace | None:

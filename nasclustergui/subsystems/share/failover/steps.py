@@ -21,6 +21,8 @@ from nasclustergui.subsystems.share.failover.checks import VolumeIsMounted
 from nasclustergui.subsystems.share.failover.facts import PoolFacts
 from nasclustergui.subsystems.share.failover.model import DEFINITION_FORMAT, DEFINITIONS, VolumeDefinition, agent_unit
 from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.subvolumes.parameters import needs_maintenance
+from nasclustergui.subsystems.share.subvolumes.steps import installation_steps
 
 CEPH_TIMEOUT = 300.0
 _GROUPS_PER_OSD = 32
@@ -77,6 +79,8 @@ def failover_member_steps(state: ShareState | None, node: str) -> Iterator[Step]
         yield from agent_installation_steps(node)
         for volume in state.failover_volumes.values():
             yield from definition_steps(node, volume.definition)
+        if any(map(needs_maintenance, state.shares)):
+            yield from installation_steps(node)
 
 
 def is_mounted(name: str, nodes: Iterable[str], *, size: int = 0) -> Postcondition:

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.search import tab_titles
 from nasclustergui.subsystems.share.sessions.view import OpenFilesTable, SessionsTable
 from nasclustergui.subsystems.share.smb.plans import require_registry_node
 from nasclustergui.subsystems.share.smb.view import SharesTable
+from nasclustergui.subsystems.share.subvolumes.view import SnapshotsTable
 from nasclustergui.subsystems.share.texts import session_count_text
 from nasclustergui.subsystems.share.users.model import smb_users
 from nasclustergui.subsystems.share.users.view import UsersTable
@@ -46,7 +47,7 @@ class SharesPage(ServicePage):
         self._state: ShareState | None = None
         self._error: NasError | None = None
         table_classes = (
-            *(SharesTable, ExportsTable, FailoverVolumesTable),
+            *(SharesTable, ExportsTable, FailoverVolumesTable, SnapshotsTable),
             *(SessionsTable, OpenFilesTable, UsersTable, ShareNodesTable),
         )
         self.tables: dict[str, ActionTable] = {table.tab: table(self._reader, profile) for table in table_classes}

@@ -20,10 +20,13 @@ from nasclustergui.subsystems.share.smb.bin_parameters import has_flat_bins, has
 from nasclustergui.subsystems.share.smb.model import SharePurpose
 from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
 from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins
+from nasclustergui.subsystems.share.subvolumes.health import unenforced_limit_reason
 
 
 def size_limit_problems(state: ShareState) -> Iterator[Problem]:
     for share in filter(size_limit, state.shares):
+        if unenforced_limit_reason(state, share):  # A problem of its own
+            continue
         usage = observed_usage(state, share)
         key = f"share/smb/{share.name}/size"
         action = Action("share.smb", subject=share.name, label=_("Show share"))
@@ -46,7 +49,11 @@ def size_limit_problems(state: ShareState) -> Iterator[Problem]:
                 text=_("The limit is {limit}, but they see {size}.").format(limit=limit, size=format_size(usage.total)),
                 advice=(
                     _("If the directory's quota was changed or removed, edit the share's size limit."),
-                    _("The volume option features.quota-deem-statfs must be on."),
+                    *(
+                        ()
+                        if share.is_on_failover_volume
+                        else (_("The volume option features.quota-deem-statfs must be on."),)
+                    ),
                 ),
                 action=action,
                 subject=share.name,

@@ -1,4 +1,4 @@
-"""Read the space that clients see in the shares with a size limit or recycle bins. `statfs` reports any quota."""
+"""Read the space that clients see in the shares with a size limit or recycle bins."""
 
 from __future__ import annotations
 
@@ -17,26 +17,29 @@ from nasclustergui.subsystems.share.size_limits.usage import is_nearly_full
 from nasclustergui.subsystems.share.smb.bin_parameters import has_own_bins
 from nasclustergui.subsystems.share.smb.parameters import size_limit
 from nasclustergui.subsystems.share.smb.recycle_bins import can_reach_bins, measure_bins_argv
+from nasclustergui.subsystems.share.subvolumes.read import with_subvolume_limits
 
 _STAT_LINE = re.compile(r"^(\d+) (\d+) (\d+) (.+)$", re.MULTILINE)
 _BINS_LINE = re.compile(r"^(\d+) ([01]) (.+)$", re.MULTILINE)
 
 
 def read_usage(nodes: Nodes, state: ShareState, job: Job, timeout: float) -> tuple[ShareUsage, ...]:
-    """Ask one node for each volume. Shares that cannot be read are left out."""
+    """Ask one node for each volume. Shares that cannot be read are left out. `statfs` reports GlusterFS's quotas."""
     groups: dict[tuple[str, str], list[SmbShare]] = {}
     for share in state.shares:
         if (size_limit(share) or _has_measurable_bins(share)) and (serving := serving_nodes(state, share)):
             groups.setdefault((serving[0], share.volume), []).append(share)
     readers = {
-        f"{node}/{volume}": partial(_read_volume, nodes[node], shares, timeout=timeout)
+        f"{node}/{volume}": partial(_read_volume, nodes[node], state, shares, timeout=timeout)
         for (node, volume), shares in groups.items()
     }
     results = gather_outcomes(readers, job).values() if readers else ()
     return tuple(usage for result in results if not isinstance(result, NasError) for usage in result)
 
 
-def _read_volume(node: Node, shares: list[SmbShare], job: Job, *, timeout: float) -> list[ShareUsage]:
+def _read_volume(
+    node: Node, state: ShareState, shares: list[SmbShare], job: Job, *, timeout: float
+) -> list[ShareUsage]:
     argv = ("stat", "--file-system", "--format=%S %b %a %n", "--", *(share.path for share in shares))
     result = node.run(_locked_command(f"usage-{shares[0].volume}", argv, timeout), job)
     sizes = {
@@ -44,6 +47,7 @@ def _read_volume(node: Node, shares: list[SmbShare], job: Job, *, timeout: float
         for block_size, blocks, free, path in _STAT_LINE.findall(result.stdout)
     }
     usage = {share.name: ShareUsage(share.name, *sizes[share.path]) for share in shares if share.path in sizes}
+    usage = with_subvolume_limits(state, usage)
     with_bins = (share for share in shares if share.name in usage and _has_measurable_bins(share))
     if nearly_full := [share for share in with_bins if is_nearly_full(usage[share.name])]:
         bins = _read_bin_sizes(node, nearly_full, job, timeout)

@@ -83,8 +83,9 @@ def create(session: Session, options: Namespace) -> Exit:
     settings = _given_settings(options)
     state = read_fresh_state(session)
     spec = replace(preset_spec(state, SharePurpose(options.preset), name=options.name), **settings)
-    require_features(storage_named(state, spec.volume), spec)
-    quotas = _read_quotas(session, spec.volume) if spec.size_limit else None
+    storage = storage_named(state, spec.volume)
+    require_features(storage, spec)
+    quotas = _read_quotas(session, spec.volume) if spec.size_limit and not storage.is_failover else None
     return run_plan_command(session, plan_create_share(state, spec, session.profile.name, quotas), options)
 
 

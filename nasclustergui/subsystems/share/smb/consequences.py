@@ -44,7 +44,8 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         yield Consequence(Severity.INFO, _("Deleted files use space until their user empties the recycle bin"), text)
     if spec.recycle_bin and not current.recycle_bin:
         yield temporary_files_consequence()
-    if spec.previous_versions and not current.previous_versions:
+    is_on_failover_volume = any(agent.definition.name == spec.volume for agent in node.volume_agents)
+    if spec.previous_versions and not current.previous_versions and not is_on_failover_volume:
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
         text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")
         yield Consequence(Severity.INFO, title, text)

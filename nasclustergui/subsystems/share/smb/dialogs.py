@@ -196,8 +196,9 @@ class CreateShareDialog(_ShareForm):
     def make_plan(self) -> Plan:
         name = self.name.text().strip()
         spec = replace(self._preset(), name=name, directory=self.directory.text().strip() or name, **self._settings())
-        require_features(storage_named(self._state, spec.volume), spec)
-        quotas = self._require_quotas(spec.volume) if spec.size_limit else None
+        storage = storage_named(self._state, spec.volume)
+        require_features(storage, spec)
+        quotas = self._require_quotas(spec.volume) if spec.size_limit and not storage.is_failover else None
         return plan_create_share(self._state, spec, self._cluster_name, quotas)
 
 

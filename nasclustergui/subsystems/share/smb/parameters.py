@@ -10,6 +10,7 @@ from itertools import takewhile
 
 from nasclustergui.core.internal_names import CLUSTER_LOCK, PROBES, SNAPSHOTS
 from nasclustergui.subsystems.share.access.closing import closed_masks
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import (
     PURPOSE_PARAMETER,
     STALE_SIZE_MODULE,
@@ -30,6 +31,7 @@ from nasclustergui.subsystems.share.smb.bin_parameters import (
     with_global_command,
 )
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, SharePurpose, ShareSpec
+from nasclustergui.subsystems.share.subvolumes import parameters as subvolume_parameters
 from nasclustergui.subsystems.share.tuning.profiles import ASK_SHARE_MODE, DEFAULT_SHARE_PARAMETERS
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
@@ -170,10 +172,14 @@ def new_parameters(
         **DEFAULT_SHARE_PARAMETERS,
         **_purpose_parameters(spec.purpose, path),
     }
+    is_failover = mount_path == failover_mount_point(spec.volume)
     if not spec.directory:
         # Samba vetoes a name in every folder, so only those are listed that no user would choose.
-        parameters["veto files"] = f"{settings.get('veto files', '').rstrip('/')}/{CLUSTER_LOCK}/{PROBES}/"
-    blank = SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory)
+        vetoed = (CLUSTER_LOCK, SNAPSHOTS, PROBES) if is_failover else (CLUSTER_LOCK, PROBES)
+        parameters["veto files"] = "/".join((settings.get("veto files", "").rstrip("/"), *vetoed, ""))
+    blank = SmbShare(
+        spec.name, parameters, volume=spec.volume, directory=spec.directory, is_on_failover_volume=is_failover
+    )
     parameters = edited_parameters(with_global_command(blank, settings), spec)
     if (spec.common_group and spec.users) or spec.purpose.has_user_directories:
         parameters |= closed_masks(SmbShare(spec.name, parameters))
@@ -205,6 +211,8 @@ def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
     ):
         # A share from an earlier release has a size limit without what that implies for its bins.
         before |= {name: share.parameter_value(name) for name in (KEEP_TREE, ROOT_PREEXEC) if name in before}
+    if share.is_on_failover_volume and not share.parameter_value(subvolume_parameters.DFREE_COMMAND):
+        before[subvolume_parameters.DFREE_COMMAND] = ""  # It is put back if it was removed.
     changes = {name: value for name, value in _managed_parameters(share, spec).items() if value != before[name]}
     if "valid users" in changes and spec.users:
         # An existing read list may name users who have no access. That stays so.
@@ -246,6 +254,7 @@ def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
         "admin users": _format_list(spec.admins),
         ENCRYPTION: "required" if spec.require_encryption else "",
         SIZE_LIMIT: str(spec.size_limit or ""),
+        **_optional(subvolume_parameters.size_parameters(share), enabled=bool(spec.size_limit)),
         SYNC_ALWAYS: _sync_always(share, flush_writes=spec.flush_writes),
         **_optional(_MACOS, enabled=spec.macos),
         **_optional(_AUDIT, enabled=spec.audit),
@@ -287,6 +296,8 @@ def _with_module(modules: list[str], module: str, *, enabled: bool, below: tuple
 
 
 def _snapshot_parameters(share: SmbShare) -> dict[str, str]:
+    if share.is_on_failover_volume:
+        return subvolume_parameters.previous_versions_parameters(share)
     mounted = posixpath.join(mount_point(snapshot_mount_name(share.volume)), share.directory, SNAPSHOTS)
     return {
         "shadow:mountpoint": share.path.rstrip("/") or "/",  # GlusterFS has `.snaps` in every directory.

@@ -24,7 +24,6 @@ from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, 
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
-from nasclustergui.subsystems.share.size_limits.plans import SizeLimitChange, size_limit_change
 from nasclustergui.subsystems.share.smb.access import has_directory_users
 from nasclustergui.subsystems.share.smb.bin_parameters import BIN_FILTERS, prepares_bins, with_global_command
 from nasclustergui.subsystems.share.smb.consequences import (
@@ -69,8 +68,13 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_preset,
     with_account_names,
 )
-from nasclustergui.subsystems.share.storage.interface import ShareStorage, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange, StorageFeature
 from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named, storage_of
+from nasclustergui.subsystems.share.subvolumes.consequences import (
+    kept_snapshot_consequences,
+    leftover_limit,
+    subvolume_consequences,
+)
 from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved_files_text
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, share_parameters
 
@@ -92,7 +96,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     refuse_internal_directory(spec.directory)
     storage = storage_named(state, spec.volume)
     require_features(storage, spec)
-    validate_preset(spec, has_size_limits=not storage.missing_feature_reason(StorageFeature.SIZE_LIMITS))
+    validate_preset(spec)
     validate_changes(blank, spec, node)
     spec = _with_admins_admitted(blank, spec)
     if spec.audit:
@@ -104,14 +108,13 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     if posix_locking_change(state, located, state.nfs.exports):
         parameters[POSIX_LOCKING] = "no"
     _refuse_existing(state, spec.name, parameters)
-    created = SmbShare(spec.name, parameters, volume=spec.volume, is_on_failover_volume=storage.is_failover)
+    created = replace(located, parameters=parameters, is_on_failover_volume=storage.is_failover)
     require_modules(state, created.vfs_modules)
     require_prerequisites(state, created)
-    limit = size_limit_change(spec, quotas) if spec.size_limit else SizeLimitChange()
+    limit = storage.size_limit_change(spec.directory, spec.size_limit, quotas) if spec.size_limit else SizeLimitChange()
     served = replace(
         created,
         nodes=tuple(member.name for member in state.clustered_nodes),
-        directory=spec.directory,
         inherited_parameters=node.global_parameters,
         share_acl=DEFAULT_SHARE_ACL,
     )
@@ -121,6 +124,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
         *directory_consequences(state, spec),
         *mixed_macos_consequences(state, share_spec(created)),
         *limit.consequences,
+        *subvolume_consequences(state, None, created),
         *_access_consequences(state, served),
         *shared_with_nfs_warnings(state, served),
     ]
@@ -177,10 +181,10 @@ def plan_edit_share(
         raise InvalidInput(text, field="users")
     if spec.audit and not current.audit:
         _refuse_foreign_audit(share.parameter_value("vfs objects"))
-    sets_limit = "size_limit" in changes and (spec.size_limit or current.size_limit)
+    sets_limit = "size_limit" in changes and (spec.size_limit or current.size_limit or leftover_limit(state, share))
     if sets_limit and spec.size_limit and (share.uses_libgfapi or "%" in share.path):
         raise InvalidInput(_("A size limit needs a fixed directory on a mounted volume."), field="size_limit")
-    limit = size_limit_change(spec, quotas) if sets_limit else SizeLimitChange()
+    limit = storage.size_limit_change(spec.directory, spec.size_limit, quotas) if sets_limit else SizeLimitChange()
     parameters = edited_parameters(
         with_global_command(share, node.global_parameters), _with_admins_admitted(current, spec)
     )
@@ -196,6 +200,7 @@ def plan_edit_share(
     consequences = [
         *setting_consequences(current, spec, node),
         *bin_layout_consequences(share, edited),
+        *subvolume_consequences(state, share, edited),
         *limit.consequences,
     ]
     if spec.macos != current.macos:
@@ -239,6 +244,7 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
     consequences = [Consequence(Severity.INFO, _("The files in {path} are kept").format(path=share.path))]
     if size_limit(share):
         consequences.append(Consequence(Severity.INFO, _("The directory keeps its quota")))
+    consequences += kept_snapshot_consequences(state, share)
     if sessions:
         files = (file for session in sessions for file in session.files if file.is_in(share))
         text = join_sentences(connected_clients_text(sessions), unsaved_files_text(files))

@@ -62,7 +62,7 @@ def parse_size_limit(text: str) -> int:
     return limit
 
 
-def validate_preset(spec: ShareSpec, *, has_size_limits: bool = True) -> None:
+def validate_preset(spec: ShareSpec) -> None:
     """Require what the preset of a new share needs."""
     if not spec.directory and not spec.purpose.allows_common_group:
         raise InvalidInput(_("This purpose needs a directory of its own, not the whole volume."), field="directory")
@@ -70,7 +70,7 @@ def validate_preset(spec: ShareSpec, *, has_size_limits: bool = True) -> None:
         _validate_text(spec.directory, field="directory", forbidden="'")  # It is part of a shell command.
     if spec.purpose is SharePurpose.WINDOWS and not spec.admins:
         raise InvalidInput(_("Name an administrator who sets the permissions."), field="admins")
-    if spec.purpose is SharePurpose.TIME_MACHINE and has_size_limits and not spec.size_limit:
+    if spec.purpose is SharePurpose.TIME_MACHINE and not spec.size_limit:
         raise InvalidInput(_("Enter a size limit. Time Machine uses all the space that it gets."), field="size_limit")
 
 

@@ -12,6 +12,7 @@ from nasclustergui.core.objects import (
     smb_share_path,
 )
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.snapshot_schedules import describe_schedule
 from nasclustergui.core.text import printable
 from nasclustergui.subsystems.share.access.grants import other_routes
 from nasclustergui.subsystems.share.availability import serving_nodes, share_failure_reason
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.share.smb.columns import share_columns
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog
 from nasclustergui.subsystems.share.smb.parameters import AUDIT_TAG, share_purpose, share_spec
 from nasclustergui.subsystems.share.smb.presets import purpose_title
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -111,6 +113,7 @@ def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
         Fact(_("Recycle bin"), _("yes") if spec.recycle_bin else _("no")),
         *([Fact(_("Days in the recycle bin"), str(spec.recycle_days))] if spec.recycle_days else []),
         Fact(_("Previous versions"), _("yes") if spec.previous_versions else _("no")),
+        *(Fact(_("Snapshots"), describe_schedule(schedule)) for schedule in share_schedules(share).values()),
         Fact(_("macOS support"), _("yes") if spec.macos else _("no")),
         Fact(_("Encryption required"), _("yes") if spec.require_encryption else _("no")),
         *([Fact(_("Flush every write"), _("yes"))] if spec.flush_writes else []),

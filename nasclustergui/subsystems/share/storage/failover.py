@@ -9,11 +9,12 @@ from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.domain.settings import volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
-from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange, StorageFeature
 
 FILE_ID_MODULE = "fileid"
 # btrfs assigns new device numbers at each mount, so a file's ID could equal that of a file on another node. Despite its
@@ -27,8 +28,6 @@ class FailoverStorage(ShareStorage):
 
     def missing_feature_reason(self, feature: StorageFeature) -> str:
         return {
-            StorageFeature.PREVIOUS_VERSIONS: _("Failover volumes have no snapshots and previous versions yet."),
-            StorageFeature.SIZE_LIMITS: _("Shares on failover volumes have no size limits yet."),
             StorageFeature.BACKUPS: _("Failover volumes cannot be backed up or restored yet."),
             StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
             StorageFeature.TUNING: _("Tuning sets GlusterFS options, which a failover volume does not have."),
@@ -78,7 +77,14 @@ class FailoverStorage(ShareStorage):
         )
 
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:
-        raise InvalidInput(self.missing_feature_reason(StorageFeature.PREVIOUS_VERSIONS))
+        from nasclustergui.subsystems.share.subvolumes.steps import previous_versions_steps
+
+        return previous_versions_steps(self.state, share)
+
+    def size_limit_change(self, directory: str, size: int, quotas: VolumeQuotas | None = None) -> SizeLimitChange:
+        from nasclustergui.subsystems.share.subvolumes.limit_plans import size_limit_change
+
+        return size_limit_change(self.state, self.volume, directory, size)
 
 
 def _subvolume_step(node: str, mount_point: str, name: str) -> Step:

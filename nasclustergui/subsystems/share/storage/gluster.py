@@ -6,12 +6,13 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import volume_path
 from nasclustergui.core.plan import Step
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.failover.local_locks import clustered_lock_steps
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
 from nasclustergui.subsystems.share.probes import volume_causes
-from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange, StorageFeature
 from nasclustergui.subsystems.share.volume_options import (
     serve_snapshots_step,
     volume_options_consequence,
@@ -58,6 +59,19 @@ class GlusterStorage(ShareStorage):
             FUSE_MODULE,
             steps=(volume_options_step(name, admin_node.name), *mount_steps(name, members), *locks.steps),
             consequences=(volume_options_consequence(name), *locks.consequences),
+        )
+
+    def size_limit_change(self, directory: str, size: int, quotas: VolumeQuotas | None = None) -> SizeLimitChange:
+        if quotas is None:
+            raise InvalidInput(_("A size limit needs a fixed directory on a mounted volume."), field="size_limit")
+        if not directory:
+            text = _("This limit would apply to the whole volume. Set it on the volume's “Quotas” tab.")
+            raise InvalidInput(text, field="size_limit")
+        plans = quotas.size_limit_plans(f"/{directory}", size)
+        return SizeLimitChange(
+            steps=tuple(step for plan in plans for step in plan.steps),
+            consequences=tuple(consequence for plan in plans for consequence in plan.consequences),
+            locked_resources=tuple(dict.fromkeys(resource for plan in plans for resource in plan.locked_resources)),
         )
 
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:

@@ -6,8 +6,10 @@ from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
+from typing import NamedTuple
 
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 
 
@@ -38,6 +40,12 @@ class ShareMount:
     parameters: Mapping[str, str] = field(default_factory=dict)
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
+
+
+class SizeLimitChange(NamedTuple):
+    steps: tuple[Step, ...] = ()
+    consequences: tuple[Consequence, ...] = ()
+    locked_resources: tuple[str, ...] = ()
 
 
 class ShareStorage(ABC):
@@ -80,6 +88,13 @@ class ShareStorage(ABC):
     @abstractmethod
     def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
         """Plan what a new share of the directory needs before that directory is created."""
+
+    @abstractmethod
+    def size_limit_change(self, directory: str, size: int, quotas: VolumeQuotas | None = None) -> SizeLimitChange:
+        """Plan to limit a directory to `size` bytes, or with 0 to lift its limit. Earlier steps may create it.
+
+        Only a GlusterFS volume needs its `quotas`.
+        """
 
     @abstractmethod
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:

@@ -43,6 +43,7 @@ from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edi
 from nasclustergui.subsystems.share.smb.presets import preset_spec
 from nasclustergui.ui.theme.states import DisplayState
 from tests.plans.failover_volumes import LOGIN, SPEC
+from tests.support import subvolume_states
 from tests.support.failover_states import (
     ADDRESS,
     DNS_NAME,
@@ -275,17 +276,9 @@ def test_image_is_deleted_last() -> None:
 @pytest.mark.parametrize("purpose", SharePurpose)
 def test_every_preset_is_created_on_the_holder(purpose: SharePurpose) -> None:
     spec = preset_spec(HEALTHY, purpose, name="new", volume="fast")
-    plan = plan_create_share(HEALTHY, replace(spec, admins=("alice",)), "office")
+    plan = plan_create_share(subvolume_states.HEALTHY, replace(spec, admins=("alice",), size_limit=GIB), "office")
     assert [step.node for step in plan.steps[:2]] == ["node2", "node2"]
     assert "glusterfs" not in commands(plan)
-
-
-@pytest.mark.parametrize("setting", [{"size_limit": GIB}, {"previous_versions": True}])
-def test_missing_features_are_refused_with_their_reason(setting: dict[str, object]) -> None:
-    with pytest.raises(InvalidInput, match="yet"):
-        plan_create_share(HEALTHY, ShareSpec("new", "fast", "new", **setting), "office")
-    with pytest.raises(InvalidInput, match="yet"):
-        plan_edit_share(HEALTHY, "projects", setting, "office")
 
 
 def test_no_backup_of_a_glusterfs_volume_counts_for_the_share() -> None:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, day_names
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.selection_card import SelectionCard
@@ -16,8 +17,7 @@ from nasclustergui.subsystems.gluster.snapshots.model import (
     SnapshotInventory,
     supports_snapshots,
 )
-from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, RunOutcome, SchedulePeriod, ScheduleStatus
-from nasclustergui.subsystems.gluster.snapshots.schedule_plans import day_names
+from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, RunOutcome, ScheduleStatus, name_prefix
 from nasclustergui.subsystems.gluster.snapshots.schedule_script import translate_message
 from nasclustergui.subsystems.gluster.snapshots.validation import describe_lost_parts
 from nasclustergui.subsystems.gluster.thin_pools.health import pool_problem, status_label, usage_text
@@ -196,7 +196,7 @@ def _schedule_row(status: ScheduleStatus, inventory: SnapshotInventory) -> Row:
     count_text = DASH
     last_run_at = last.last_run_at if last is not None else None
     if schedule is not None:
-        n = sum(snapshot.name.startswith(schedule.prefix) for snapshot in inventory.of_volume(status.volume))
+        n = sum(snapshot.name.startswith(name_prefix(schedule)) for snapshot in inventory.of_volume(status.volume))
         count_text = _("{n}, keeps {keep}").format(n=n, keep=schedule.keep)
     cells = _cells(
         icon="history",

@@ -11,6 +11,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.missing_packages import MissingPackages
 from nasclustergui.core.objects import volume_path
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.read import read_disk_survey
 from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING, LVM_PACKAGES
@@ -25,12 +26,7 @@ from nasclustergui.subsystems.gluster.snapshots.boot_mounts import SharedUuidMou
 from nasclustergui.subsystems.gluster.snapshots.brick_storage import read_brick_storage
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot, SnapshotInventory, supports_snapshots
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
-from nasclustergui.subsystems.gluster.snapshots.schedule import (
-    SchedulePeriod,
-    ScheduleStatus,
-    SnapshotSchedule,
-    read_schedules,
-)
+from nasclustergui.subsystems.gluster.snapshots.schedule import ScheduleStatus, read_schedules
 from nasclustergui.subsystems.gluster.snapshots.schedule_plans import peers_in_failover_order
 from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_storage, check_can_snapshot
 from nasclustergui.subsystems.gluster.snapshots.view.rows import (
@@ -48,6 +44,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.action_set import ActionSet
 from nasclustergui.ui.pages.row_details import RowDescription, RowDetails
 from nasclustergui.ui.pages.section import PolledQuery
+from nasclustergui.ui.plans.snapshot_schedule import ScheduleDialog
 from nasclustergui.ui.widgets.install_button import InstallButton
 from nasclustergui.ui.widgets.parts import ContentStack, Row, as_widget, col, stretched
 
@@ -324,7 +321,7 @@ class SnapshotsSection(GlusterSection):
             return with_mount_corrections(installation, SharedUuidMounts((current.name,)))
 
         first = item.period if isinstance(item, ScheduleStatus) else next(iter(unused_periods), SchedulePeriod.DAILY)
-        self.open_form(dialogs.ScheduleDialog, volume.name, existing, first, plan)
+        self.open_form(ScheduleDialog, volume.name, existing, first, plan)
 
 
 class VolumeSnapshotsSection(SnapshotsSection):

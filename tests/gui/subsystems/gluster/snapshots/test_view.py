@@ -11,13 +11,13 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import CommandFailed, ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.pool import Pool
 from nasclustergui.subsystems.gluster.snapshots.dialogs import (
     RestoreSnapshotDialog,
-    ScheduleDialog,
     SnapshotLimitsDialog,
     TakeSnapshotDialog,
     default_snapshot_name,
@@ -28,18 +28,13 @@ from nasclustergui.subsystems.gluster.snapshots.model import (
     SnapshotConfig,
     SnapshotInventory,
 )
-from nasclustergui.subsystems.gluster.snapshots.schedule import (
-    NodeSchedule,
-    RunOutcome,
-    SchedulePeriod,
-    ScheduleStatus,
-    SnapshotSchedule,
-)
+from nasclustergui.subsystems.gluster.snapshots.schedule import NodeSchedule, RunOutcome, ScheduleStatus
 from nasclustergui.subsystems.gluster.snapshots.validation import check_name
 from nasclustergui.subsystems.gluster.snapshots.view import rows
 from nasclustergui.subsystems.gluster.snapshots.view.rows import SnapshotStorageAndSchedules
 from nasclustergui.subsystems.gluster.snapshots.view.section import SnapshotsSection
 from nasclustergui.subsystems.gluster.thin_pools.dialogs import GrowThinPoolDialog
+from nasclustergui.ui.plans.snapshot_schedule import ScheduleDialog
 from tests.support import storage_scenes as scenes
 from tests.support import thin_pools
 

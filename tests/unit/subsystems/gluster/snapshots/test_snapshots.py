@@ -13,6 +13,7 @@ from nasclustergui.core.errors import CommandFailed, InvalidInput, UnexpectedOut
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.plan_json import from_json
+from nasclustergui.core.snapshot_schedules import SchedulePeriod, SnapshotSchedule
 from nasclustergui.subsystems.gluster.commands.refusals import explain
 from nasclustergui.subsystems.gluster.model import PeerState, VolumeStatus
 from nasclustergui.subsystems.gluster.snapshots import plans, read, schedule_plans, schedule_script
@@ -29,10 +30,9 @@ from nasclustergui.subsystems.gluster.snapshots.model import (
 from nasclustergui.subsystems.gluster.snapshots.schedule import (
     NodeSchedule,
     RunOutcome,
-    SchedulePeriod,
     ScheduleStatus,
-    SnapshotSchedule,
     parse_schedules,
+    unit_name,
 )
 from nasclustergui.subsystems.gluster.snapshots.validation import check_brick_storage, check_description, check_name
 from tests.recorded.fake_gluster import answer, make_response, xml
@@ -313,7 +313,7 @@ def listing(schedule: SnapshotSchedule, *more: str) -> str:
     service = schedule_script.SERVICE_TEMPLATE.format(schedule=schedule, peers="uuid1 uuid2")
     run = next(line for line in service.splitlines() if line.startswith("ExecStart="))
     block = [
-        f"unit {schedule.unit_name}",
+        f"unit {unit_name(schedule)}",
         run.replace("ExecStart=", "exec "),
         f"calendar {schedule.calendar}",
         "timer NextElapseUSecRealtime=Tue 2026-11-24 02:00:00 UTC",

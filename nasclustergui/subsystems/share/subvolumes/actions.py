@@ -1,0 +1,64 @@
+"""The actions for snapshots, on a share and on the Snapshots tab."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from nasclustergui.core.actions import RowAction, dialogs_in
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
+from nasclustergui.subsystems.share.subvolumes.plans import (
+    no_snapshots_reason,
+    plan_delete_snapshots,
+    require_subvolume,
+)
+
+_dialog = dialogs_in("nasclustergui.subsystems.share.subvolumes")
+
+
+def share_snapshot_actions() -> list[RowAction]:
+    action = partial(
+        RowAction,
+        applies_to=lambda share: share.volume,
+        unavailable_reason=lambda _state, share: no_snapshots_reason(share),
+        has_button=False,
+        menu_group="snapshots",
+        keywords="previous versions btrfs",
+    )
+    return [
+        action("create-snapshot", _("Create snapshot…"), "camera", _dialog("dialogs:CreateShareSnapshotDialog")),
+        action("schedule-snapshots", _("Schedule snapshots…"), "clock", _dialog("dialogs:ShareScheduleDialog")),
+        action(
+            "unschedule-snapshots",
+            _("Remove snapshot schedule…"),
+            "x",
+            _dialog("dialogs:RemoveShareScheduleDialog"),
+            applies_to=share_schedules,
+        ),
+    ]
+
+
+def snapshot_actions() -> list[RowAction]:
+    """A row's arguments are its owner and its name."""
+    return [
+        RowAction("remove", _("Delete…"), "trash-2", _plan_delete_one, button_kind="danger"),
+        RowAction(
+            "remove-all",
+            _("Delete all of this share…"),
+            "trash-2",
+            _plan_delete_all,
+            button_kind="danger",
+            has_button=False,
+        ),
+    ]
+
+
+def _plan_delete_one(state: ShareState, owner: str, name: str, cluster: str) -> Plan:
+    return plan_delete_snapshots(state, owner, (name,), cluster)
+
+
+def _plan_delete_all(state: ShareState, owner: str, _name: str, cluster: str) -> Plan:
+    _volume, subvolume = require_subvolume(state, owner)
+    return plan_delete_snapshots(state, owner, tuple(snapshot.name for snapshot in subvolume.snapshots), cluster)

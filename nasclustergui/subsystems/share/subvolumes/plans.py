@@ -1,0 +1,216 @@
+"""Plan the creation, deletion and scheduling of a share's snapshots."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
+from nasclustergui.core.events import Severity, sort_by_severity
+from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule, describe_schedule
+from nasclustergui.subsystems.share.failover.model import FailoverVolume, Subvolume, failover_mount_point
+from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.smb.plans import require_registry_share
+from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.subvolumes.consequences import whole_volume_consequences
+from nasclustergui.subsystems.share.subvolumes.parameters import (
+    SCHEDULES,
+    format_schedules,
+    scheduled_label,
+    share_schedules,
+    subvolume_name,
+)
+from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, require_mounted_volume, subvolume_command
+
+DEFAULT_LABEL = "manual"
+_LABEL = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}")
+
+
+def no_snapshots_reason(share: SmbShare) -> str:
+    """Return why the share cannot have snapshots of its own, or ""."""
+    if share.is_on_failover_volume:
+        return ""
+    if share.volume:
+        return _("GlusterFS takes snapshots of whole volumes. Use the volume's “Snapshots” tab, or “gluster snapshot”.")
+    return _("Only shares on failover volumes have snapshots of their own.")
+
+
+def require_subvolume(state: ShareState, owner: str) -> tuple[FailoverVolume, Subvolume]:
+    """Find the subvolume of a share, or that of VOLUME/DIRECTORY, which may have no share any more."""
+    volume_name, slash, directory = owner.partition("/")
+    if not slash:
+        share = state.require_share(owner)
+        if reason := no_snapshots_reason(share):
+            raise InvalidInput(reason)
+        volume_name = share.volume
+        directory = share.directory
+    volume = require_mounted_volume(state, volume_name)
+    if volume.subvolumes is None:
+        text = _("The snapshots on {volume} cannot be read").format(volume=volume.name)
+        raise InvalidInput(f"{text}.", hint=volume.subvolume_report.error if volume.subvolume_report else "")
+    subvolume = volume.subvolume_of(directory)
+    if subvolume is None:
+        path = f"{failover_mount_point(volume.name)}/{directory.partition('/')[0]}"
+        text = _("{path} is not a btrfs subvolume, so it has no snapshots of its own.").format(path=path)
+        raise InvalidInput(text, hint=_("A folder becomes a subvolume only if it is created together with its share."))
+    return volume, subvolume
+
+
+def _locked_resources(volume: FailoverVolume) -> tuple[str, ...]:
+    return (f"share/failover/{volume.name}",)
+
+
+@rebuildable_from_fresh_state
+def plan_create_snapshot(state: ShareState, name: str, label: str, cluster: str) -> Plan:
+    share = state.require_share(name)
+    volume, subvolume = require_subvolume(state, share.name)
+    if not _LABEL.fullmatch(label):
+        raise InvalidInput(_("A label has up to 64 letters from A to Z, digits and hyphens."), field="label")
+    if label.startswith(SCHEDULED_PREFIX):
+        text = _("Labels that start with “{prefix}” are reserved for schedules.").format(prefix=SCHEDULED_PREFIX)
+        raise InvalidInput(text, field="label")
+    title = _("Create a snapshot of share {name}").format(name=share.name)
+    known = (snapshot.name for snapshot in subvolume.snapshots if snapshot.label == label)
+    exists = subvolume_command("has-snapshot", volume.name, subvolume.name, label, *known)
+    step = Step(title, volume.holder, subvolume_command("snapshot", volume.name, subvolume.name, label), driver="nodes")
+    kept = Consequence(Severity.INFO, _("The snapshot is kept until you delete it"), _space_text())
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=(
+            *preparation_steps(state, volume),
+            step.with_postconditions(command_succeeds(_("The snapshot exists"), exists)),
+        ),
+        consequences=sort_by_severity([kept, *_scope_consequences(share)]),
+        undo_text=_("Delete the snapshot."),
+        confirmation_name=share.name,
+        locked_resources=_locked_resources(volume),
+        icon="camera",
+    )
+
+
+def _space_text() -> str:
+    return _("Files that are changed or deleted keep their space on the volume while a snapshot has them.")
+
+
+def _scope_consequences(share: SmbShare) -> Iterator[Consequence]:
+    yield from whole_volume_consequences(share)
+    if "/" in share.directory:
+        title = _("The snapshots are of the whole folder {folder}").format(folder=subvolume_name(share))
+        yield Consequence(Severity.INFO, title, _("The clients of a share see only its own part."))
+
+
+@rebuildable_from_fresh_state
+def plan_delete_snapshots(state: ShareState, owner: str, names: Sequence[str], cluster: str) -> Plan:
+    """`owner` is a share's name, or VOLUME/DIRECTORY."""
+    volume, subvolume = require_subvolume(state, owner)
+    names = list(dict.fromkeys(names))
+    if not names:
+        raise AlreadyInEffect(_("There are no snapshots."))
+    for name in set(names) - {snapshot.name for snapshot in subvolume.snapshots}:
+        text = _("Snapshot “{name}” does not exist.").format(name=name)
+        raise NotFound(text, field="snapshot", hint=_("See: share snapshot list"))
+    count = len(names)
+    title = ngettext("Delete {n} snapshot of {name}", "Delete {n} snapshots of {name}", count).format(
+        n=count, name=owner
+    )
+    command = subvolume_command("delete", volume.name, subvolume.name, *names)
+    step = Step(title, volume.holder, command, driver="nodes", risk=Risk.DESTRUCTIVE)
+    is_gone = subvolume_command("lacks-snapshots", volume.name, subvolume.name, *names)
+    lost = _("File versions that only these snapshots have are lost: {names}").format(names=summarize_names(names))
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=(
+            *preparation_steps(state, volume),
+            step.with_postconditions(command_succeeds(_("The snapshots are gone"), is_gone)),
+        ),
+        consequences=(Consequence(Severity.WARN, lost, _("btrfs frees their space in the background.")),),
+        undo_text=_("This cannot be undone."),
+        confirmation_name=owner,
+        locked_resources=_locked_resources(volume),
+        icon="trash-2",
+    )
+
+
+@rebuildable_from_fresh_state
+def plan_schedule_snapshots(state: ShareState, name: str, schedule: SnapshotSchedule, cluster: str) -> Plan:
+    share = require_registry_share(state, name)
+    volume, subvolume = require_subvolume(state, share.name)
+    schedule = replace(schedule, volume=volume.name)
+    schedule.validate()
+    for other in state.shares_on(volume):
+        if (
+            other.name != share.name
+            and subvolume_name(other) == subvolume.name
+            and schedule.period in share_schedules(other)
+        ):
+            text = _("Share {name} already has such a schedule, and its snapshots include this share.")
+            raise NameTaken(text.format(name=other.name))
+    schedules = share_schedules(share)
+    preparation = preparation_steps(state, volume)
+    if schedules.get(schedule.period) == schedule and not preparation:
+        raise AlreadyInEffect(_("The share already has these settings."))
+    label = scheduled_label(schedule.period)
+    consequences = [
+        Consequence(Severity.INFO, _("The node that holds the volume takes the snapshots"), _space_text()),
+        *_scope_consequences(share),
+    ]
+    excess = sum(snapshot.label == label for snapshot in subvolume.snapshots) - schedule.keep
+    if excess > 0:
+        title = ngettext("Deletes the oldest {n} snapshot", "Deletes the oldest {n} snapshots", excess)
+        consequences.append(Consequence(Severity.WARN, title.format(n=excess)))
+    if "shadow_copy2" not in share.vfs_modules and not share.has_user_directories:
+        title = _("Clients see the snapshots only if the share has previous versions turned on")
+        consequences.append(Consequence(Severity.INFO, title))
+    value = format_schedules((schedules | {schedule.period: schedule}).values())
+    store = share_parameter_step(require_admin_node(state).name, share, SCHEDULES, value)
+    command = subvolume_command("run-schedules", volume.name, subvolume.name)
+    first_run = Step(_("Take the snapshot that is due"), volume.holder, command, driver="nodes")
+    exists = command_succeeds(
+        _("The snapshot exists"), subvolume_command("has-snapshot", volume.name, subvolume.name, label)
+    )
+    return Plan(
+        title=_("Schedule snapshots of {volume}: {schedule}").format(
+            volume=share.name, schedule=describe_schedule(schedule)
+        ),
+        cluster=cluster,
+        steps=(
+            *preparation,
+            replace(store, risk=Risk.DESTRUCTIVE) if excess > 0 else store,
+            first_run.with_postconditions(exists),
+        ),
+        consequences=sort_by_severity(consequences),
+        undo_text=_("Remove the schedule. Its snapshots are kept."),
+        confirmation_name=share.name,
+        locked_resources=("share/smb", *_locked_resources(volume)),
+        icon="clock",
+    )
+
+
+@rebuildable_from_fresh_state
+def plan_unschedule_snapshots(state: ShareState, name: str, period: SchedulePeriod, cluster: str) -> Plan:
+    share = require_registry_share(state, name)
+    if reason := no_snapshots_reason(share):
+        raise InvalidInput(reason)
+    schedules = share_schedules(share)
+    if period not in schedules:
+        raise AlreadyInEffect(_("{volume} has no {period} schedule.").format(volume=share.name, period=period.value))
+    value = format_schedules(schedule for schedule in schedules.values() if schedule.period != period)
+    title = _("Remove a snapshot schedule of {name}: {schedule}")
+    return Plan(
+        title=title.format(name=share.name, schedule=describe_schedule(schedules[period])),
+        cluster=cluster,
+        steps=(share_parameter_step(require_admin_node(state).name, share, SCHEDULES, value or None),),
+        consequences=(Consequence(Severity.INFO, _("Its snapshots are kept until you delete them")),),
+        undo_text=_("Schedule the snapshots again."),
+        confirmation_name=share.name,
+        locked_resources=("share/smb",),
+        icon="clock",
+    )

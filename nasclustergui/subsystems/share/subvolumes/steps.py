@@ -1,0 +1,75 @@
+"""The steps that the plans for snapshots and size limits share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.internal_names import SNAPSHOTS
+from nasclustergui.core.plan import Step, in_parallel
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.resources import load_script
+from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
+from nasclustergui.machines.programs.steps import program_step
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.failover.faults import outage_reason
+from nasclustergui.subsystems.share.failover.model import FailoverVolume, snapshot_directory
+from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.subvolumes.parameters import FREE_SPACE_PROGRAM, subvolume_name
+
+TIMER = "nascluster-subvolumes.timer"
+
+
+def subvolume_command(operation: str, volume: str, subvolume: str, *arguments: str) -> Command:
+    program = ("/usr/bin/python3", "-IBXutf8", SUBVOLUME_MAINTENANCE.main_file)
+    return Command((*program, operation, "--", volume, subvolume, *arguments), timeout=600.0)
+
+
+def require_mounted_volume(state: ShareState, name: str) -> FailoverVolume:
+    volume = state.require_failover_volume(name)
+    if not volume.holder:
+        text = _("Failover volume {volume} is not mounted.").format(volume=name)
+        raise InvalidInput(text, field="volume", hint=outage_reason(volume))
+    return volume
+
+
+def installation_steps(node: str) -> Iterator[Step]:
+    yield program_step(SUBVOLUME_MAINTENANCE, node)
+    command = shell(load_script("subvolumes", "enable.sh"), FREE_SPACE_PROGRAM, TIMER, timeout=120.0)
+    is_active = command_succeeds(_("{unit} is running").format(unit=TIMER), Command(("systemctl", "is-active", TIMER)))
+    step = Step(_("Start and enable {unit}").format(unit=TIMER), node, command, driver="nodes")
+    yield step.with_postconditions(is_active)
+
+
+def missing_installation_steps(state: ShareState, volume: FailoverVolume) -> tuple[Step, ...]:
+    """Install the program where it may be missing or outdated. A node that is offline gets it as a need later."""
+    steps: list[Step] = []
+    for node in (node.name for node in state.nodes if node.name in volume.agents and not node.error):
+        report = volume.agents[node].subvolume_report
+        if report is None or report.program_version < SUBVOLUME_MAINTENANCE.version:
+            steps += installation_steps(node)
+    return in_parallel(_("Install {programs}").format(programs=SUBVOLUME_MAINTENANCE.label), steps)
+
+
+def preparation_steps(state: ShareState, volume: FailoverVolume) -> tuple[Step, ...]:
+    """Return what must precede the first snapshot or limit. A share of the whole volume must not show `.snaps`."""
+    steps = list(missing_installation_steps(state, volume))
+    for share in state.shares_on(volume):
+        vetoed = share.parameter_value("veto files")
+        if share.in_registry and not share.directory and SNAPSHOTS not in vetoed.split("/"):
+            value = f"/{SNAPSHOTS}/{vetoed.lstrip('/')}"
+            steps.append(share_parameter_step(require_admin_node(state).name, share, "veto files", value))
+    return tuple(steps)
+
+
+def previous_versions_steps(state: ShareState, share: SmbShare) -> list[Step]:
+    volume = require_mounted_volume(state, share.volume)
+    path = snapshot_directory(volume.name, subvolume_name(share))
+    command = subvolume_command("prepare", volume.name, subvolume_name(share))
+    exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
+    step = Step(_("Prepare the directory {path}").format(path=path), volume.holder, command, driver="nodes")
+    return [*preparation_steps(state, volume), step.with_postconditions(exists)]

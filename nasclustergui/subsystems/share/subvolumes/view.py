@@ -1,0 +1,40 @@
+"""The table of the snapshots on failover volumes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from nasclustergui.core.i18n import N_, _
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.subvolumes.columns import (
+    SnapshotRow,
+    snapshot_columns,
+    snapshot_rows,
+    snapshots_read_error,
+)
+from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.ui.widgets.parts import Button
+
+
+class SnapshotsTable(ShareStateTable[SnapshotRow]):
+    tab = "snapshots"
+    title = N_("Snapshots")
+    columns = staticmethod(snapshot_columns)
+    read_error = staticmethod(snapshots_read_error)
+
+    def items(self, state: ShareState) -> Sequence[SnapshotRow]:
+        return snapshot_rows(state)
+
+    def item_key(self, item: SnapshotRow) -> str:
+        return f"{item.directory}/{item.snapshot.name}"
+
+    def row_arguments(self, key: str) -> tuple[str, str]:
+        row = next(row for row in self.items(self.state) if self.item_key(row) == key)
+        return row.owner, row.snapshot.name
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        text = _(
+            "Create or schedule snapshots in the menu of a share on a failover volume. "
+            "Those of a GlusterFS volume are on that volume's page."
+        )
+        return "camera", _("No snapshots"), text, []

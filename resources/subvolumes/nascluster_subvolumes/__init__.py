@@ -1,0 +1,1 @@
+"""Snapshots and size limits of the subvolumes of failover volumes."""

@@ -1,0 +1,47 @@
+"""Print the subvolumes of the failover volumes that this node holds, and the state of its timer, as JSON."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from nascluster_node import failover
+from nascluster_node.commands import run_command
+from nascluster_node.failover_limits import read_size_limit
+from nascluster_node.failover_snapshots import list_snapshots, list_subvolumes
+from nascluster_node.files import read_json
+
+PROGRAM = Path("/usr/local/lib/nascluster-subvolumes")
+RESULTS = Path("/run/nascluster-subvolumes")
+
+
+def program_version() -> int:
+    """Return 0 unless the program is installed and runs."""
+    timer = run_command("systemctl", "show", "--property=ActiveState,UnitFileState", "nascluster-subvolumes.timer")
+    is_on = sorted(timer.text.split()) == ["ActiveState=active", "UnitFileState=enabled"]
+    with suppress(FileNotFoundError):
+        marker = re.search(r"^# nascluster-subvolumes (\d+)$", (PROGRAM / PROGRAM.name).read_text(), re.MULTILINE)
+        if marker and is_on and os.access(PROGRAM / "free-space", os.X_OK):
+            return int(marker[1])
+    return 0
+
+
+def read_volume(volume: str) -> dict[str, object]:
+    subvolumes = {
+        name: {
+            "snapshots": {snapshot.name: snapshot.time for snapshot in list_snapshots(volume, name)},
+            "quota": read_size_limit(failover.mount_point(volume) / name),
+        }
+        for name in ("", *list_subvolumes(volume))
+    }
+    return {"subvolumes": subvolumes, "last_run": read_json(RESULTS / f"{volume}.json") or {}}
+
+
+volumes = {volume: read_volume(volume) for volume in failover.volume_names() if failover.is_held(volume)}
+still_held = {volume: facts for volume, facts in volumes.items() if failover.is_held(volume)}
+json.dump({"version": program_version(), "time": time.time(), "volumes": still_held}, sys.stdout)

@@ -1,0 +1,64 @@
+"""The tab and the dialogs for the snapshots of shares, fed with states."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from PySide6.QtCore import QSize
+from pytestqt.qtbot import QtBot
+
+from nasclustergui.subsystems.share.page.page import SharesPage
+from nasclustergui.subsystems.share.smb.dialogs import CreateShareDialog
+from nasclustergui.subsystems.share.subvolumes import dialogs
+from nasclustergui.ui.dialogs.form import DialogContext
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from tests.gui.page_pictures import save_screenshot, show_with_header
+from tests.support.shares import PROFILE
+from tests.support.subvolume_states import HEALTHY, SNAPSHOTS
+
+
+@pytest.fixture
+def page(qtbot: QtBot) -> Iterator[SharesPage]:
+    shown = SharesPage(PROFILE)
+    shown.set_state(HEALTHY)
+    window = show_with_header(shown, "Shares", qtbot, QSize(1142, 560))
+    yield shown
+    window.close()
+
+
+def test_selected_snapshot_or_all_are_deleted(page: SharesPage, output: Path) -> None:
+    plans = []
+    page.plan_proposed.connect(plans.append)
+    for action in ("remove", "remove-all"):
+        assert page.run_action(f"share.snapshots.{action}:fast/projects/{SNAPSHOTS[1].name}")
+    assert [plan.title for plan in plans] == ["Delete 1 snapshot of projects", "Delete 3 snapshots of projects"]
+    assert plans[0].steps[-1].command.argv[-1] == SNAPSHOTS[1].name
+    save_screenshot(page.window(), output / "share-snapshots.png")
+
+
+def test_dialogs_plan_from_their_fields(page: SharesPage, output: Path) -> None:
+    context = DialogContext(HEALTHY, PROFILE, page, BackgroundReader())
+    create = dialogs.CreateShareSnapshotDialog(context, "projects")
+    create.label.setText("before audit")
+    assert create.plan is None
+    create.label.setText("before-audit")
+    assert create.plan.steps[-1].command.argv[-1] == "before-audit"
+    schedule = dialogs.ShareScheduleDialog(context, "projects")
+    assert (schedule.keep_count.value(), schedule.plan) == (7, None)
+    schedule.keep_count.setValue(30)
+    assert schedule.plan.title == "Schedule snapshots of projects: daily at 02:00, keep the latest 30"
+    remove = dialogs.RemoveShareScheduleDialog(context, "projects")
+    assert "delparm" in remove.plan.steps[0].command.argv
+    for name, dialog in {"create": create, "schedule": schedule, "unschedule": remove}.items():
+        dialog.show()
+        save_screenshot(dialog, output / f"share-snapshot-{name}.png")
+        dialog.close()
+
+
+def test_size_limit_needs_no_reading_of_quotas(page: SharesPage) -> None:
+    dialog = CreateShareDialog(DialogContext(HEALTHY, PROFILE, page, BackgroundReader()), volume="fast")
+    dialog.name.setText("scans")
+    dialog.size_limit.setText("10GB")
+    assert any(step.title.startswith("Limit /srv/failover/fast/scans") for step in dialog.plan.steps)
