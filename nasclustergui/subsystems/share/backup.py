@@ -22,7 +22,7 @@ from nasclustergui.subsystems.share.announcements import steps as announcements
 from nasclustergui.subsystems.share.domain.model import DOMAIN_PACKAGES
 from nasclustergui.subsystems.share.domain.settings import computer_account, copy_obstacle, domain_id_option
 from nasclustergui.subsystems.share.domain.steps import enable_winbind_step
-from nasclustergui.subsystems.share.failover.model import DEFINITIONS, agent_unit
+from nasclustergui.subsystems.share.failover.model import DEFINITIONS
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
@@ -47,7 +47,7 @@ def backup_services() -> Iterator[BackupService]:
             "nmbd.service",
             "winbind.service",
             mount_unit("*"),
-            agent_unit("*"),
+            *FAILOVER_AGENT.units,
             f"{CLEANER_UNIT}.*",
             *DNS_RENEWAL.units,
             *SUBVOLUME_MAINTENANCE.units,
@@ -93,7 +93,10 @@ def backup_services() -> Iterator[BackupService]:
 
 
 def backup_items(state: ShareState) -> Iterator[str]:
-    yield from (f"[{share.name}]" for share in state.shares)
+    """A share that has moved to the other kind of volume counts as new, since a restore would serve its old copy."""
+    for share in state.shares:
+        yield f"[{share.name}] ({share.volume})" if share.is_on_failover_volume else f"[{share.name}]"
+    yield from (f"{volume.name} ({volume.address})" for volume in state.failover_volumes.values())
     yield from (user.name for user in smb_users(state))
 
 

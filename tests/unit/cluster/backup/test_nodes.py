@@ -1,6 +1,7 @@
 """What the restore of the nodes refuses, and what it repeats."""
 
 from dataclasses import replace
+from fnmatch import fnmatchcase
 
 import pytest
 
@@ -13,10 +14,14 @@ from nasclustergui.core.plan_json import plan_data
 from nasclustergui.machines.block_devices.bricks import BrickDirectory, BrickSearch, DataFilesystem
 from nasclustergui.machines.firewall import nftables, ufw
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind, IpProtocol, PortRule, RuleList
+from nasclustergui.machines.programs import catalog
+from nasclustergui.machines.programs.model import UNITS_DIR
 from nasclustergui.registry import subsystems
 from nasclustergui.subsystems.gluster.backup import disks
-from nasclustergui.subsystems.share.backup import account_steps
+from nasclustergui.subsystems.share.backup import account_steps, backup_items, backup_services
 from tests.support.cluster_backups import BACKUP, FRESH_MACHINE, PROFILE, SERVICE, restore_facts
+from tests.support.failover_states import HEALTHY
+from tests.support.shares import OFFICE, share
 
 BACKUP_TIME = 5000
 BRICKS = [
@@ -152,3 +157,16 @@ def test_every_subsystem_with_a_state_declares_its_part():
     assert [
         subsystem.id for subsystem in subsystems() if subsystem.has_state and not any(subsystem.backup_services())
     ] == []
+
+
+@pytest.mark.parametrize("program", [catalog.FAILOVER_AGENT, catalog.RECYCLE_BIN_CLEANER], ids=lambda each: each.name)
+def test_every_file_of_the_shares_programs_is_saved(program):
+    samba = next(backup_services())
+    patterns = [*samba.paths, *(f"{UNITS_DIR}/{unit}{suffix}" for unit in samba.units for suffix in ("", ".d"))]
+    patterns += [f"{pattern}/*" for pattern in patterns]
+    assert [path for path in program.files() if not any(fnmatchcase(path, pattern) for pattern in patterns)] == []
+
+
+def test_new_failover_volume_and_moved_share_make_the_backup_outdated():
+    before = replace(OFFICE, shares=(*OFFICE.shares, share("projects")))
+    assert set(backup_items(HEALTHY)) - set(backup_items(before)) == {"fast (10.20.0.210)", "[projects] (fast)"}
