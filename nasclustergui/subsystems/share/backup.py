@@ -62,7 +62,6 @@ def backup_services() -> Iterator[BackupService]:
             *DNS_RENEWAL.paths,
             *FILE_IMPORT.paths,
             *FAILOVER_AGENT.paths,
-            "/etc/systemd/system/nascluster-nfs@.service",
             *SUBVOLUME_MAINTENANCE.paths,
             DEFINITIONS,
         ),
@@ -169,8 +168,12 @@ def _rejoin_advice(member: SavedService) -> str:
 def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Step]:
     present = require_tagged_lines(node.name, node.run(READ_ACCOUNTS, job))
     yield from account_steps(node.name, saved.facts, present)
-    if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages(NfsConfig()):
-        yield ganesha_install_step(facts, NfsConfig())
+    servers = NfsConfig(
+        has_node_servers="nfs-without-node-servers" not in saved.facts,
+        has_volume_servers="nfs-volume-servers" in saved.facts,
+    )
+    if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages(servers):
+        yield ganesha_install_step(facts, servers)
     if "announced" in saved.facts:
         yield from announcements.setup_steps(node.name, firewall=None)
 
