@@ -159,7 +159,11 @@ def test_every_subsystem_with_a_state_declares_its_part():
     ] == []
 
 
-@pytest.mark.parametrize("program", [catalog.FAILOVER_AGENT, catalog.RECYCLE_BIN_CLEANER], ids=lambda each: each.name)
+@pytest.mark.parametrize(
+    "program",
+    [catalog.FAILOVER_AGENT, catalog.SUBVOLUME_MAINTENANCE, catalog.RECYCLE_BIN_CLEANER],
+    ids=lambda each: each.name,
+)
 def test_every_file_of_the_shares_programs_is_saved(program):
     samba = next(backup_services())
     patterns = [*samba.paths, *(f"{UNITS_DIR}/{unit}{suffix}" for unit in samba.units for suffix in ("", ".d"))]
