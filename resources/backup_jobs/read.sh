@@ -10,6 +10,13 @@ if [ -n "$uuid" ]; then
   sed -n "/^uuid=$uuid/,/^path=/s/^path=/@brick /p" /var/lib/glusterd/vols/*/bricks/* 2>/dev/null
   timeout 3 lsblk --raw --noheadings --output KNAME,PKNAME,UUID,MOUNTPOINT 2>/dev/null | sed 's/^/@device /'
 fi
+for definition in /etc/nascluster-volumes/*.json; do
+  [ -e "$definition" ] || continue
+  volume=$(basename "$definition" .json) failover=yes
+  echo "@failover $volume $(sed -n 's/.*"address": *"\([^"]*\)".*/\1/p' "$definition")"
+  ! grep -q " /srv/failover/$volume btrfs rw" /proc/mounts || echo "@held $volume"
+done
+[ -n "$uuid" ] && [ -z "$failover" ] || timeout 2 ctdb pnn 2>/dev/null | sed 's/^/@ctdb /'
 for info in /var/lib/glusterd/vols/*/info; do
   volume=${info%/info}
   [ ! -e "$info" ] || echo "@volume ${volume##*/}"

@@ -1,6 +1,7 @@
-"""Describe folders of a brick as JSON. Changes nothing.
+"""Describe folders of a brick or a failover volume as JSON. Changes nothing.
 
-Arguments: "ages" or "files", the brick, and the folders as a JSON list. "files" also takes the most names per folder.
+Arguments: "ages" or "files", the brick or mount point, and the folders as a JSON list.
+"files" also takes the most names per folder.
 """
 
 from __future__ import annotations
@@ -16,6 +17,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice
 
+from nascluster_node.failover import MOUNT_ROOT, is_held
+from nascluster_node.folder_ages import folder_age
 from nascluster_node.names import BRICK_METADATA, is_internal_name
 
 LISTING_SECONDS = 5
@@ -58,10 +61,13 @@ def walk_files(brick: str, folder: str, deadline: float) -> Iterator[str]:
 def main() -> None:
     verb, brick, folders_text, *limit = sys.argv[1:]
     folders = json.loads(folders_text)
+    volume = os.path.basename(brick) if os.path.dirname(brick) == str(MOUNT_ROOT) else ""
+    if volume and not is_held(volume):
+        sys.exit(f"{brick} is not mounted.")
     answer: dict[str, object] = {}
     for folder in folders:
         if verb == "ages":
-            answer[folder] = describe_age(brick, folder)
+            answer[folder] = folder_age(volume, folder) if volume else describe_age(brick, folder)
         else:
             deadline = time.monotonic() + LISTING_SECONDS / len(folders)
             answer[folder] = list(islice(walk_files(brick, folder, deadline), int(limit[0])))

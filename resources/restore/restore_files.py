@@ -68,6 +68,20 @@ def open_directory(top: int, path: str) -> Iterator[int]:
         os.close(descriptor)
 
 
+@contextmanager
+def private_directory(parent: int, name: str) -> Iterator[int]:
+    """Open or create a directory that only root can enter, and from which files inherit no ACL."""
+    with suppress(FileExistsError):
+        os.mkdir(name, 0o700, dir_fd=parent)
+    with open_directory(parent, name) as directory:
+        status = os.fstat(directory)
+        if status.st_uid != os.geteuid() or status.st_mode & 0o077:
+            raise Failure("unsafe-staging", name)
+        if "system.posix_acl_default" in attribute_names(directory):
+            os.removexattr(directory, "system.posix_acl_default")
+        yield directory
+
+
 def descriptor_path(descriptor: int, path: str) -> str:
     """Return a path below an open directory, which stays valid even if somebody renames that directory."""
     return f"/proc/{os.getpid()}/fd/{descriptor}/{path}"

@@ -24,6 +24,7 @@ from restore_mounts import RUN_DIRECTORY, mounted
 from restore_placing import Manifest, Placer, require_folders_above, require_room, staging_area
 from restore_restic import REPLACEMENT_CHARACTER, BackupSource, damage_failure
 from restore_snapshot import SnapshotSource
+from restore_subvolumes import Subvolumes
 
 Json = dict[str, Any]
 MAX_NAME_BYTES = 255
@@ -189,7 +190,8 @@ def restore(request: Json) -> Json:
     with (
         open_source(request) as source,
         mounted(request["target"], writable=True) as volume,
-        staging_area(volume.top) as staging,
+        staging_area(volume) as staging,
+        Subvolumes(volume, request.get("subvolumes", ())) as subvolumes,
     ):
         manifest = Manifest(paths, source.entries(paths, recursive=True))
         entries = list(manifest.by_path.values())
@@ -204,7 +206,8 @@ def restore(request: Json) -> Json:
                 manifest.verify(staged)
                 altered_links = links_with_lost_bytes(staged, entries) if request["job"] else []
                 closed = [] if request["overwrite"] else restrict_copies(manifest, staged, volume.top)
-                placer = Placer(manifest, staged, volume.top, replaceable_paths(request, manifest, volume.top))
+                replaceable = replaceable_paths(request, manifest, volume.top)
+                placer = Placer(manifest, staged, volume.top, replaceable, subvolumes)
                 volume.require_complete()
                 progress.write("placing")
                 destinations = {path: request["destinations"][index] for index, path in enumerate(paths)}

@@ -11,7 +11,10 @@ import shutil
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+from pathlib import Path
 
+from nascluster_node.failover import SUBVOLUME_INODE
+from nascluster_node.failover_limits import read_size_limit
 from nascluster_node.names import RESTORE_STAGING
 from restore_files import (
     Entry,
@@ -22,8 +25,11 @@ from restore_files import (
     descriptor_path,
     find_entry,
     open_directory,
+    private_directory,
     read_directory,
 )
+from restore_mounts import Mount
+from restore_subvolumes import Subvolumes
 
 
 class Manifest:
@@ -82,7 +88,7 @@ def require_folders_above(top: int, path: str) -> None:
 
 
 def require_room(top: int, manifest: Manifest, destinations: list[str], collisions: list[tuple[Entry, Entry]]) -> None:
-    """Refuse files that exceed the size limit of an existing folder. With a quota, statfs reports that limit."""
+    """Refuse files that exceed the size limit of an existing folder."""
     growth: Counter[str] = Counter()
 
     def add(path: str, size: int) -> None:
@@ -100,23 +106,27 @@ def require_room(top: int, manifest: Manifest, destinations: list[str], collisio
     volume_blocks = os.statvfs(top).f_blocks
     for folder in sorted(folder for folder in folders if growth[folder] > 0):
         with suppress(FileNotFoundError), open_directory(top, folder) as descriptor:
-            space = os.statvfs(descriptor)
-            free = space.f_bavail * space.f_frsize
-            if space.f_blocks != volume_blocks and growth[folder] > free:
+            free = _room_within_limit(descriptor, volume_blocks)
+            if free is not None and growth[folder] > free:
                 raise Failure("size-limit", folder, f"{growth[folder]} bytes are needed, and {free} are free.")
 
 
+def _room_within_limit(folder: int, volume_blocks: int) -> int | None:
+    """GlusterFS reports a quota as the size of the file system, and btrfs does not."""
+    space = os.statvfs(folder)
+    if space.f_blocks != volume_blocks:
+        return space.f_bavail * space.f_frsize
+    with suppress(OSError):  # It is not on btrfs.
+        if os.fstat(folder).st_ino == SUBVOLUME_INODE:
+            limit = read_size_limit(Path(descriptor_path(folder, ".")))
+            return max(0, limit.limit - limit.used) if limit and limit.limit and limit.is_enforced else None
+    return None
+
+
 @contextmanager
-def staging_area(top: int) -> Iterator[int]:
+def staging_area(volume: Mount) -> Iterator[int]:
     """Yield a root-only directory that has an empty folder "files". Its lock excludes restores on all nodes."""
-    with suppress(FileExistsError):
-        os.mkdir(RESTORE_STAGING, 0o700, dir_fd=top)
-    with open_directory(top, RESTORE_STAGING) as staging:
-        status = os.fstat(staging)
-        if status.st_uid != os.geteuid() or status.st_mode & 0o077:
-            raise Failure("unsafe-staging", RESTORE_STAGING)
-        if "system.posix_acl_default" in attribute_names(staging):
-            os.removexattr(staging, "system.posix_acl_default")
+    with private_directory(volume.top, RESTORE_STAGING) as staging:
         files = descriptor_path(staging, "files")
         with open(descriptor_path(staging, "lock"), "ab") as lock:
             try:
@@ -129,13 +139,17 @@ def staging_area(top: int) -> Iterator[int]:
             try:
                 yield staging
             finally:
-                shutil.rmtree(files, ignore_errors=True)
+                if not (volume.held and volume.held.is_lost):  # Removing the files would delay its move.
+                    shutil.rmtree(files, ignore_errors=True)
 
 
 class Placer:
     """Moves staged entries into the volume. Only what is at the `replaceable` paths is replaced or merged into."""
 
-    def __init__(self, manifest: Manifest, staged_top: int, volume_top: int, replaceable: set[str]) -> None:
+    def __init__(
+        self, manifest: Manifest, staged_top: int, volume_top: int, replaceable: set[str], subvolumes: Subvolumes
+    ) -> None:
+        self._subvolumes = subvolumes
         self._manifest = manifest
         self._staged_top = staged_top
         self._volume_top = volume_top
@@ -154,7 +168,10 @@ class Placer:
                 self._create_folder(path, parent, os.path.basename(path), children=[])
 
     def _create_folder(self, path: str, parent: int, name: str, children: list[Entry]) -> None:
-        os.mkdir(name, 0o700, dir_fd=parent)
+        if self._subvolumes.is_wanted(parent, name):
+            self._subvolumes.create(parent, name)
+        else:
+            os.mkdir(name, 0o700, dir_fd=parent)
         self._fill_folder(path, parent, name, children)
 
     def _fill_folder(self, path: str, parent: int, name: str, children: list[Entry]) -> None:
@@ -173,13 +190,13 @@ class Placer:
             raise Failure("target-changed", entry.path)
         if existing and existing.kind == entry.kind == "folder":
             self._fill_folder(entry.path, parent, name, self._manifest.children[entry.path])
-        elif not entry.path:
+        elif not entry.path or (not existing and entry.kind == "folder" and self._subvolumes.is_wanted(parent, name)):
             self._create_folder(entry.path, parent, name, self._manifest.children[entry.path])
         else:
             self._rename(entry, parent, name, replaces=existing is not None)
 
     def _rename(self, entry: Entry, parent: int, name: str, *, replaces: bool) -> None:
-        staged = descriptor_path(self._staged_top, entry.path)
+        staged = self._subvolumes.renamable_path(self._staged_top, entry, self._manifest.children, parent)
         inode = os.lstat(staged).st_ino
         if replaces and entry.kind == "folder":
             os.unlink(name, dir_fd=parent)

@@ -1,13 +1,16 @@
 """Read and copy the files of a mounted snapshot."""
 
+import fcntl
 import os
 import stat
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 
 from restore_files import Entry, components, copy_metadata, descriptor_path, find_entry
 from restore_mounts import Mount
 
 CHUNK_BYTES = 128 * 1024
+FICLONE = 0x40049409
 
 
 class SnapshotSource:
@@ -15,13 +18,13 @@ class SnapshotSource:
         self.mount = mount
 
     def limitations(self) -> list[str]:
-        return []
+        return ["other-subvolumes"] if self.mount.held and self.mount.held.lacks_subvolumes else []
 
     def entries(self, paths: Sequence[str], *, recursive: bool) -> Iterator[Entry]:
         """Yield those of the paths that exist, and their contents. A folder precedes its contents."""
         for path in paths:
             entry = find_entry(self.mount.top, path)
-            if entry is None or not entry.is_restorable:
+            if entry is None or not entry.is_restorable or (self.mount.held and self.mount.held.is_placeholder(entry)):
                 continue
             yield entry
             pending = [path] if entry.kind == "folder" else []
@@ -54,15 +57,16 @@ class FileCopier:
     def __init__(self, report: Callable[[int], None]) -> None:
         self._report = report
         self._copied_bytes = 0
-        self._copies_by_inode: dict[int, str] = {}
+        self._copies_by_inode: dict[tuple[int, int], str] = {}
 
     def copy(self, source: str, target: str) -> None:
         status = os.lstat(source)
-        if status.st_ino in self._copies_by_inode:
-            os.link(self._copies_by_inode[status.st_ino], target, follow_symlinks=False)
+        inode = (status.st_dev, status.st_ino)
+        if inode in self._copies_by_inode:
+            os.link(self._copies_by_inode[inode], target, follow_symlinks=False)
             return
         if status.st_nlink > 1:
-            self._copies_by_inode[status.st_ino] = target
+            self._copies_by_inode[inode] = target
         if stat.S_ISLNK(status.st_mode):
             os.symlink(os.readlink(source), target)
             os.lchown(target, status.st_uid, status.st_gid)
@@ -77,6 +81,11 @@ class FileCopier:
     def _copy_content(self, source: str, target: str, *, is_sparse: bool) -> None:
         """Holes are found by reading, because not every type of volume supports SEEK_HOLE."""
         with open(source, "rb") as reader, open(target, "xb") as writer:
+            with suppress(OSError):  # Within one btrfs, both files can share their data.
+                fcntl.ioctl(writer, FICLONE, reader.fileno())
+                self._copied_bytes += reader.seek(0, os.SEEK_END)
+                self._report(self._copied_bytes)
+                return
             while chunk := reader.read(CHUNK_BYTES):
                 if is_sparse and chunk == bytes(len(chunk)):
                     writer.seek(len(chunk), os.SEEK_CUR)

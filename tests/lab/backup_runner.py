@@ -38,7 +38,12 @@ def install_runner(lab: Lab) -> None:
     archive = _runner_archive()
     for n in lab.spec.numbers:
         subprocess.run(inside.node_command(lab.spec, n, ["sh", "-ec", _INSTALL]), input=archive, check=True)
-        if lab.spec.system is not NodeOS.HOST:
+    install_restic(lab)
+
+
+def install_restic(lab: Lab) -> None:
+    if lab.spec.system is not NodeOS.HOST:
+        for n in lab.spec.numbers:
             copy_program(lab, n, debian13_program("restic"))
 
 

@@ -15,7 +15,7 @@ CLUSTER = "lab"
 
 
 def examples() -> Iterator[Plan]:
-    yield with_snapshot_safety(jobs.plan_create_job(NO_JOBS, JOB, credentials(), CLUSTER), JOB)
+    yield with_snapshot_safety(jobs.plan_create_job(NO_JOBS, JOB, credentials(), CLUSTER), JOB, NO_JOBS)
     yield jobs.plan_attach_repository(NO_JOBS, JOB, credentials(), CLUSTER)
     edited = replace(JOB, nodes=JOB.nodes[:1], schedule=RunSchedule())
     yield jobs.plan_edit_job(state(), edited, credentials(), {}, CLUSTER)

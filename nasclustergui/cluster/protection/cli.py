@@ -50,7 +50,9 @@ def save_job(session: Session, options: Namespace) -> Exit:
         sources += (require_share_source(shares, name) for name in options.share)
     build = creation_plan if options.kind == "create" else edit_plan
     plan, job = build(session, options, sources)
-    plan = with_target_warnings(with_snapshot_safety(plan, job), _read_target_warnings(session, job))
+    plan = with_target_warnings(
+        with_snapshot_safety(plan, job, read_state(session)), _read_target_warnings(session, job)
+    )
     return run_plan_command(session, run_query(session, plan.title, partial(session.replan, plan)), options)
 
 

@@ -13,6 +13,7 @@ from nasclustergui.ui.theme.states import DisplayState
 def protection_columns() -> list[Column[Protection]]:
     kinds = {
         DataKind.VOLUME: ("database", _("Volume")),
+        DataKind.FAILOVER_VOLUME: ("database", _("Failover volume")),
         DataKind.SMB_SHARE: ("share-2", "SMB"),
         DataKind.NFS_EXPORT: ("share-2", "NFS"),
         DataKind.CEPH_IMAGE: ("disc", "Ceph"),

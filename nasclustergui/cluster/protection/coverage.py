@@ -34,7 +34,7 @@ def with_backups(item: Protection, backups: BackupState | None, folders: Mapping
     if item.snapshots:
         item = replace(item, level=ProtectionLevel.SNAPSHOTS_ONLY)
     if item.source is None:
-        return replace(item, details=_("Backup jobs cover only GlusterFS volumes and their shares."))
+        return replace(item, details=_("Backup jobs cover only GlusterFS volumes, failover volumes and their shares."))
     if backups is None:
         return replace(item, level=ProtectionLevel.UNKNOWN)
     candidates = (_with_job(item, item.source, backups, status, folders) for status in backups.jobs)

@@ -1,11 +1,11 @@
-"""Read from the bricks whether a folder can be in a backup or snapshot: its age, and some of its files."""
+"""Read from the bricks or the holder whether a folder can be in a backup or snapshot: its age and some files."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from nasclustergui.cluster.protection.model import FolderFacts
 from nasclustergui.cluster.protection.patterns import excludes_folder, excludes_most_files
@@ -18,7 +18,7 @@ from nasclustergui.core.parallel import gather_outcomes
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes, run_checked
 from nasclustergui.subsystems.backup.model import BackupSource
-from nasclustergui.subsystems.gluster.model import Brick, Volume
+from nasclustergui.subsystems.gluster.model import Volume
 
 _ASKED_BRICKS = 6  # Every brick has every folder.
 _FIRST_NAMES = 20
@@ -26,23 +26,39 @@ _MAX_NAMES = 6000
 _TIMEOUT = 10.0
 
 
+class VolumeCopy(NamedTuple):
+    """A brick, or the mount of a failover volume."""
+
+    node: str
+    path: str
+
+
+def usable_bricks(volume: Volume) -> list[VolumeCopy]:
+    bricks = sorted(volume.bricks, key=lambda brick: brick.online is False)
+    return [VolumeCopy(brick.node, brick.path) for brick in bricks if not (brick.disk_fault or brick.hung)]
+
+
 def read_folders(
-    nodes: Nodes, volume: Volume, paths: Sequence[str], exclusions: Sequence[Sequence[str]], job: Job
+    nodes: Nodes,
+    volume: str,
+    copies: Sequence[VolumeCopy],
+    paths: Sequence[str],
+    exclusions: Sequence[Sequence[str]],
+    job: Job,
 ) -> dict[str, FolderFacts]:
-    """Return the facts by location, or none if no brick responds. `exclusions` has the patterns of each backup."""
-    bricks = [brick for brick in volume.bricks if brick.node in set(nodes) and not (brick.disk_fault or brick.hung)]
+    """Return the facts by location, or none if no copy responds. `exclusions` has the patterns of each backup."""
     online = nodes.online_names()
-    bricks.sort(key=lambda brick: (brick.node not in online, brick.online is False))
-    outcomes = _ask_bricks(nodes, bricks[:_ASKED_BRICKS], "ages", sorted({"", *paths}), job)
+    copies = sorted((copy for copy in copies if copy.node in set(nodes)), key=lambda copy: copy.node not in online)
+    outcomes = _ask_copies(nodes, copies[:_ASKED_BRICKS], "ages", sorted({"", *paths}), job)
     if outcomes and all(isinstance(outcome, NotRecorded) for outcome in outcomes):
-        return {BackupSource(volume.name, path).location: FolderFacts(since=0.0, is_assumed=True) for path in paths}
+        return {BackupSource(volume, path).location: FolderFacts(since=0.0, is_assumed=True) for path in paths}
     ages = [outcome for outcome in outcomes if isinstance(outcome, dict) and outcome.get("")]
     if not ages:
         return {}
-    responding = [brick for brick in bricks if brick.node in online]
-    files = {} if is_playback() else _read_files(nodes, volume.name, responding, paths, exclusions, job)
+    responding = [copy for copy in copies if copy.node in online]
+    files = {} if is_playback() else _read_files(nodes, volume, responding, paths, exclusions, job)
     return {
-        BackupSource(volume.name, path).location: FolderFacts(
+        BackupSource(volume, path).location: FolderFacts(
             since=combined_age(answer.get(path) for answer in ages), files=files.get(path, ())
         )
         for path in paths
@@ -63,7 +79,7 @@ def combined_age(answers: Iterable[Sequence[Any] | None]) -> float | None:
 def _read_files(
     nodes: Nodes,
     volume: str,
-    bricks: Sequence[Brick],
+    copies: Sequence[VolumeCopy],
     paths: Sequence[str],
     exclusions: Sequence[Sequence[str]],
     job: Job,
@@ -75,9 +91,9 @@ def _read_files(
         return any(not files.get(path) or excludes_most_files(patterns, volume, files[path]) for patterns in applicable)
 
     files: dict[str, tuple[str, ...]] = {}
-    for asked, limit in ((bricks[:1], _FIRST_NAMES), (bricks, _MAX_NAMES // max(1, len(bricks)))):
+    for asked, limit in ((copies[:1], _FIRST_NAMES), (copies, _MAX_NAMES // max(1, len(copies)))):
         if pending := [path for path in paths if path and is_in_doubt(path)]:
-            outcomes = _ask_bricks(nodes, asked, "files", pending, job, str(max(limit, _FIRST_NAMES)))
+            outcomes = _ask_copies(nodes, asked, "files", pending, job, str(max(limit, _FIRST_NAMES)))
             answers = [outcome for outcome in outcomes if isinstance(outcome, dict)]
             for path in pending:
                 found = (file for answer in answers for file in answer.get(path, ()))
@@ -85,19 +101,19 @@ def _read_files(
     return files
 
 
-def _ask_bricks(
-    nodes: Nodes, bricks: Sequence[Brick], verb: str, paths: Sequence[str], job: Job, *arguments: str
+def _ask_copies(
+    nodes: Nodes, copies: Sequence[VolumeCopy], verb: str, paths: Sequence[str], job: Job, *arguments: str
 ) -> list[dict[str, Any] | NasError]:
     program = ("python3", "-I", "-X", "utf8", "-c", bundled_script("backup_jobs", "read_folders.py"))
     tasks = {}
-    for brick in bricks:
-        argv = (*program, verb, brick.path, json.dumps(paths), *arguments)
+    for copy in copies:
+        argv = (*program, verb, copy.path, json.dumps(paths), *arguments)
         command = Command(argv, timeout=_TIMEOUT, read_only=True, include_in_recording=verb == "ages")
-        tasks[f"{brick.node}:{brick.path}"] = partial(_ask_brick, nodes[brick.node], command)
+        tasks[f"{copy.node}:{copy.path}"] = partial(_ask_copy, nodes[copy.node], command)
     return list(gather_outcomes(tasks, job).values()) if tasks else []
 
 
-def _ask_brick(node: Node, command: Command, job: Job) -> dict[str, Any]:
+def _ask_copy(node: Node, command: Command, job: Job) -> dict[str, Any]:
     result = run_checked(node, command, job)
     try:
         return dict(json.loads(result.stdout))

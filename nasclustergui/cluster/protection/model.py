@@ -12,6 +12,7 @@ from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 
 class DataKind(StrEnum):
     VOLUME = "volume"
+    FAILOVER_VOLUME = "failover-volume"
     SMB_SHARE = "smb-share"
     NFS_EXPORT = "nfs-export"
     CEPH_IMAGE = "ceph-image"
@@ -40,7 +41,7 @@ class NoBackupReason(StrEnum):
 
 @dataclass(frozen=True)
 class FolderFacts:
-    """What the bricks show of a folder.
+    """What the bricks or the holder show of a folder.
 
     Attributes:
         since: When it got its present path. None if it is missing or behind a symbolic link.
@@ -67,7 +68,7 @@ class Protection:
     """The field names are those of `backup protection --json`.
 
     Attributes:
-        source: Where it is on a GlusterFS volume. Without one, no job can back it up.
+        source: Where it is on a volume. Without one, no job can back it up.
         redundancy: Its layout, as text.
         snapshots: The number of those that contain it. `last_snapshot` is None if its time is unknown.
         seconds_at_risk: The age of the last backup, or None if there is no usable one.

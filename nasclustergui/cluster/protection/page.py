@@ -18,7 +18,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.actions import SHEET_ACTION
-from nasclustergui.subsystems.backup.health import INSTALL_ACTION, SHOW_JOB_ACTION
+from nasclustergui.subsystems.backup.health import CREATE_ACTION, INSTALL_ACTION, SHOW_JOB_ACTION
 from nasclustergui.subsystems.backup.model import BackupJob
 from nasclustergui.subsystems.backup.page.tables import JobsTable, RunsTable
 from nasclustergui.subsystems.backup.plans.jobs import plan_install_runner
@@ -94,7 +94,7 @@ class ProtectionPage(ServicePage):
 
     def run_action(self, action: str) -> bool:
         action_id, _colon, name = action.partition(":")
-        if action_id not in (SHOW_DATA_ACTION, SHOW_JOB_ACTION, SHEET_ACTION, INSTALL_ACTION):
+        if action_id not in (SHOW_DATA_ACTION, SHOW_JOB_ACTION, SHEET_ACTION, INSTALL_ACTION, CREATE_ACTION):
             return False
         self._show_state()
         self.page_layout.tabs.show_tab("data" if action_id == SHOW_DATA_ACTION else "jobs")
@@ -102,13 +102,16 @@ class ProtectionPage(ServicePage):
             return False
         if action_id == SHEET_ACTION:
             self.jobs.trigger_action("sheet")
+        elif action_id == CREATE_ACTION:
+            self.create_new()
         elif action_id == INSTALL_ACTION:
             self.jobs.start_action(plan_install_runner)
         return True
 
     def _extend_job_plan(self, plan: Plan, job: BackupJob) -> Plan:
-        warnings = target_warnings(job, self._state.state_of(CEPH), self._state.state_of(BACKUP))
-        return with_target_warnings(with_snapshot_safety(plan, job), warnings)
+        backups = self._state.state_of(BACKUP)
+        warnings = target_warnings(job, self._state.state_of(CEPH), backups)
+        return with_target_warnings(with_snapshot_safety(plan, job, backups), warnings)
 
     def _watch_repositories(self, section: Section, session: Session) -> None:
         def show_gaps() -> None:

@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from nasclustergui.cluster.protection.coverage import saved_patterns
-from nasclustergui.cluster.protection.folders import read_folders
+from nasclustergui.cluster.protection.folders import VolumeCopy, read_folders, usable_bricks
 from nasclustergui.cluster.protection.model import ProtectionFacts
 from nasclustergui.cluster.protection.patterns import job_patterns
 from nasclustergui.cluster.protection.sources import share_sources
@@ -21,6 +21,7 @@ from nasclustergui.subsystems.backup.model import JobStatus
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 
@@ -39,17 +40,19 @@ def volume_queries(state: ClusterState) -> dict[str, VolumeQuery]:
     backups = state.state_of(BACKUP)
     sources = share_sources(shares) if shares else []
     queries = {}
-    for volume in pool.volumes if pool else ():
+    snapshot_counts = {volume.name: volume.snapshot_count for volume in pool.volumes} if pool else {}
+    snapshot_counts |= dict.fromkeys(shares.failover_volumes if shares else (), 0)  # The state has their snapshots.
+    for volume, snapshot_count in snapshot_counts.items():
         statuses = [
             status
             for status in (backups.jobs if backups else ())
-            if any(source.volume == volume.name for source in status.job.sources)
+            if any(source.volume == volume for source in status.job.sources)
         ]
-        if statuses or volume.snapshot_count:
+        if statuses or snapshot_count:
             saved = (source for status in statuses for source in status.repository.sources)
-            paths = {"", *(source.path for source in (*sources, *saved) if source.volume == volume.name)}
+            paths = {"", *(source.path for source in (*sources, *saved) if source.volume == volume)}
             exclusions = {patterns for status in statuses for patterns in _exclusions(status)}
-            queries[volume.name] = VolumeQuery(volume.snapshot_count, tuple(sorted(paths)), tuple(sorted(exclusions)))
+            queries[volume] = VolumeQuery(snapshot_count, tuple(sorted(paths)), tuple(sorted(exclusions)))
     return queries
 
 
@@ -66,12 +69,15 @@ def _exclusions(status: JobStatus) -> list[tuple[str, ...]]:
 def read_protection_facts(session: Session, state: ClusterState, job: Job) -> ProtectionFacts:
     queries = volume_queries(state)
     pool = state.state_of(GLUSTER)
-    if pool is None or not queries:
+    shares = state.state_of(SHARE)
+    if not queries:
         return ProtectionFacts()
+    copies = {volume.name: usable_bricks(volume) for volume in pool.volumes} if pool else {}
+    for name, volume in shares.failover_volumes.items() if shares else ():
+        copies[name] = [VolumeCopy(volume.holder, failover_mount_point(name))]
     tasks = {
-        volume.name: partial(read_folders, session.nodes, volume, query.paths, query.exclusions)
-        for volume in pool.volumes
-        if (query := queries.get(volume.name))
+        name: partial(read_folders, session.nodes, name, copies[name], query.paths, query.exclusions)
+        for name, query in queries.items()
     }
     folders = {location: facts for found in gather_or_raise(tasks, job).values() for location, facts in found.items()}
     if not any(query.snapshot_count for query in queries.values()):

@@ -8,6 +8,7 @@ from dataclasses import replace
 from nasclustergui.cluster.protection.coverage import with_backups
 from nasclustergui.cluster.protection.model import DataKind, Protection, ProtectionFacts, ProtectionLevel
 from nasclustergui.cluster.protection.sources import share_sources
+from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, BackupSource
@@ -24,6 +25,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.topology import layout_text
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 _SUBSYSTEMS = (GLUSTER, SHARE, BACKUP, CEPH, DRBD, DOCKER, K3S)
@@ -66,10 +68,30 @@ def _volumes_and_shares(state: ClusterState, facts: ProtectionFacts) -> Iterator
         for source in sources:
             if source.volume == volume.name:
                 yield _share_item(item, source, facts)
+    failover_volumes = shares.failover_volumes if shares else {}
+    for failover_volume in failover_volumes.values():
+        yield from _failover_items(state, failover_volume, sources)
     for source in sources:
-        if source.volume not in volumes:
+        if source.volume not in (*volumes, *failover_volumes):
             may_be_in_pool = source.volume and GLUSTER in state.never_read_subsystems
             yield Protection(_share_kind(source), source.share, source=source if may_be_in_pool else None, stale=stale)
+
+
+def _failover_items(state: ClusterState, volume: FailoverVolume, sources: list[BackupSource]) -> Iterator[Protection]:
+    ceph = state.state_of(CEPH)
+    item = Protection(
+        DataKind.FAILOVER_VOLUME,
+        volume.name,
+        source=BackupSource(volume.name),
+        redundancy=next((redundancy_text(pool) for pool in ceph.pools if pool.name == FAILOVER_POOL), "")
+        if ceph
+        else "",
+        stale=any(subsystem.id in state.read_errors for subsystem in (SHARE, BACKUP)),
+    )
+    yield item
+    for source in sources:
+        if source.volume == volume.name:
+            yield replace(item, kind=_share_kind(source), name=source.share, source=source)
 
 
 def _share_kind(source: BackupSource) -> DataKind:

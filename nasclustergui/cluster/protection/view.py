@@ -12,6 +12,7 @@ from nasclustergui.cluster.protection.read import read_protection_facts, volume_
 from nasclustergui.cluster.protection.report import protection_report
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.objects import (
+    failover_volume_path,
     nfs_export_path,
     open_row_action_id,
     smb_share_path,
@@ -36,6 +37,7 @@ _FACTS_INTERVAL_MS = 60_000
 _FACTS_TIMEOUT_MS = 60_000
 _PATH_FUNCTIONS: dict[DataKind, Callable[[str], str]] = {
     DataKind.VOLUME: volume_path,
+    DataKind.FAILOVER_VOLUME: failover_volume_path,
     DataKind.SMB_SHARE: smb_share_path,
     DataKind.NFS_EXPORT: nfs_export_path,
     DataKind.CEPH_IMAGE: partial(ceph_path, "images"),

@@ -114,7 +114,7 @@ def _location(session: Session, options: Namespace) -> RestoreLocation:
     for location in share_locations(run_without_progress("restore", session.require_manager(SHARE).read)):
         if location.kind is kind and location.name == name:
             return location
-    text = _("No share or export named {name} is on a GlusterFS volume.").format(name=name)
+    text = _("No share or export named {name} is on a volume.").format(name=name)
     raise NotFound(text, hint=_("If it has been deleted, use --volume."), field=kind)
 
 

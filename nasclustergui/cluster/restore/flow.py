@@ -60,7 +60,7 @@ class FileRestoreFlow(Flow):
             if subject in ("", f"{location.kind}/{location.name}"):
                 self._open(BrowserPosition(location, point_id, location.directory))
                 return True
-        self.toast_requested.emit(DisplayState.INFO, _("Files can only be restored into an existing GlusterFS volume."))
+        self.toast_requested.emit(DisplayState.INFO, _("Files can only be restored into an existing volume."))
         return True
 
     def on_plan_discarded(self, plan: Plan) -> None:
@@ -75,8 +75,9 @@ class FileRestoreFlow(Flow):
     def _locations(self) -> list[RestoreLocation]:
         shares = self._state.state_of(SHARE)
         pool = self._state.state_of(GLUSTER)
-        volumes = [RestoreLocation.of_volume(volume.name) for volume in pool.volumes] if pool else []
-        return (share_locations(shares) if shares else []) + volumes
+        volumes = [volume.name for volume in pool.volumes] if pool else []
+        volumes += shares.failover_volumes if shares else ()
+        return [*(share_locations(shares) if shares else ()), *map(RestoreLocation.of_volume, volumes)]
 
     def _open(self, position: BrowserPosition) -> None:
         from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser

@@ -73,7 +73,7 @@ class RestoreLocation:
 
 @dataclass(frozen=True)
 class RestorePoint:
-    """A GlusterFS `snapshot`, or a backup of a `job`.
+    """A backup of a `job`, a GlusterFS `snapshot`, or the snapshots of a failover volume that have one name.
 
     Attributes:
         id: The snapshot's name, or restic's ID.
@@ -155,13 +155,19 @@ class VersionHistory(NamedTuple):
 
 @dataclass(frozen=True)
 class FileRestoreSpec:
-    """What the user has chosen. `other_volume` receives the files instead of their own volume."""
+    """What the user has chosen.
+
+    Attributes:
+        other_volume: Receives the files instead of their own volume.
+        subvolumes: The folders at the top of a failover volume that become subvolumes if they are missing.
+    """
 
     location: RestoreLocation
     point: RestorePoint
     chosen_paths: tuple[str, ...]
     overwrite: bool = False
     other_volume: str = ""
+    subvolumes: tuple[str, ...] = ()
 
     @property
     def target_volume(self) -> str:

@@ -38,6 +38,7 @@ def plan_restore_files(
         destinations=preview.destinations,
         overwrite=spec.overwrite,
         max_replaced=preview.replaced,
+        **({"subvolumes": spec.subvolumes} if spec.subvolumes else {}),
         lost_limits=limits.lost_paths if limits.lost_paths is None else limits.lost_paths[:_MAX_NAMED_LIMITS],
     )
     owners = owners or LifecycleSteps()
@@ -77,6 +78,9 @@ def _warnings(spec: FileRestoreSpec, preview: RestorePreview) -> Iterator[Conseq
     if not all(map(spec.point.covers, spec.chosen_paths)):
         saved = summarize_names(map(spec.location.display_path, spec.paths))
         yield Consequence(Severity.WARN, _("The backup contains only these folders"), saved)
+    if "other-subvolumes" in preview.limitations:
+        text = _("Each share on a failover volume has its own snapshots. Restore those shares one by one.")
+        yield Consequence(Severity.WARN, _("This snapshot lacks some of the shares below this folder"), text)
     if not spec.point.is_confirmed:
         yield Consequence(Severity.WARN, _("This backup is not confirmed as complete, and may lack files"))
     if spec.point.has_failed_drill:

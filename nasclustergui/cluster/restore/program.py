@@ -21,8 +21,10 @@ from nasclustergui.subsystems.backup.model import RunFault
 T = TypeVar("T")
 _MODULES = (
     "restore_files",
+    "restore_failover",
     "restore_mounts",
     "restore_snapshot",
+    "restore_subvolumes",
     "restore_restic",
     "restore_placing",
     "restore_access",
@@ -88,6 +90,11 @@ def _failure_error(node: str, fault: RunFault) -> NasError:
         "not-found": (_("This restore point does not contain /{name}."), _("Choose another time.")),
         "mount-failed": (_("{node} cannot mount {name}."), start_bricks),
         "bricks-offline": (_("Bricks of {name} are offline, so files would be missing."), start_bricks),
+        "volume-moved": (
+            _("{node} no longer holds failover volume {name}."),
+            _("Start again. Files that are in place stay there."),
+        ),
+        "snapshot-gone": (_("Snapshot {name} has been deleted."), _("Read the restore points again.")),
         "backup-gone": (_("This backup has been removed or has a new ID."), _("Read the restore points again.")),
         "restic-failed": (_("restic failed on {node}."), _("The details contain its message.")),
         "backup-damaged": (

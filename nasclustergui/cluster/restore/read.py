@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from typing import Any, TypeVar
 
 from nasclustergui.cluster.protection.sources import fixed_directory
 from nasclustergui.cluster.restore.configuration import ACCOUNT_FILES, read_owner_steps, read_saved_files
+from nasclustergui.cluster.restore.failover import on_target_holder
 from nasclustergui.cluster.restore.limits import (
     LimitRestoration,
     lost_limits,
@@ -53,13 +54,14 @@ from nasclustergui.subsystems.backup.model import TEMPORARY_SNAPSHOT_PREFIX, Job
 from nasclustergui.subsystems.backup.read import read_backups
 from nasclustergui.subsystems.backup.subsystem import BACKUP
 from nasclustergui.subsystems.backup.validation import no_ready_node_text
+from nasclustergui.subsystems.ceph.subsystem import CEPH
 from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
 from nasclustergui.subsystems.gluster.plans.steps import pick_command_node
 from nasclustergui.subsystems.gluster.snapshots.model import Snapshot
 from nasclustergui.subsystems.gluster.snapshots.plans import plan_activate
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -71,7 +73,7 @@ ConfigurationReader = Callable[[], dict[str, str]]
 def share_locations(state: ShareState) -> list[RestoreLocation]:
     """Return the shares and exports that are on a volume."""
     shares = [
-        RestoreLocation(LocationKind.SHARE, share.name, share.gluster_volume, fixed_directory(share.directory))
+        RestoreLocation(LocationKind.SHARE, share.name, share.volume, fixed_directory(share.directory))
         for share in state.shares
     ]
     exports = [
@@ -128,6 +130,7 @@ class RestoreReader:
     def all_backups(self, status: JobStatus, job: Job) -> list[RestorePoint]:
         """Return each volume of each backup, newest first, as seen by the first node that reaches the repository."""
         errors = []
+        holders = {volume: node for volume, node in status.holders.items() if node in status.ready_nodes}
         for node in status.ready_nodes:
             try:
                 backups = read_backups(self._session.nodes[node], status.name, job)
@@ -135,7 +138,7 @@ class RestoreReader:
                 errors.append(error)
                 continue
             return [
-                _backup_point(backup, volume, status.name, node)
+                _backup_point(backup, volume, status.name, holders.get(volume, node))
                 for backup in reversed(backups)
                 for volume in sorted({source.volume for source in backup.sources})
             ]
@@ -167,6 +170,9 @@ class RestoreReader:
 
     def plan(self, spec: FileRestoreSpec, job: Job) -> Plan:
         """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
+        state = self._failover_state(job)
+        if spec.target_volume in state.failover_volumes:
+            spec = self.on_holder(spec, state, state.shares, job)
         preview = self.preview(spec, job)
         read_files = cache(
             partial(read_saved_files, self._session.nodes, spec.point, (*ACCOUNT_FILES, QUOTAS_FILE), job)
@@ -175,6 +181,22 @@ class RestoreReader:
         limits = self._limits(spec, preview, read_files, job)
         plan = plan_restore_files(spec, preview, self._session.profile.name, owners, limits)
         return replace(plan, consequences=(*self._gain_consequences(spec, preview, job), *plan.consequences))
+
+    def on_holder(
+        self, spec: FileRestoreSpec, state: ShareState, shares: Iterable[SmbShare], job: Job
+    ) -> FileRestoreSpec:
+        """Return the restore into a failover volume as its holder runs it."""
+        point = spec.point
+        readers = [point.node]
+        if point.job:
+            readers = list(self._session.require_manager(BACKUP).read(job).require_job(point.job).ready_nodes)
+        elif point.snapshot:
+            readers = [node.name for node in state.clustered_nodes]
+        return on_target_holder(spec, state, readers, shares)
+
+    def _failover_state(self, job: Job) -> ShareState:
+        """Return an empty state if the cluster can have no failover volumes."""
+        return self.share_state(job) if self._session.has_subsystem(CEPH) else ShareState()
 
     def _gain_consequences(self, spec: FileRestoreSpec, preview: RestorePreview, job: Job) -> list[Consequence]:
         """Name who gains access when folders get their earlier permissions."""

@@ -254,7 +254,7 @@ FILE_IMPORT = NodeProgram(
 BACKUP_RUNNER = NodeProgram(
     name="backup",
     title=N_("Backup runner"),
-    version=6,
+    version=7,
     own_files=lambda: {
         **_copies(UNITS_DIR, "backup", "*.service", "nascluster-backup-refresh.timer"),
         **_copies(_BACKUP, "backup", "nascluster_backup/*.py"),

@@ -28,8 +28,15 @@ _CAUSES = {
         N_("Files were missing because a brick was offline"),
         N_("Bring all bricks online, and run the job again."),
     ),
+    "source-moved": (
+        N_("A failover volume has moved to another node"),
+        N_("A scheduled backup starts again there if that is one of the job's nodes. Otherwise, run the job again."),
+    ),
     "source-rebalancing": (N_("A volume was being rebalanced"), N_("Run the job again after the rebalance.")),
-    "source-unreadable": (N_("Some files could not be read"), N_("Check the volume for split-brain and bit rot.")),
+    "source-unreadable": (
+        N_("Some files could not be read"),
+        N_("Check the volume for split-brain and bit rot, or scrub it."),
+    ),
     "target-absent": (N_("The backup disk is not connected"), N_("Connect the disk to the job's node.")),
     "target-is-system-disk": (N_("The target is the node's system disk"), N_("Select another disk.")),
     "target-unreachable": (N_("The target is unreachable"), N_("Check the server and the nodes' connection to it.")),

@@ -1,4 +1,4 @@
-"""The problems and events of backup jobs. A cluster without jobs has none."""
+"""The problems and events of backup jobs. Without jobs, only failover volumes are a problem."""
 
 from __future__ import annotations
 
@@ -25,12 +25,36 @@ from nasclustergui.subsystems.backup.validation import brick_disk_warnings, no_r
 
 SHOW_JOB_ACTION = "backup.show"
 INSTALL_ACTION = "backup.install"
+CREATE_ACTION = "backup.create"
 DAMAGE_CAUSES = ("repository-damaged", "restore-mismatch", "damage-found")
 
 
 def problems(state: BackupState, unreachable: Collection[str]) -> tuple[Problem, ...]:
     of_jobs = (problem for status in state.jobs for problem in job_problems(state, status))
-    return (*of_jobs, *_node_problems(state))
+    return (*of_jobs, *_node_problems(state), *_unsaved_volume_problems(state))
+
+
+def _unsaved_volume_problems(state: BackupState) -> Iterator[Problem]:
+    """A job whose nodes do not respond has a problem of its own."""
+    for volume in sorted({volume for node in state.nodes for volume in node.failover_addresses}):
+        statuses = [status for status in state.jobs if volume in state.failover_volumes(status.job)]
+        saved = (source.volume for status in statuses for source in status.repository.sources)
+        if volume in saved or not all(status.ready_nodes for status in statuses):
+            continue
+        action = Action(CREATE_ACTION, "", _("Create backup job…"))
+        advice = _("Create a backup job with a target outside the cluster.")
+        if statuses:
+            action = Action(SHOW_JOB_ACTION, statuses[0].name, _("Show job"))
+            advice = _("Run backup job {name}.").format(name=statuses[0].name)
+        yield Problem(
+            key=f"backup/volume:{volume}",
+            severity=Severity.WARN,
+            title=_("Failover volume {volume} has no backup").format(volume=volume),
+            text=_("Damage to its file system would reach all three copies, and its snapshots too."),
+            advice=(advice,),
+            action=action,
+            subject=volume,
+        )
 
 
 def job_problems(state: BackupState, status: JobStatus) -> Iterator[Problem]:
@@ -119,10 +143,15 @@ def matches_job(node: BackupNode, job: BackupJob) -> bool:
     timed_kinds = tuple(kind for kind in RunKind if timer_unit(job.name, kind) in node.active_timers)
     return (
         node.stored_job(job.name) == job
-        and JobNode(node.name, node.uuid) in job.nodes
+        and any(_is_same_member(node, member) for member in job.nodes)
         and timed_kinds == job.scheduled_kinds
         and "restic" not in node.missing_programs
     )
+
+
+def _is_same_member(node: BackupNode, member: JobNode) -> bool:
+    has_other_number = len({node.ctdb_number, member.ctdb_number} - {None}) > 1
+    return (node.name, node.uuid) == (member.name, member.uuid) and not has_other_number
 
 
 def _node_problems(state: BackupState) -> Iterator[Problem]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import astuple, dataclass, replace
+from collections.abc import Mapping
+from dataclasses import astuple, dataclass, field, replace
 from enum import StrEnum
 from functools import cached_property
 from hashlib import sha256
@@ -124,10 +125,15 @@ class DrillSettings(RunSchedule):
 
 @dataclass(frozen=True)
 class JobNode:
-    """A node that may run a job, with its UUID in the GlusterFS pool."""
+    """A node that may run a job, with its UUID in the GlusterFS pool.
+
+    Attributes:
+        ctdb_number: Its number in CTDB, if it has no UUID or the job has failover volumes.
+    """
 
     name: str
     uuid: str = ""
+    ctdb_number: int | None = None
 
 
 @dataclass(frozen=True)
@@ -326,6 +332,9 @@ class BackupNode:
         is_runner_current: Whether the runner is installed and not outdated. It may be from a later release.
         noted_jobs: Jobs that only a few other nodes run. They are noted here so that they cannot vanish with those.
         brick_file_systems: The UUIDs of the file systems on the disks that hold its bricks.
+        volumes: Those of both kinds that it knows.
+        failover_addresses: The address of each failover volume that it can hold.
+        held_volumes: The failover volumes that it has mounted.
     """
 
     name: str
@@ -343,6 +352,14 @@ class BackupNode:
     brick_file_systems: tuple[str, ...] = ()
     has_newer_runner: bool = False
     lacks_refresh_timer: bool = False
+    ctdb_number: int | None = None
+    failover_addresses: Mapping[str, str] = field(default_factory=dict, hash=False)
+    held_volumes: tuple[str, ...] = ()
+
+    @property
+    def can_run_jobs(self) -> bool:
+        """Whether GlusterFS or CTDB would tell the other nodes of its loss."""
+        return bool(self.uuid) or self.ctdb_number is not None
 
     @property
     def needs_runner_update(self) -> bool:
@@ -372,6 +389,7 @@ class JobStatus:
         results: Oldest first.
         nodes_ahead: The nodes with records that are dated in the future. Of those records, only failures count.
         broken_nodes: Those of its nodes that respond, but whose runner fails.
+        holders: The node that has each failover volume mounted.
     """
 
     job: BackupJob
@@ -382,6 +400,7 @@ class JobStatus:
     read_at: float
     nodes_ahead: tuple[str, ...] = ()
     broken_nodes: tuple[str, ...] = ()
+    holders: Mapping[str, str] = field(default_factory=dict, hash=False)
 
     @property
     def name(self) -> str:
@@ -455,6 +474,14 @@ class BackupState:
     def node(self, name: str) -> BackupNode | None:
         return next((node for node in self.nodes if node.name == name), None)
 
+    def failover_volumes(self, job: BackupJob) -> list[str]:
+        known = {volume for node in self.nodes for volume in node.failover_addresses}
+        return sorted(known.intersection(source.volume for source in job.sources))
+
+    @property
+    def holders(self) -> dict[str, str]:
+        return {volume: node.name for node in self.readable_nodes for volume in node.held_volumes}
+
     def find_job(self, name: str) -> JobStatus | None:
         return next((status for status in self.jobs if status.name == name), None)
 
@@ -485,4 +512,5 @@ class BackupState:
             broken_nodes=tuple(
                 node.name for node in self.nodes if node.has_runner_failed and node.name in job.node_names
             ),
+            holders=self.holders,
         )

@@ -8,6 +8,7 @@ from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import (
     ClusterObject,
+    failover_volume_path,
     nfs_export_path,
     node_paths,
     open_row_action_id,
@@ -17,7 +18,7 @@ from nasclustergui.core.objects import (
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.backup.columns import job_badge
 from nasclustergui.subsystems.backup.health import SHOW_JOB_ACTION
-from nasclustergui.subsystems.backup.model import BackupSource, BackupState
+from nasclustergui.subsystems.backup.model import BackupJob, BackupSource, BackupState
 
 
 def job_path(name: str) -> str:
@@ -26,7 +27,7 @@ def job_path(name: str) -> str:
 
 def cluster_objects(state: BackupState) -> Iterator[ClusterObject]:
     for status in state.jobs:
-        sources = [path for source in status.job.sources for path in _source_paths(source)]
+        sources = [path for source in status.job.sources for path in _source_paths(state, status.job, source)]
         yield ClusterObject(
             path=job_path(status.name),
             name=status.name,
@@ -38,12 +39,15 @@ def cluster_objects(state: BackupState) -> Iterator[ClusterObject]:
         )
 
 
-def _source_paths(source: BackupSource) -> Iterator[str]:
+def _source_paths(state: BackupState, job: BackupJob, source: BackupSource) -> Iterator[str]:
     if source.share:
         yield nfs_export_path(source.share) if source.share.startswith("/") else smb_share_path(source.share)
-    yield volume_path(source.volume)
+    is_failover = source.volume in state.failover_volumes(job)
+    yield failover_volume_path(source.volume) if is_failover else volume_path(source.volume)
 
 
 def problem_objects(state: BackupState, problem: Problem) -> Iterator[str]:
     if problem.key.startswith(f"backup/{problem.subject}/"):
         yield job_path(problem.subject)
+    elif problem.key == f"backup/volume:{problem.subject}":
+        yield failover_volume_path(problem.subject)

@@ -73,11 +73,14 @@ def parse_node(name: str, result: Result) -> BackupNode:
     tags = require_tagged_lines(name, result)
     first = {tag: values[0] for tag, values in tags.items()}
     runner_status = parse_status(tags, BACKUP_RUNNER)
+    addresses = {
+        volume: address for volume, _space, address in (line.partition(" ") for line in tags.get("failover", ()))
+    }
     node = BackupNode(
         name,
         uuid=first.get("uuid", ""),
         time_zone=first.get("zone", "UTC"),
-        volumes=tuple(tags.get("volume", ())),
+        volumes=(*tags.get("volume", ()), *addresses),
         missing_programs=tuple(tags.get("lacks", ())),
         restic_version=first.get("restic", ""),
         is_runner_current=not needs_installation(runner_status),
@@ -86,6 +89,9 @@ def parse_node(name: str, result: Result) -> BackupNode:
         active_timers=tuple(tags.get("timer", ())),
         noted_jobs=tuple(_parse_jobs(tags.get("note", []))),
         brick_file_systems=file_systems_on_brick_disks(tags.get("brick", []), tags.get("device", [])),
+        ctdb_number=int(first["ctdb"]) if first.get("ctdb", "").isdecimal() else None,
+        failover_addresses=addresses,
+        held_volumes=tuple(tags.get("held", ())),
     )
     if "status" not in first:
         return node

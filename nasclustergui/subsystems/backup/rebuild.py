@@ -19,7 +19,7 @@ from nasclustergui.subsystem.rebuild import NodeIdentity, RebuildStage, RebuildS
 from nasclustergui.subsystems.backup import steps
 from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredentials
 from nasclustergui.subsystems.backup.health import matches_job
-from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState, JobNode
+from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState
 from nasclustergui.subsystems.backup.read import read_credentials, read_node
 from nasclustergui.subsystems.backup.texts import new_nodes_text
 
@@ -89,10 +89,11 @@ def _is_own_job(job: BackupJob, target: RebuildTarget) -> bool:
 
 def _with_replacement(job: BackupJob, target: RebuildTarget) -> BackupJob:
     """Give the machine the former node's place in the order of takeover."""
-    pool_uuid = target.member_ids.get("gluster")
-    if not (target.is_replacement and pool_uuid and target.former.name in job.node_names):
+    pool_uuid = target.member_ids.get("gluster", "")
+    former = next((node for node in job.nodes if node.name == target.former.name), None)
+    if not (target.is_replacement and former and (pool_uuid or not former.uuid)):
         return job
-    successor = JobNode(target.machine.name, pool_uuid)
+    successor = replace(former, name=target.machine.name, uuid=pool_uuid)
     members = (successor if node.name in (target.former.name, successor.name) else node for node in job.nodes)
     return replace(job, nodes=tuple(dict.fromkeys(members)), revision=job.revision + 1)
 

@@ -43,10 +43,10 @@ class BackupSubsystem(Subsystem[BackupState, "BackupManager"]):
         return BackupManager(cluster)
 
     def not_configured_error(self, profile: Profile) -> InvalidInput | None:
-        if profile.gluster:
+        if profile.gluster or (profile.share.nodes and profile.ceph.nodes):
             return None
         hint = _("Select “Uses GlusterFS” in the cluster settings.")
-        return InvalidInput(_("Backup jobs require GlusterFS."), hint=hint)
+        return InvalidInput(_("Backup jobs require GlusterFS or a failover volume."), hint=hint)
 
 
 SUBSYSTEM = BACKUP = BackupSubsystem()

@@ -51,11 +51,12 @@ def default_read_percent(kind: TargetKind) -> int:
 def default_job(state: BackupState, name: str, target: BackupTarget) -> BackupJob:
     zone = cluster_time_zone(state)
     nodes = state.readable_nodes
-    peers = [node for node in nodes if node.volumes] or [node for node in nodes if node.uuid]
+    peers = [node for node in nodes if node.volumes] or [node for node in nodes if node.can_run_jobs]
+    possible_holders = [node for node in nodes if node.failover_addresses]
     return BackupJob(
         name,
         target,
-        nodes=tuple(JobNode(node.name) for node in peers[:DEFAULT_NODE_COUNT]),
+        nodes=tuple(JobNode(node.name) for node in possible_holders or peers[:DEFAULT_NODE_COUNT]),
         retention=Retention(last=3, daily=7, weekly=4, monthly=12),
         schedule=with_rule(RunSchedule(), "01:00", zone),
         drill=with_rule(DrillSettings(read_percent=default_read_percent(target.kind)), "Sun 05:00", zone),
@@ -171,13 +172,16 @@ def _job_node(state: BackupState, job: BackupJob, name: str) -> JobNode:
         raise InvalidInput(_("There is no node {name} in the profile.").format(name=name), field="nodes")
     if node.error:
         raise ServiceDown(node.error, hint=_("Try again later, or leave {node} out of the job.").format(node=name))
-    if not node.uuid:
+    needs_ctdb = not node.uuid or bool(state.failover_volumes(job))
+    if needs_ctdb and node.failover_addresses and node.ctdb_number is None:
+        raise ServiceDown(_("CTDB does not respond on {node}.").format(node=name))
+    if not node.can_run_jobs:
         raise InvalidInput(_("{node} is not in the GlusterFS pool.").format(node=name), field="nodes")
     for source in job.sources:
         if source.volume not in node.volumes:
             text = _("{node} knows no volume {volume}.").format(node=name, volume=source.volume)
             raise InvalidInput(text, field="sources")
-    return JobNode(name, node.uuid)
+    return JobNode(name, node.uuid, node.ctdb_number if needs_ctdb else None)
 
 
 def _require_credentials(target: BackupTarget, credentials: JobCredentials) -> None:

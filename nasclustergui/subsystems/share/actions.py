@@ -117,7 +117,6 @@ def _share_actions() -> list[RowAction]:
             _("Restore files…"),
             "history",
             applies_to=lambda share: share.volume,
-            unavailable_reason=_needs(StorageFeature.BACKUPS),
             has_button=True,
             works_when_blocked=True,
         ),

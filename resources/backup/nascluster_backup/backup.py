@@ -15,6 +15,8 @@ from nascluster_backup import gluster, system
 from nascluster_backup.changes import Changes, count_changes, is_unchanged, is_unusual
 from nascluster_backup.configuration import collect_configuration, count_staged_directories
 from nascluster_backup.errors import BackupError, Cause
+from nascluster_backup.failover_source import failover_source
+from nascluster_backup.holding import hold_volumes
 from nascluster_backup.job import Job, Source
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
@@ -34,6 +36,7 @@ def run_backup(repository: Repository, report: Report) -> None:
     job = repository.job
     if not job.sources:
         raise BackupError(Cause.BAD_JOB, "The job has no sources.")
+    hold_volumes(job, report.result.node)
     enter_private_namespace(system.PRIVATE)
     try:
         saved = _save_sources(repository, report)
@@ -41,6 +44,9 @@ def run_backup(repository: Repository, report: Report) -> None:
         if error.cause is Cause.TARGET_FULL:  # Otherwise a shorter retention could never make room.
             with suppress(BackupError):
                 _apply_retention(repository, report)
+        if error.cause is Cause.SOURCE_MOVED:  # The agent has also ended restic's connection to an SFTP target.
+            with suppress(BackupError):
+                repository.restic.query("unlock")
         if error.cause is not Cause.SOURCE_INCOMPLETE and not report.result.removed:
             raise
         saved = _save_sources(repository, report)  # The remaining bricks may have all files, or there is room now.
@@ -63,8 +69,9 @@ def _save_sources(repository: Repository, report: Report) -> SavedBackup:
     report.result.from_snapshot.clear()
     configuration_sizes = collect_configuration(job, report.warn)
     with ExitStack() as mounts:
-        for volume in sorted({source.volume for source in job.sources}):
-            mounts.enter_context(_complete_volume(job, volume, report))
+        for volume in job.volumes:
+            open_volume = failover_source if volume in job.failover_volumes else _complete_volume
+            mounts.enter_context(open_volume(job, volume, report))
         sources = tuple(source for source in job.outermost_sources if has_files(source, job.excludes))
         if not sources:
             raise _empty_error(job.sources)
@@ -87,7 +94,7 @@ def _save_sources(repository: Repository, report: Report) -> SavedBackup:
 
 @contextmanager
 def _complete_volume(job: Job, volume: str, report: Report) -> Iterator[None]:
-    """Mount a volume, and raise BackupError if any of its files may have been hidden during the block."""
+    """Mount a GlusterFS volume, and raise BackupError if any of its files may have been hidden during the block."""
     migrations = gluster.migrations(volume)
     with ExitStack() as stack:
         snapshot = None
@@ -147,6 +154,8 @@ def _run_restic(repository: Repository, report: Report, sources: Sequence[Source
     for source in sources:
         arguments += exclude_options(source, job.excludes)
     arguments += ["configuration", *(source.tree_path.lstrip("/") for source in sources)]
+    if job.failover_volumes:
+        repository.restic.ignore_device_numbers()
     report.progress("reading")
     repository.restic.follow("backup", *arguments, on_message=on_message, cwd=system.SOURCE_ROOT)
     if "snapshot_id" not in summary:

@@ -14,8 +14,9 @@ from typing import Any
 from nascluster_backup.backup import run_backup
 from nascluster_backup.drill import run_drill
 from nascluster_backup.errors import BackupError, Cause
-from nascluster_backup.gluster import own_name
+from nascluster_backup.failover_source import delete_leftover_snapshots
 from nascluster_backup.job import load_job, parse_retention
+from nascluster_backup.members import own_name
 from nascluster_backup.records import Records
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Repository
@@ -82,6 +83,7 @@ def refresh_repositories(job_names: Iterable[str]) -> dict[str, Any]:
 
     A disk is left alone, so that it can sleep and be unplugged. A job that is running lists its repository itself.
     """
+    delete_leftover_snapshots()
     listed = []
     failures = {}
     for name in job_names:

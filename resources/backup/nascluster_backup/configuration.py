@@ -10,7 +10,7 @@ import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
-from nascluster_node import glusterd
+from nascluster_node import failover, glusterd
 from nascluster_node.files import replace_file, write_json
 
 from nascluster_backup import system
@@ -31,10 +31,11 @@ _PATHS = (
     "/etc/hosts",
     "/etc/keepalived",
     "/etc/samba",
+    str(failover.DEFINITIONS),
     str(glusterd.STORE),
 )
+_GLUSTER_LISTINGS = {"volumes.txt": ("gluster", "--mode=script", "volume", "info")}
 _LISTINGS = {
-    "volumes.txt": ("gluster", "--mode=script", "volume", "info"),
     "shares.txt": ("net", "conf", "list"),
     "smbpasswd": ("pdbedit", "--list", "--smbpasswd-style"),
     "users.txt": ("getent", "passwd"),
@@ -64,6 +65,8 @@ def collect_configuration(job: Job, warn: Callable[[BackupError], None]) -> list
         system.run_program(
             "cp", "--archive", "--parents", f"--target-directory={DIRECTORY}/files", "--", *paths, timeout=60
         )
+    if any(node.uuid for node in job.nodes):
+        _save_listings(_GLUSTER_LISTINGS, warn)
     _save_listings(_LISTINGS, warn)
     if any(file.exists() and file.stat().st_size for file in (DIRECTORY / "smbpasswd", DIRECTORY / "shares.txt")):
         _save_listings(_SMB_SERVER_LISTINGS, warn)

@@ -12,6 +12,7 @@ class Cause(Enum):
     SOURCE_IS_LINK = "source-is-link"
     SOURCE_EMPTY = "source-empty"
     SOURCE_INCOMPLETE = "source-incomplete"
+    SOURCE_MOVED = "source-moved"
     SOURCE_REBALANCING = "source-rebalancing"
     SOURCE_UNREADABLE = "source-unreadable"
     SOURCE_DEGRADED = "source-degraded"

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import re
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from xml.etree import ElementTree
-
-from nascluster_node import glusterd
 
 from nascluster_backup.errors import BackupError, Cause
 from nascluster_backup.job import Job
@@ -47,21 +44,12 @@ def _run_once(arguments: tuple[str, ...], volume: str) -> ElementTree.Element:
     raise BackupError(Cause.SOURCE_UNAVAILABLE, output, subject=volume)
 
 
-def own_name(job: Job) -> str:
-    """Return this node's name in the job, or else its host name."""
-    with suppress(OSError, KeyError):
-        return job.nodes[glusterd.own_uuid()]
-    return os.uname().nodename
-
-
-def lost_nodes(job: Job) -> list[str]:
-    """Return the job's nodes that are known to be disconnected."""
+def disconnected_uuids() -> set[str]:
     try:
         peers = gluster("pool", "list").iter("peer")
     except BackupError:
-        return []
-    disconnected = {peer.findtext("uuid") for peer in peers if peer.findtext("connected") != "1"}
-    return [name for uuid, name in job.nodes.items() if uuid in disconnected]
+        return set()
+    return {peer.findtext("uuid", "") for peer in peers if peer.findtext("connected") != "1"}
 
 
 def migrations(volume: str) -> dict[str, bool]:

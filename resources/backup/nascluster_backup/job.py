@@ -8,6 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from nascluster_node.failover import is_failover_volume
+
 from nascluster_backup import system
 from nascluster_backup.errors import BackupError, Cause
 
@@ -41,10 +43,17 @@ class Source:
 
 
 @dataclass(frozen=True)
+class JobNode:
+    name: str
+    uuid: str = ""  # glusterd's
+    ctdb_number: int | None = None
+
+
+@dataclass(frozen=True)
 class Job:
     name: str
     created: int
-    nodes: dict[str, str]  # glusterd's UUID → name, in takeover order
+    nodes: tuple[JobNode, ...]  # in takeover order
     sources: tuple[Source, ...]
     excludes: tuple[str, ...]
     target: dict[str, Any]
@@ -68,6 +77,22 @@ class Job:
             for source in self.sources
             if not any(other != source and other.contains(source.tree_path) for other in self.sources)
         ]
+
+    @property
+    def volumes(self) -> list[str]:
+        return sorted({source.volume for source in self.sources})
+
+    @property
+    def failover_volumes(self) -> list[str]:
+        return list(filter(is_failover_volume, self.volumes))
+
+    @property
+    def has_ctdb_numbers(self) -> bool:
+        return any(node.ctdb_number is not None for node in self.nodes)
+
+    def ctdb_member(self, number: int | None) -> str:
+        """Return the name of the job's node with this number, or ""."""
+        return next((node.name for node in self.nodes if number is not None and node.ctdb_number == number), "")
 
     def secret(self, name: str) -> str:
         try:
@@ -96,7 +121,7 @@ def parse_job(name: str, data: dict[str, Any]) -> Job:
     return Job(
         name=name,
         created=int(data["created"]),
-        nodes={node["uuid"]: node["name"] for node in data["nodes"]},
+        nodes=tuple(JobNode(node["name"], node["uuid"], node.get("ctdb_number")) for node in data["nodes"]),
         sources=tuple(dict.fromkeys(_parse_source(source) for source in data["sources"])),
         excludes=tuple(pattern for pattern in data.get("excludes", ()) if pattern.strip("/")),
         target=dict(data["target"]),

@@ -13,7 +13,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO, Any, NoReturn, TypeVar
 
@@ -35,6 +35,7 @@ _STOP_POLL_SECONDS = 0.1
 # restic would retry these for up to 15 minutes.
 _PERMANENT_CAUSES = (Cause.TARGET_FULL, Cause.TARGET_DENIED, Cause.TARGET_UNTRUSTED, Cause.TARGET_FILE_SYSTEM)
 _FAILED_UPLOAD = re.compile(r"Save\(<data/\w+>\) failed")  # after the last attempt
+_DEVICE_FEATURE = "device-id-for-hardlinks"
 _PROGRESS_COUNTERS = ("total_files", "files_done", "bytes_done")
 
 
@@ -110,6 +111,12 @@ class Restic:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         inherited = {name: os.environ[name] for name in ("TERM", "RESTIC_PROGRESS_FPS") if name in os.environ}
         os.execve(self._argv[0], [*self._argv, *arguments], self._environment | inherited)
+
+    def ignore_device_numbers(self) -> None:
+        """Each btrfs snapshot has another one, for which restic would store all directories again."""
+        with suppress(BackupError):
+            if _DEVICE_FEATURE in system.run_program(self._argv[0], "features", timeout=30):
+                self._environment["RESTIC_FEATURES"] = _DEVICE_FEATURE
 
     def query(self, *arguments: str) -> str:
         """Return the output of a short command that needs no lock."""

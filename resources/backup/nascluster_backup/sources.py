@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 
 from nascluster_node import names
+from nascluster_node.failover import is_failover_volume
 from nascluster_node.restic_syntax import escape_pattern
 
 from nascluster_backup.errors import BackupError, Cause
@@ -19,7 +20,8 @@ _TEMPORARY_FOLDERS = (names.RESTORE_STAGING, f"{names.IMPORT_STAGING}*", names.P
 
 def _all_excludes(source: Source, excludes: Sequence[str]) -> Sequence[str]:
     """Add the node programs' temporary folders. Below the top of a volume, their names are the users'."""
-    return excludes if source.path else (*excludes, *(f"/{name}" for name in _TEMPORARY_FOLDERS))
+    folders = (*_TEMPORARY_FOLDERS, names.SNAPSHOTS) if is_failover_volume(source.volume) else _TEMPORARY_FOLDERS
+    return excludes if source.path else (*excludes, *(f"/{name}" for name in folders))
 
 
 def exclude_options(source: Source, excludes: Sequence[str]) -> Iterator[str]:

@@ -7,12 +7,14 @@ from collections.abc import Sequence
 from itertools import takewhile
 
 from nascluster_backup.errors import BackupError, Cause
-from nascluster_backup.gluster import lost_nodes
+from nascluster_backup.holding import responsible_node
+from nascluster_backup.members import lost_nodes
 from nascluster_backup.report import Report
 from nascluster_backup.repository import Lock, Repository
 from nascluster_backup.system import CLOCK_TOLERANCE
 
 _POLLS_PER_TURN = 6
+_HOLDER_TURNS = 3
 _UNRENEWED_SECONDS = 600  # restic renews a lock every 5 minutes, and calls it stale after 30.
 
 
@@ -20,9 +22,10 @@ def wait_for_turn(repository: Repository, report: Report) -> bool:
     """Return True when this node must run, and False when another one has.
 
     The repository must have been idle for `takeover_seconds` for each connected node that comes before this one.
+    A backup of failover volumes is left to their holder, if that is one of the job's nodes.
     """
     job = repository.job
-    nodes_ahead = list(takewhile(lambda name: name != report.result.node, job.nodes.values()))
+    nodes_ahead = list(takewhile(lambda name: name != report.result.node, (node.name for node in job.nodes)))
     idle_since = time.monotonic()
     while True:
         lost = [name for name in lost_nodes(job) if name in nodes_ahead]
@@ -30,8 +33,14 @@ def wait_for_turn(repository: Repository, report: Report) -> bool:
         repository.refresh()
         if _is_done(repository, report):
             return False
+        holder = responsible_node(job) if report.result.kind == "backup" else ""
         if is_locked:
             idle_since = time.monotonic()
+        elif holder == report.result.node:
+            return True
+        elif holder:
+            if time.monotonic() - idle_since >= job.takeover_seconds * _HOLDER_TURNS:
+                return False  # The holder reports its own failure.
         elif time.monotonic() - idle_since >= job.takeover_seconds * (len(nodes_ahead) - len(lost)):
             for name in lost:
                 report.warn(BackupError(Cause.NODE_LOST, subject=name))

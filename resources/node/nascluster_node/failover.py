@@ -17,7 +17,7 @@ DEFINITIONS = Path("/etc/nascluster-volumes")
 RUNTIME = Path("/run/nascluster-volumes")
 MOUNT_ROOT = Path("/srv/failover")
 PRIVATE_MOUNTS = "/run/nascluster-"  # A program that mounts the volume below such a path counts as its user.
-_SUBVOLUME_INODE = 256
+SUBVOLUME_INODE = 256
 _LEAVING_PHASES = ("releasing", "stuck")
 
 
@@ -43,7 +43,7 @@ def is_held(volume: str) -> bool:
 def is_subvolume(path: Path) -> bool:
     with suppress(FileNotFoundError, NotADirectoryError):
         status = path.lstat()
-        return stat.S_ISDIR(status.st_mode) and status.st_ino == _SUBVOLUME_INODE
+        return stat.S_ISDIR(status.st_mode) and status.st_ino == SUBVOLUME_INODE
     return False
 
 

@@ -148,7 +148,7 @@ class RestoreBrowser(DialogFrame):
         elif loader.errors:
             self.files.stack.show_failed(next(iter(loader.errors.values())))
         else:
-            text = _("Schedule snapshots on the GlusterFS page, or create a backup job.")
+            text = _("Schedule snapshots, or create a backup job.")
             self.files.show_message("history", _("No snapshots or backups"), text)
 
     def _update_footer(self) -> None:

@@ -50,7 +50,7 @@ class TargetFields:
         self.user = QLineEdit(target_user(target))
         self.secret = password_edit()
         self.region = QLineEdit(target.region)
-        candidates = (*job.node_names, *(node.name for node in state.nodes if node.uuid))
+        candidates = (*job.node_names, *(node.name for node in state.nodes if node.can_run_jobs))
         self.nodes = CheckList({name: name for name in candidates}, job.node_names, form.refresh, rows=3)
         self.password = NewPasswordFields(_("Repository password"), form.refresh)
         self.files = {

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.backup.commands import CredentialFile, JobCredenti
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample
 from nasclustergui.subsystems.backup.model import BackupJob, BackupState, Retention
 from nasclustergui.subsystems.backup.plans.consequences import drill_cost_consequences, exclusion_consequences
+from nasclustergui.subsystems.backup.plans.holders import job_move_warnings
 from nasclustergui.subsystems.backup.texts import retention_text, sources_text
 from nasclustergui.subsystems.backup.validation import brick_disk_warnings, require_idle, validated_job
 
@@ -49,6 +50,7 @@ def plan_create_job(
         ),
         _secrets_notice(),
         *brick_disk_warnings(state, job),
+        *job_move_warnings(state, job),
         *_limitations(job),
         *exclusion_consequences(job, sample),
         *drill_cost_consequences(job, last_good=None),
@@ -120,6 +122,7 @@ def plan_edit_job(
         *_edit_consequences(before, job),
         *_unreachable_node_warning(state, before),
         *brick_disk_warnings(state, job),
+        *job_move_warnings(state, job),
         *_limitations(job),
         *exclusion_consequences(job, sample),
         *drill_cost_consequences(job, state.require_job(job.name).repository.last_good),

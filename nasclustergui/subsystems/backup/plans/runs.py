@@ -17,6 +17,7 @@ from nasclustergui.subsystems.backup.checks import RetentionActive
 from nasclustergui.subsystems.backup.commands import manual_unit, runner_command, service_units
 from nasclustergui.subsystems.backup.model import BackupState, JobStatus, RunKind
 from nasclustergui.subsystems.backup.plans.consequences import drill_cost_consequences
+from nasclustergui.subsystems.backup.plans.holders import backup_node, run_move_warnings
 from nasclustergui.subsystems.backup.steps import DRIVER
 from nasclustergui.subsystems.backup.texts import drill_scope_text, retention_text, sources_text
 from nasclustergui.subsystems.backup.validation import no_good_backup_text, require_idle, require_ready_node
@@ -34,7 +35,8 @@ def plan_run_backup(state: BackupState, name: str, cluster: str) -> Plan:
     )
     title = _("Run backup job {name}").format(name=name)
     step = _run_step(state, status, RunKind.BACKUP, title, result=_("The repository has a new good backup"))
-    return _run_plan(step, name, cluster, consequence)
+    moves = run_move_warnings(state, status.job, step.node)
+    return replace(_run_plan(step, name, cluster, consequence), consequences=(*moves, consequence))
 
 
 @rebuildable_from_fresh_state
@@ -51,7 +53,7 @@ def plan_run_drill(state: BackupState, name: str, cluster: str) -> Plan:
 
 def _run_step(state: BackupState, status: JobStatus, kind: RunKind, title: str, result: str) -> Step:
     require_idle(status)
-    name = require_ready_node(status)
+    name = backup_node(state, status) if kind is RunKind.BACKUP else require_ready_node(status)
     node = state.node(name)
     report = node.report(status.name) if node else None
     previous = report.last_result(kind) if report else None

@@ -19,7 +19,6 @@ class StorageFeature(Enum):
     PREVIOUS_VERSIONS = auto()
     SIZE_LIMITS = auto()
     NFS = auto()
-    BACKUPS = auto()
     IMPORT = auto()
     TUNING = auto()
 

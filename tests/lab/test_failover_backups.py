@@ -1,0 +1,178 @@
+"""Backups and restores of a failover volume, also while it moves. The kernel's RBD client is a stand-in."""
+
+from __future__ import annotations
+
+import json
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.lab.backup_commands import distant_schedules, password_option, run_json
+from tests.lab.backup_runner import WAIT_SECONDS, disk_target, install_restic, start_rest_server
+from tests.lab.cluster import Lab
+from tests.lab.failover_cluster import Writer, blocklist, holder, wait_until_recovered
+from tests.lab.procs import wait_until
+from tests.lab.program import PROGRAM
+from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
+from tests.lab.services.shares import SHARE
+from tests.lab.services.shares import VOLUME as GLUSTER_VOLUME
+from tests.lab.smb_cluster import run_app, smbclient
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares": True, "failover_volume": True, "memory_mb": 2048}
+FAST_SHARE = "contracts"
+FOLDER = f"{MOUNT_POINT}/{FAST_SHARE}"
+JOB = "nightly"
+FILL = """mkdir -p docs/deep && for n in $(seq 30); do echo text $n > docs/deep/$n.txt; done
+    chown -R --reference=. docs && cd docs && ln deep/1.txt link.txt && ln -s deep/2.txt symlink
+    setfacl -m u:4321:r deep/3.txt && setfattr -n user.DosStream.note -v kept deep/4.txt
+    touch -d 2020-02-02 deep/5.txt && btrfs -q subvolume create nested && echo nested > nested/file"""
+DESCRIBE = """find . -type f -printf '%p %n %s %U %G %m %T@\\n' -o -printf '%p %y %U %G %m %l\\n' | sort
+    find . -type f | sort | xargs sha256sum; find . ! -type l | sort | xargs getfattr -d -m '^(user|system)'"""
+
+
+@pytest.fixture(scope="module")
+def office(cluster: Lab) -> Lab:
+    install_restic(cluster)
+    start_rest_server(cluster, 3, 8000, "--no-auth")
+    run_app(cluster, "share", "create", FAST_SHARE, VOLUME, "--yes")
+    on_holder(cluster, FILL)
+    return cluster
+
+
+def on_holder(lab: Lab, script: str) -> str:
+    return lab.sh(holder(lab, VOLUME), f"set -e; cd {FOLDER}; {script}", timeout=WAIT_SECONDS).stdout
+
+
+def move_to(lab: Lab, n: int) -> None:
+    if holder(lab, VOLUME) != n:
+        run_app(lab, "failover-volume", "move", VOLUME, f"node{n}", "--yes")
+
+
+def problem_titles(lab: Lab) -> str:
+    return lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), "status", check=False, timeout=WAIT_SECONDS).stdout
+
+
+def protection(lab: Lab) -> dict[str, dict]:
+    return {item["name"]: item for item in run_json(lab, "backup protection")}
+
+
+def runner_status(lab: Lab, n: int) -> dict:
+    jobs = json.loads(lab.exec(n, "nascluster-backup", "status").stdout)["jobs"]
+    return next(job for job in jobs if job["name"] == JOB)
+
+
+def limit_upload(lab: Lab, n: int, kib: int) -> None:
+    path = f"/etc/nasclustergui/backup/{JOB}/job.json"
+    lab.exec(n, "sed", "-i", "-E", f's/("upload_limit_kib": *)[0-9]+/\\1{kib}/', path)
+
+
+def start_slow_backup(lab: Lab) -> None:
+    """Start the scheduled run on all nodes. That of node 1, which holds the volume, would take ten minutes."""
+    move_to(lab, 1)
+    on_holder(lab, "head -c 10M /dev/urandom > large")
+    limit_upload(lab, 1, 16)
+    for n in lab.spec.numbers:
+        path = f"/etc/nasclustergui/backup/{JOB}/job.json"
+        lab.exec(n, "sed", "-i", "-E", 's/("takeover_seconds": *)[0-9]+/\\145/', path)
+        lab.exec(n, "systemctl", "start", f"nascluster-backup@{JOB}")
+    assert wait_until(lambda: (runner_status(lab, 1)["running"] or {}).get("bytes_done"), WAIT_SECONDS, pause=0.5)
+    limit_upload(lab, 1, 0)
+
+
+def wait_for_result(lab: Lab, n: int) -> dict:
+    assert wait_until(lambda: not runner_status(lab, n)["running"], WAIT_SECONDS, pause=1)
+    return runner_status(lab, n)["backup"]
+
+
+def test_volume_is_a_problem_until_it_has_a_backup(office: Lab) -> None:
+    warning = f"Failover volume {VOLUME} has no backup"
+    sources = f"--share={FAST_SHARE} --share={SHARE}"
+    target = f"--target=rest:http://node3:8000/{JOB} {password_option(office)}"
+    run_json(office, f"backup create {JOB} {sources} {target} {distant_schedules()} --yes")
+    assert warning in problem_titles(office)
+    assert smbclient(office, office.address(1), "put /etc/os-release release").returncode == 0
+    move_to(office, 2)
+    run_json(office, f"backup run {JOB} --yes")
+    assert runner_status(office, 2)["backup"]["from_snapshot"] == [VOLUME]
+    assert warning not in problem_titles(office)
+    assert on_holder(office, f"ls -A {MOUNT_POINT}/.snaps/backup/{JOB}") == ""
+
+    on_holder(office, f"touch new {MOUNT_POINT}/.changed && rm new {MOUNT_POINT}/.changed")
+    run_json(office, f"backup drill {JOB} --yes")
+    assert protection(office)[FAST_SHARE]["level"] == "proven"
+
+
+def test_restored_files_are_as_they_were(office: Lab) -> None:
+    before = on_holder(office, DESCRIBE)
+    move_to(office, 1)
+    on_holder(office, "rm -r docs/deep docs/link.txt; echo changed > docs/nested/file")
+    run_json(office, f"restore files --share={FAST_SHARE} --from={JOB} docs --overwrite --yes --confirm={FAST_SHARE}")
+    assert on_holder(office, DESCRIBE) == before
+    assert "text 7" in smbclient(office, ADDRESS, "get docs/deep/7.txt -", share=FAST_SHARE).stdout
+
+    on_holder(office, f"cd /; btrfs -q subvolume delete {FOLDER}/docs/nested {FOLDER}")
+    run_json(office, f"restore files --volume={VOLUME} --from={JOB} {FAST_SHARE} --yes")
+    assert on_holder(office, f"btrfs subvolume show . >&2; {DESCRIBE}") == before
+
+
+def test_backup_restores_onto_the_other_kind_of_volume(office: Lab) -> None:
+    run_json(office, f"restore files --share={FAST_SHARE} --from={JOB} / --to-volume={GLUSTER_VOLUME} --yes")
+    copy = office.sh(1, f"cd /srv/gluster/{GLUSTER_VOLUME}/{FAST_SHARE} && {{ {DESCRIBE}; }}").stdout
+    assert copy == on_holder(office, DESCRIBE)
+    run_json(office, f"restore files --share={SHARE} --from={JOB} / --to-volume={VOLUME} --yes")
+    assert "Debian" in on_holder(office, f"btrfs subvolume show ../{SHARE} >&2; cat ../{SHARE}/release")
+
+
+def test_scheduled_backup_starts_again_on_the_next_holder(office: Lab) -> None:
+    start_slow_backup(office)
+    move_to(office, 2)
+    assert blocklist(office) == []
+    assert wait_for_result(office, 1)["cause"] == "source-moved"
+    assert wait_for_result(office, 2)["outcome"] == "succeeded"
+    assert on_holder(office, f"ls -A {MOUNT_POINT}/.snaps/backup/{JOB}") == ""
+    for n in office.spec.numbers:
+        office.exec(n, "systemctl", "stop", f"nascluster-backup@{JOB}")
+
+
+def test_holder_is_cut_off_during_a_backup_and_a_restore(office: Lab) -> None:
+    start_slow_backup(office)
+    on_holder(office, "rm -r docs")
+    words = ("restore", "files", f"--share={FAST_SHARE}", f"--from={JOB}", "docs", "--yes")
+    pause_restore = "until pkill -STOP -f '^[^ ]*restic .* restore '; do sleep 0.05; done"
+    with Writer(office, FAST_SHARE, flushes=True) as writer, ThreadPoolExecutor() as executor:
+        restore = executor.submit(run_app, office, *words, status=1)
+        office.sh(1, pause_restore, timeout=WAIT_SECONDS)
+        office.unplug(1)
+        try:
+            writer.wait_for_writes()
+            successor = holder(office, VOLUME)
+        finally:
+            office.plug(1)
+        assert wait_for_result(office, 1)["outcome"] == "failed"
+        assert "Restored" not in restore.result()
+    assert writer.lost_files() == []
+    wait_until_recovered(office)
+
+    office.exec(successor, "nascluster-backup", "unlock", JOB, "--all")  # instead of waiting 30 minutes
+    results = [wait_for_result(office, n) for n in {successor, holder(office, VOLUME)}]
+    assert any(
+        result and result["outcome"] == "succeeded" and result["finished"] > time.time() - 120 for result in results
+    )
+    for n in office.spec.numbers:
+        office.exec(n, "systemctl", "stop", f"nascluster-backup@{JOB}")
+
+
+def test_job_with_a_disk_fetches_the_volume(office: Lab) -> None:
+    move_to(office, 2)
+    target = f"--target=disk:{disk_target(office)['uuid']}/backups --node=node1 {password_option(office)}"
+    create = f"backup create usb --volume={VOLUME} {target} {distant_schedules()}"
+    assert "away from node2, node3" in str(run_json(office, f"{create} --dry-run"))
+    run_json(office, f"{create} --yes")
+    assert f"moves failover volume {VOLUME} to node1" in str(run_json(office, "backup run usb --dry-run"))
+    run_json(office, "backup run usb --yes")
+    assert holder(office, VOLUME) == 1
+    saved = office.exec(1, "nascluster-backup", "restic", "usb", "ls", "latest", "--quiet").stdout
+    assert f"/volumes/{VOLUME}/{FAST_SHARE}/large" in saved
+    assert ".snaps" not in saved
