@@ -89,6 +89,21 @@ def failed(kind: RunKind, cause: str) -> BackupState:
     return state(results=(result(kind, BACKUP_TIME), result(kind, NOW - HOUR, cause)))
 
 
+def with_failover_volume(base: BackupState, holder: str = "node2") -> BackupState:
+    """Let every node know the failover volume "fast"."""
+    for number, node in enumerate(base.nodes):
+        base = with_node(
+            base,
+            node.name,
+            volumes=(*node.volumes, "fast"),
+            ctdb_number=number,
+            failover_addresses={"fast": "10.20.0.210"},
+            held_volumes=("fast",) if node.name == holder else (),
+        )
+    return base
+
+
+FAILOVER_JOB = replace(JOB, sources=(BackupSource("fast"),))
 PAUSED = state(repository=replace(repository(), retention_paused=True))
 BROKEN_RUNNER = with_node(state(), "node2", error="nascluster-backup: not found", has_runner_failed=True)
 TROUBLES = {
@@ -99,4 +114,5 @@ TROUBLES = {
     "a backup timer is off": with_node(state(), "node2", active_timers=()),
     "a backup job has lost its only node": with_node(NO_JOBS, "node3", noted_jobs=(replace(JOB, nodes=JOB.nodes[:1]),)),
     "a backup runner is broken": BROKEN_RUNNER,
+    "a failover volume has no backup": with_failover_volume(NO_JOBS),
 }

@@ -25,7 +25,8 @@ with pytest.MonkeyPatch.context() as patch:
     from nascluster_backup.diagnosis import condense, find_cause
     from nascluster_backup.errors import BackupError, Cause
     from nascluster_backup.file_errors import has_vanished
-    from nascluster_backup.job import RETENTION_RULES, Source, parse_job
+    from nascluster_backup.job import RETENTION_RULES, JobNode, Source, parse_job
+    from nascluster_backup.members import own_name
     from nascluster_backup.metrics import publish_metrics
     from nascluster_backup.records import Records
     from nascluster_backup.repository import Lock, Repository
@@ -458,12 +459,12 @@ def test_records_and_metrics_are_synced(tmp_path: Path, monkeypatch: pytest.Monk
 def test_own_name_and_quota_options_come_from_glusterd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(glusterd, "STORE", tmp_path)
     monkeypatch.setattr(quotas, "_read_limits", lambda _job, _volume, listing: [listing])
-    job = replace(JOB, nodes={"a": "nas1", "b": "nas2"})
-    assert (gluster.own_name(job), list(quotas.read_quotas(job))) == (os.uname().nodename, [])
+    job = replace(JOB, nodes=(JobNode("nas1", "a"), JobNode("nas2", "b")))
+    assert (own_name(job), list(quotas.read_quotas(job))) == (os.uname().nodename, [])
     (tmp_path / "glusterd.info").write_text("UUID=b\n")
     (tmp_path / "vols/data").mkdir(parents=True)
     (tmp_path / "vols/data/info").write_text("features.quota=on\nfeatures.inode-quota=off\n")
-    assert (gluster.own_name(job), list(quotas.read_quotas(job))) == ("nas2", ["list"])
+    assert (own_name(job), list(quotas.read_quotas(job))) == ("nas2", ["list"])
 
 
 @pytest.mark.parametrize(("listing", "kind"), [("list", "quota"), ("list-objects", "inode quota")])
