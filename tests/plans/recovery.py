@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery
+from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
 from nasclustergui.cluster.restore.recovery.plans import plan_recovery
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.quota.model import VolumeQuota
@@ -54,7 +54,7 @@ def facts(files: Mapping[str, str] = FILES, *, smb_conf: str = "", state: ShareS
     return RecoveryFacts(
         state=state,
         saved=parse_saved_server("node1", files, smb_conf),
-        volumes=(VolumeRecovery(POINT, quotas, preview),),
+        volumes=(VolumeRecovery(whole_volume_spec(POINT), quotas, preview),),
         limits=None,
         nfs=nfs.setup_facts(),
         announcer=AnnouncerFacts(),

@@ -34,21 +34,22 @@ class VolumeQuery(NamedTuple):
 
 
 def volume_queries(state: ClusterState) -> dict[str, VolumeQuery]:
-    """Return a query for each volume that has snapshots or a job. The facts are outdated when this changes."""
+    """Return a query for each volume that may have snapshots, or has a job. The facts are outdated when this changes."""
     pool = state.state_of(GLUSTER)
     shares = state.state_of(SHARE)
     backups = state.state_of(BACKUP)
     sources = share_sources(shares) if shares else []
     queries = {}
     snapshot_counts = {volume.name: volume.snapshot_count for volume in pool.volumes} if pool else {}
-    snapshot_counts |= dict.fromkeys(shares.failover_volumes if shares else (), 0)  # The state has their snapshots.
+    failover_volumes = shares.failover_volumes if shares else {}
+    snapshot_counts |= dict.fromkeys(failover_volumes, 0)  # The state has their snapshots.
     for volume, snapshot_count in snapshot_counts.items():
         statuses = [
             status
             for status in (backups.jobs if backups else ())
             if any(source.volume == volume for source in status.job.sources)
         ]
-        if statuses or snapshot_count:
+        if statuses or snapshot_count or volume in failover_volumes:
             saved = (source for status in statuses for source in status.repository.sources)
             paths = {"", *(source.path for source in (*sources, *saved) if source.volume == volume)}
             exclusions = {patterns for status in statuses for patterns in _exclusions(status)}

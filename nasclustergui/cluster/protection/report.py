@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.cluster.protection.coverage import with_backups
-from nasclustergui.cluster.protection.model import DataKind, Protection, ProtectionFacts, ProtectionLevel
+from nasclustergui.cluster.protection.model import DataKind, FolderFacts, Protection, ProtectionFacts, ProtectionLevel
 from nasclustergui.cluster.protection.sources import share_sources
 from nasclustergui.core.failover_volumes import FAILOVER_POOL
 from nasclustergui.core.i18n import _, join_sentences
@@ -70,14 +70,16 @@ def _volumes_and_shares(state: ClusterState, facts: ProtectionFacts) -> Iterator
                 yield _share_item(item, source, facts)
     failover_volumes = shares.failover_volumes if shares else {}
     for failover_volume in failover_volumes.values():
-        yield from _failover_items(state, failover_volume, sources)
+        yield from _failover_items(state, failover_volume, sources, facts)
     for source in sources:
         if source.volume not in (*volumes, *failover_volumes):
             may_be_in_pool = source.volume and GLUSTER in state.never_read_subsystems
             yield Protection(_share_kind(source), source.share, source=source if may_be_in_pool else None, stale=stale)
 
 
-def _failover_items(state: ClusterState, volume: FailoverVolume, sources: list[BackupSource]) -> Iterator[Protection]:
+def _failover_items(
+    state: ClusterState, volume: FailoverVolume, sources: list[BackupSource], facts: ProtectionFacts
+) -> Iterator[Protection]:
     ceph = state.state_of(CEPH)
     item = Protection(
         DataKind.FAILOVER_VOLUME,
@@ -88,10 +90,24 @@ def _failover_items(state: ClusterState, volume: FailoverVolume, sources: list[B
         else "",
         stale=any(subsystem.id in state.read_errors for subsystem in (SHARE, BACKUP)),
     )
-    yield item
+    yield _with_subvolume_snapshots(item, volume, "")
     for source in sources:
         if source.volume == volume.name:
-            yield replace(item, kind=_share_kind(source), name=source.share, source=source)
+            share_item = replace(item, kind=_share_kind(source), name=source.share, source=source)
+            yield _with_subvolume_snapshots(share_item, volume, source.path, facts.folders.get(source.location))
+
+
+def _with_subvolume_snapshots(
+    item: Protection, volume: FailoverVolume, path: str, folder: FolderFacts | None = None
+) -> Protection:
+    """A snapshot holds one subvolume, and of a folder within that only if it is newer than the folder."""
+    subvolumes = volume.subvolumes or {}
+    own = volume.subvolume_of(path) or subvolumes.get("")
+    if own is None or (not path and len(subvolumes) > 1):
+        return item
+    since = 0.0 if path == own.name else folder.since if folder else None
+    times = [each.created_at for each in own.snapshots if since is not None and each.created_at > since]
+    return replace(item, snapshots=len(times), last_snapshot=max(times, default=None))
 
 
 def _share_kind(source: BackupSource) -> DataKind:

@@ -47,9 +47,7 @@ def plan_limits(limits: Sequence[SavedLimit], target: QuotaTarget) -> LimitResto
     present = {limit: _present_amount(target, limit) for limit in limits}
     missing = [limit for limit in limits if present[limit] is None]
     plans = [plan_saved_limit(target, limit) for limit in missing]
-    consequences = list(_warnings(plans))
-    if missing:
-        consequences.append(Consequence(Severity.INFO, _("Folders get their quota limits back"), _describe(missing)))
+    consequences = [*_warnings(plans), *regained_limits(missing)]
     if changed := [limit for limit in limits if present[limit] not in (None, limit.hard)]:
         title = _("Folders keep their present quota limits instead of the earlier ones")
         consequences.append(Consequence(Severity.INFO, title, _describe(changed)))
@@ -62,6 +60,11 @@ def plan_limits(limits: Sequence[SavedLimit], target: QuotaTarget) -> LimitResto
 
 def plan_saved_limit(target: QuotaTarget, limit: SavedLimit) -> Plan:
     return plan_limit(target, limit.path, str(limit.hard), limit.soft_percent, is_object_limit=limit.is_object_limit)
+
+
+def regained_limits(limits: Sequence[SavedLimit]) -> Iterator[Consequence]:
+    if limits:
+        yield Consequence(Severity.INFO, _("Folders get their quota limits back"), _describe(limits))
 
 
 def lost_limits(limits: Sequence[SavedLimit], reason: str) -> LimitRestoration:

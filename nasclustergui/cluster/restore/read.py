@@ -10,7 +10,12 @@ from typing import Any, TypeVar
 
 from nasclustergui.cluster.protection.sources import fixed_directory
 from nasclustergui.cluster.restore.configuration import ACCOUNT_FILES, read_owner_steps, read_saved_files
-from nasclustergui.cluster.restore.failover import on_target_holder
+from nasclustergui.cluster.restore.failover import (
+    on_target_holder,
+    plan_subvolume_limits,
+    snapshot_points,
+    subvolume_limits,
+)
 from nasclustergui.cluster.restore.limits import (
     LimitRestoration,
     lost_limits,
@@ -62,6 +67,7 @@ from nasclustergui.subsystems.gluster.snapshots.plans import plan_activate
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
 from nasclustergui.subsystems.share.subsystem import SHARE
@@ -90,6 +96,11 @@ class RestoreReader:
         self._session = session
 
     def snapshots(self, location: RestoreLocation, job: Job) -> list[RestorePoint]:
+        state = self._failover_state(job)
+        if location.volume in state.failover_volumes:
+            return snapshot_points(state, location)
+        if not self._session.has_subsystem(GLUSTER):  # The volume may only exist in a backup.
+            return []
         pool = self._session.require_manager(GLUSTER).pool
         try:
             inventory = read_inventory(pool, job)
@@ -172,18 +183,18 @@ class RestoreReader:
         """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
         state = self._failover_state(job)
         if spec.target_volume in state.failover_volumes:
-            spec = self.on_holder(spec, state, state.shares, job)
+            spec = self.on_holder(spec, state, (*state.shares, *state.nfs.exports), job)
         preview = self.preview(spec, job)
         read_files = cache(
             partial(read_saved_files, self._session.nodes, spec.point, (*ACCOUNT_FILES, QUOTAS_FILE), job)
         )
         owners = self._owner_steps(spec, preview, read_files, job)
-        limits = self._limits(spec, preview, read_files, job)
+        limits = self._limits(spec, preview, state, read_files, job)
         plan = plan_restore_files(spec, preview, self._session.profile.name, owners, limits)
         return replace(plan, consequences=(*self._gain_consequences(spec, preview, job), *plan.consequences))
 
     def on_holder(
-        self, spec: FileRestoreSpec, state: ShareState, shares: Iterable[SmbShare], job: Job
+        self, spec: FileRestoreSpec, state: ShareState, shares: Iterable[SmbShare | NfsExport], job: Job
     ) -> FileRestoreSpec:
         """Return the restore into a failover volume as its holder runs it."""
         point = spec.point
@@ -224,7 +235,12 @@ class RestoreReader:
             return LifecycleSteps(consequences=(warning,))
 
     def _limits(
-        self, spec: FileRestoreSpec, preview: RestorePreview, read_files: ConfigurationReader, job: Job
+        self,
+        spec: FileRestoreSpec,
+        preview: RestorePreview,
+        state: ShareState,
+        read_files: ConfigurationReader,
+        job: Job,
     ) -> LimitRestoration:
         """A failure is only a warning here too."""
         if self._session.playback or not (preview.folders or preview.created_parents):
@@ -232,6 +248,10 @@ class RestoreReader:
         try:
             if spec.point.job:
                 saved = require_backup_limits(read_files())
+            elif (
+                spec.point.volume in state.failover_volumes
+            ):  # Its snapshots have no limits, so the present ones count.
+                saved = tuple(subvolume_limits(state.failover_volumes[spec.point.volume]))
             else:
                 saved = read_brick_limits(self._session.nodes, spec.point.volume, job, snapshot=spec.point.id)
         except NasError as error:
@@ -240,6 +260,10 @@ class RestoreReader:
         if not limits:
             return LimitRestoration()
         try:
+            if spec.target_volume in state.failover_volumes:
+                # A copy within a share is under that share's limit.
+                at_their_paths = [limit for limit in limits if limit in saved]
+                return plan_subvolume_limits(at_their_paths, spec, state)
             return plan_limits(limits, read_quota_target(self._session, spec.target_volume, job))
         except NasError as error:
             return lost_limits(limits, str(error))

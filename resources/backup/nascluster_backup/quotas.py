@@ -1,4 +1,4 @@
-"""List the quotas of a job's folders. The bricks store them in attributes that clients do not see."""
+"""List the quotas of a job's folders. Neither GlusterFS nor btrfs stores them where clients see them."""
 
 from __future__ import annotations
 
@@ -6,6 +6,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from nascluster_node import glusterd
+from nascluster_node.failover import mount_point
+from nascluster_node.failover_limits import read_size_limit
+from nascluster_node.failover_snapshots import list_subvolumes
 from nascluster_node.quota_limits import read_brick_limits
 
 from nascluster_backup.errors import BackupError
@@ -17,7 +20,10 @@ _LISTINGS = {"list": "features.quota", "list-objects": "features.inode-quota"}
 
 
 def read_quotas(job: Job) -> Iterator[dict[str, Any]]:
-    for volume in sorted({source.volume for source in job.sources}):
+    for volume in job.volumes:
+        if volume in job.failover_volumes:
+            yield from _read_subvolume_limits(job, volume)
+            continue
         try:
             settings = glusterd.read_volume_settings(volume)
         except FileNotFoundError:  # The run reports the missing volume.
@@ -31,6 +37,13 @@ def read_quotas(job: Job) -> Iterator[dict[str, Any]]:
                 raise
             limits = [limit for limit in stored if _is_restorable(job, volume, limit["path"])]
         yield from limits
+
+
+def _read_subvolume_limits(job: Job, volume: str) -> Iterator[dict[str, Any]]:
+    for name in list_subvolumes(volume):
+        quota = read_size_limit(mount_point(volume) / name)
+        if quota and quota.limit and _is_restorable(job, volume, name):
+            yield {"volume": volume, "path": f"/{name}", "hard": quota.limit}
 
 
 def _is_restorable(job: Job, volume: str, path: str) -> bool:

@@ -21,11 +21,20 @@ from nasclustergui.subsystems.share.recovery.saved import SavedServer
 
 @dataclass(frozen=True)
 class VolumeRecovery:
-    """One volume's part of the backup. `preview` is None if its files are left as they are."""
+    """One volume's part of the backup.
 
-    point: RestorePoint
-    quotas: QuotaTarget
+    Attributes:
+        quotas: None for a failover volume.
+        preview: None if its files are left as they are.
+    """
+
+    spec: FileRestoreSpec
+    quotas: QuotaTarget | None
     preview: RestorePreview | None
+
+    @property
+    def point(self) -> RestorePoint:
+        return self.spec.point
 
 
 @dataclass(frozen=True)

@@ -6,35 +6,35 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from nasclustergui.cluster.protection.sources import fixed_directory, share_sources
-from nasclustergui.cluster.restore.limits import plan_saved_limit
+from nasclustergui.cluster.restore.failover import plan_subvolume_limits
+from nasclustergui.cluster.restore.limits import LimitRestoration, plan_saved_limit
 from nasclustergui.cluster.restore.model import SavedLimit
 from nasclustergui.cluster.restore.plans import plan_restore_files
-from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery, whole_volume_spec
+from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.subsystems.gluster.model import is_quota_enabled
-from nasclustergui.subsystems.gluster.quota.plans import plan_enable
+from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget, plan_enable
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
+from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.recovery import accounts, shares
 from nasclustergui.subsystems.share.recovery.domain import domain_steps
 from nasclustergui.subsystems.share.recovery.owners import nameless_owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
 from nasclustergui.subsystems.share.recovery.server_settings import server_setting_steps
+from nasclustergui.subsystems.share.recovery.volume_kinds import conversion_consequences, on_present_volumes
 from nasclustergui.subsystems.share.smb.parameters import size_limit
 
 
 def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: str) -> Plan:
     """Plan the recovery. Files never lack their owners, limits cannot stop them, and clients see them only whole."""
     state = facts.state
-    saved = _with_restored_shares_only(facts)
+    restored = _with_restored_shares_only(facts)
+    saved = on_present_volumes(state, restored)
     domain = domain_steps(state, saved, facts.domain, join)
     server = server_setting_steps(state, saved, facts.announcer)
-    file_plans = [
-        plan_restore_files(whole_volume_spec(part.point), part.preview, cluster)
-        for part in facts.volumes
-        if part.preview
-    ]
+    file_plans = [plan_restore_files(part.spec, part.preview, cluster) for part in facts.volumes if part.preview]
     previews = [part.preview for part in facts.volumes if part.preview]
     nameless = nameless_owner_steps(
         state.clustered_nodes,
@@ -42,7 +42,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         uids={uid for preview in previews for uid in preview.uids},
         gids={gid for preview in previews for gid in preview.gids},
     )
-    limit_plans = [plan for part in facts.volumes for plan in _limit_plans(part, _limits(facts, saved))]
+    limits = [_limit_restoration(part, _limits(facts, restored), state) for part in facts.volumes]
     steps = (
         *accounts.account_steps(state, saved),
         *nameless.steps,
@@ -51,7 +51,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         *shares.volume_steps(state, saved),
         *(replace(step, title=plan.title) for plan in file_plans for step in plan.steps),
         *shares.missing_directory_steps(state, saved),
-        *(step for plan in limit_plans for step in plan.steps),
+        *(step for restoration in limits for step in restoration.steps),
         *shares.serving_steps(state, saved, facts.nfs),
     )
     consequences = (
@@ -61,8 +61,9 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         *nameless.consequences,
         *domain.consequences,
         *server.consequences,
-        *(entry for plan in limit_plans for entry in plan.consequences if entry.severity is not Severity.INFO),
-        *_remaining_work(facts, saved),
+        *(entry for restoration in limits for entry in restoration.consequences if entry.severity is not Severity.INFO),
+        *conversion_consequences(state, restored, saved),
+        *_remaining_work(facts, restored),
     )
     return Plan(
         title=_("Restore everything from {name}").format(name=facts.volumes[0].point.job),
@@ -104,9 +105,19 @@ def _limits(facts: RecoveryFacts, saved: SavedServer) -> list[SavedLimit]:
     return list(unique.values())
 
 
-def _limit_plans(part: VolumeRecovery, limits: list[SavedLimit]) -> Iterator[Plan]:
-    target = part.quotas
-    for limit in (limit for limit in limits if limit.volume == part.point.volume):
+def _limit_restoration(part: VolumeRecovery, limits: list[SavedLimit], state: ShareState) -> LimitRestoration:
+    own = [limit for limit in limits if limit.volume == part.point.volume]
+    if part.quotas is None:
+        return plan_subvolume_limits(own, part.spec, state, keeps_present=False)
+    plans = list(_limit_plans(part.quotas, own))
+    return LimitRestoration(
+        steps=tuple(step for plan in plans for step in plan.steps),
+        consequences=tuple(consequence for plan in plans for consequence in plan.consequences),
+    )
+
+
+def _limit_plans(target: QuotaTarget, limits: list[SavedLimit]) -> Iterator[Plan]:
+    for limit in limits:
         if not is_quota_enabled(target.volume.options):
             yield plan_enable(target)
             options = {**target.volume.options, "features.quota": "on"}

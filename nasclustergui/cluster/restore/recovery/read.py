@@ -22,7 +22,7 @@ from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
 from nasclustergui.subsystems.share.recovery.accounts import require_no_conflicts
 from nasclustergui.subsystems.share.recovery.domain import realm_to_join
-from nasclustergui.subsystems.share.recovery.saved import SavedFile
+from nasclustergui.subsystems.share.recovery.saved import SavedFile, SavedServer
 
 _REQUIRED_FILES = (SavedFile.USERS, SavedFile.GROUPS, SavedFile.PASSWORDS, SavedFile.REGISTRY)
 
@@ -59,23 +59,33 @@ class RecoveryReader:
             nfs=read_setup_facts(session, state, job) if saved.exports else NfsSetupFacts(nodes=()),
             announcer=read_announcer_facts(session, job),
             domain=read_domain_facts(session.nodes, state, realm, job) if realm else None,
-            volumes=tuple(self._read_volume(point, job, with_files=with_files) for point in points),
+            volumes=tuple(self._read_volume(point, state, saved, job, with_files=with_files) for point in points),
         )
 
-    def _read_volume(self, point: RestorePoint, job: Job, *, with_files: bool) -> VolumeRecovery:
+    def _read_volume(
+        self, point: RestorePoint, state: ShareState, saved: SavedServer, job: Job, *, with_files: bool
+    ) -> VolumeRecovery:
+        spec = whole_volume_spec(point)
+        quotas = None
+        if point.volume in state.failover_volumes:
+            spec = self._files.on_holder(spec, state, (*saved.shares, *saved.exports), job)
+        else:
+            quotas = self._read_quotas(point.volume, job)
+        return VolumeRecovery(spec, quotas, self._files.preview(spec, job) if with_files else None)
+
+    def _read_quotas(self, volume: str, job: Job) -> QuotaTarget:
         try:
-            quotas = self._session.read_volume_quotas(point.volume, job)
+            quotas = self._session.read_volume_quotas(volume, job)
         except CommandFailed:
-            quotas = read_quota_target(self._session, point.volume, job)
+            return read_quota_target(self._session, volume, job)
         assert isinstance(quotas, QuotaTarget)
-        preview = self._files.preview(whole_volume_spec(point), job) if with_files else None
-        return VolumeRecovery(point, quotas, preview)
+        return quotas
 
 
 def _require_volumes(state: ShareState, points: Sequence[RestorePoint]) -> None:
     for point in points:
         volume = state.volumes.get(point.volume)
-        if volume is None or not volume.is_started:
+        if point.volume not in state.failover_volumes and not (volume and volume.is_started):
             text = _("There is no started volume named “{volume}”.").format(volume=point.volume)
             hint = _("Create the backup's volumes with their former names: {names}.")
             raise InvalidInput(text, hint=hint.format(names=", ".join(other.volume for other in points)))

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.errors import ServiceDown
-from nasclustergui.core.i18n import _
 from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.backup.model import BackupJob, BackupState, JobStatus
 from nasclustergui.subsystems.backup.validation import require_ready_node

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from nasclustergui.core.command import Secret
+from nasclustergui.subsystems.share.failover.model import MOUNT_ROOT as FAILOVER_ROOT
 from nasclustergui.subsystems.share.model import ShareNode, SmbShare, VolumeMount, parse_smb_bool
 from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_point
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, parse_config
@@ -146,7 +147,8 @@ def _on_its_volume(share: SmbShare, former_mount: VolumeMount | None) -> SmbShar
         moved = {name: root.join(former_root.split(value)) for name, value in share.parameters.items()}
         share = replace(share, parameters=moved)
     path = posixpath.normpath(share.path)
-    if not path.startswith(f"{MOUNT_ROOT}/"):
-        return share
-    volume, _slash, directory = path.removeprefix(f"{MOUNT_ROOT}/").partition("/")
-    return replace(share, volume=volume, directory=directory)
+    for root in (MOUNT_ROOT, FAILOVER_ROOT):
+        if path.startswith(f"{root}/"):
+            volume, _slash, directory = path.removeprefix(f"{root}/").partition("/")
+            return replace(share, volume=volume, directory=directory, is_on_failover_volume=root == FAILOVER_ROOT)
+    return share

@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Risk, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.failover.local_locks import clustered_lock_steps
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareState, SmbShare, VolumeMount
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount_name
@@ -23,15 +24,21 @@ from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_versions_allowed
 from nasclustergui.subsystems.share.recovery.saved import SavedServer
+from nasclustergui.subsystems.share.recovery.volume_kinds import volume_root
 from nasclustergui.subsystems.share.round_trips import enable_steps
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
 from nasclustergui.subsystems.share.smb.recycle_bins import bin_steps_for
 from nasclustergui.subsystems.share.smb.round_trips import can_prepare
 from nasclustergui.subsystems.share.smb.steps import directory_step, disconnect_steps, registry_step
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.volume_options import serve_snapshots_step, volume_options_step
 
-_UNLESS_IT_EXISTS = 'directory=$1; shift; [ -d "$directory" ] || exec "$@"'
+_UNLESS_IT_EXISTS = """[ ! -d "$1" ] || exit 0
+[ -z "$2" ] || [ -e "$2" ] || btrfs subvolume create "$2" || exit
+shift 2
+exec "$@"
+"""
 _PERMISSIONS = 'sharesec --view -- "$1" | sed -n "s/^ACL://p" | LC_ALL=C sort'
 
 
@@ -40,11 +47,13 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     nodes = require_all_members(state)
     names = [node.name for node in nodes]
     admin_node = require_admin_node(state).name
-    for volume in _volumes(saved):
+    for volume in _gluster_volumes(state, saved):
         if unmounted := [node.name for node in nodes if not node.is_on_mounted_volume(mount_point(volume))]:
             yield volume_options_step(volume, admin_node)
             yield from mount_steps(volume, unmounted)
-    specs = list(map(share_spec, saved.shares))
+    specs = [share_spec(share) for share in saved.shares if not share.is_on_failover_volume]
+    if specs:
+        yield from clustered_lock_steps(state, admin_node).steps
     for volume in sorted({spec.volume for spec in specs if spec.previous_versions}):
         yield serve_snapshots_step(volume, admin_node)
         yield from mount_steps(snapshot_mount_name(volume), names)
@@ -53,28 +62,35 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
 
 def missing_directory_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     """Create the directories that the backup excluded. Restored ones keep their permissions, even if they are empty."""
-    node = require_admin_node(state).name
+    admin_node = require_admin_node(state)
     for share in saved.shares:
+        storage = storage_of(state, share)
+        node = storage.working_nodes()[0] if storage.is_failover else admin_node
         if share.directory and "%" not in share.directory:
-            yield _unless_it_exists(
-                share, directory_step(node, mount_point(share.volume), _path(share), share_spec(share))
-            )
+            step = directory_step(node.name, volume_root(state, share.volume), _path(state, share), share_spec(share))
+            yield _unless_it_exists(state, share, step)
+        if storage.is_failover and share_spec(share).previous_versions:
+            yield from storage.previous_versions_steps(share, admin_node)
     for export in saved.exports:
         if export.directory:
-            yield from (_unless_it_exists(export, step) for step in directory_steps(state, export, owner=""))
+            yield from (_unless_it_exists(state, export, step) for step in directory_steps(state, export, owner=""))
 
 
-def _unless_it_exists(item: SmbShare | NfsExport, step: Step) -> Step:
-    command = shell(_UNLESS_IT_EXISTS, _path(item), *step.command.argv, timeout=step.command.timeout)
-    return replace(step, title=_("Create {path} if it is missing").format(path=_path(item)), command=command)
+def _unless_it_exists(state: ShareState, item: SmbShare | NfsExport, step: Step) -> Step:
+    path = _path(state, item)
+    subvolume = f"{volume_root(state, item.volume)}/{item.directory.partition('/')[0]}"
+    arguments = (path, subvolume if item.is_on_failover_volume else "", *step.command.argv)
+    command = shell(_UNLESS_IT_EXISTS, *arguments, timeout=step.command.timeout)
+    return replace(step, title=_("Create {path} if it is missing").format(path=path), command=command)
 
 
-def _path(item: SmbShare | NfsExport) -> str:
-    return f"{mount_point(item.volume)}/{item.directory}"
+def _path(state: ShareState, item: SmbShare | NfsExport) -> str:
+    return f"{volume_root(state, item.volume)}/{item.directory}"
 
 
-def _volumes(saved: SavedServer) -> list[str]:
-    return sorted({share.volume for share in saved.shares} | {export.volume for export in saved.exports})
+def _gluster_volumes(state: ShareState, saved: SavedServer) -> list[str]:
+    volumes = {share.volume for share in saved.shares} | {export.volume for export in saved.exports}
+    return sorted(volumes - state.failover_volumes.keys())
 
 
 def serving_steps(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts) -> Iterator[Step]:
@@ -140,7 +156,7 @@ def _has_export(config: NfsConfig, export: NfsExport) -> bool:
 
 
 def _afterwards(state: ShareState, saved: SavedServer, config: NfsConfig | None) -> ShareState:
-    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _volumes(saved)]
+    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _gluster_volumes(state, saved)]
     members = tuple(node.name for node in state.clustered_nodes)
     shares = {share.name.lower(): share for share in state.shares}
     shares |= {share.name.lower(): replace(share, nodes=members) for share in saved.shares}
@@ -157,6 +173,8 @@ def share_consequences(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts
         text = _("NFS clients must mount the exports again.") if saved.exports else ""
         title = _("Restores these shares and exports: {names}").format(names=summarize_names(names, 20))
         yield Consequence(Severity.INFO, title, text)
+    if not all(share.is_on_failover_volume for share in saved.shares):
+        yield from clustered_lock_steps(state, require_admin_node(state).name).consequences
     config = state.nfs.config or NfsConfig()
     replaced = [
         *(

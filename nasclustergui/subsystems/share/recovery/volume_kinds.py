@@ -1,0 +1,64 @@
+"""Fit a backup's shares and exports to volumes that are now of the other kind. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence
+from nasclustergui.subsystems.share.failover.consequences import address_consequence
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.mounts import mount_point
+from nasclustergui.subsystems.share.nfs.failover import with_volume_port
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport
+from nasclustergui.subsystems.share.recovery.saved import SavedServer
+from nasclustergui.subsystems.share.smb.parameters import edited_parameters, share_spec
+from nasclustergui.subsystems.share.storage.conversion import convert_share
+
+
+def volume_root(state: ShareState, volume: str) -> str:
+    return failover_mount_point(volume) if volume in state.failover_volumes else mount_point(volume)
+
+
+def on_present_volumes(state: ShareState, saved: SavedServer) -> SavedServer:
+    """Leave out the export of a whole failover volume, which NFS cannot serve."""
+    exports = (export for export in saved.exports if export.directory or export.volume not in state.failover_volumes)
+    return replace(
+        saved,
+        shares=tuple(_fitted_share(state, share) for share in saved.shares),
+        nfs=replace(saved.nfs, exports=tuple(_fitted_export(state, each) for each in exports)) if saved.nfs else None,
+    )
+
+
+def _fitted_share(state: ShareState, share: SmbShare) -> SmbShare:
+    is_failover = share.volume in state.failover_volumes
+    if is_failover == share.is_on_failover_volume:
+        return share
+    if is_failover and "/" in share.directory:  # The plan names the limits that are lost.
+        share = replace(share, parameters=edited_parameters(share, replace(share_spec(share), size_limit=0)))
+    return convert_share(share, share.volume, volume_root(state, share.volume), is_failover=is_failover)
+
+
+def _fitted_export(state: ShareState, export: NfsExport) -> NfsExport:
+    """Its port is only provisional, until the exports are merged with the present ones."""
+    export = with_volume_port(state, NfsConfig(), export)
+    return replace(export, versions=(4,)) if export.is_on_failover_volume else export
+
+
+def conversion_consequences(state: ShareState, before: SavedServer, after: SavedServer) -> Iterator[Consequence]:
+    items: list[SmbShare | NfsExport] = [*after.shares, *after.exports]
+    for name in sorted({item.volume for item in items if item.is_on_failover_volume}):
+        yield address_consequence(state.failover_volumes[name].address)
+    versions = {export.name: export.versions for export in after.exports}
+    if paths := [
+        export.path for export in before.exports if versions.get(export.name, export.versions) != export.versions
+    ]:
+        title = _("These exports are now served with NFS 4 only: {names}")
+        yield Consequence(Severity.WARN, title.format(names=summarize_names(paths)))
+    if paths := [export.path for export in before.exports if export.name not in versions]:
+        title = _("These shares and exports are not restored: {names}").format(names=summarize_names(paths))
+        text = _("A failover volume cannot be exported as a whole, because NFS would not reach its shares' subvolumes.")
+        yield Consequence(Severity.WARN, title, text)
