@@ -91,7 +91,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> Comm
     cluster = commands.add_parser("cluster", help=_("shut down, start, back up or restore the whole cluster"))
     if argv is None or "cluster" in argv:
         import_module("nasclustergui.cluster.parser").add_commands(cluster)
-    failover = commands.add_parser("failover-volume", help=_("manage failover volumes for fast shares (preview)"))
+    failover = commands.add_parser("failover-volume", help=_("manage failover volumes for fast shares"))
     if argv is None or "failover-volume" in argv:
         import_module("nasclustergui.subsystems.share.failover.arguments").add_commands(failover)
     restore = commands.add_parser("restore", help=_("browse snapshots and backups, and restore files from them"))

@@ -176,3 +176,15 @@ def test_job_with_a_disk_fetches_the_volume(office: Lab) -> None:
     saved = office.exec(1, "nascluster-backup", "restic", "usb", "ls", "latest", "--quiet").stdout
     assert f"/volumes/{VOLUME}/{FAST_SHARE}/large" in saved
     assert ".snaps" not in saved
+
+
+def test_files_come_back_from_a_snapshot_of_the_share(office: Lab) -> None:
+    on_holder(office, "rm -rf docs; mkdir -p docs/deep; echo first > docs/deep/1.txt; ln docs/deep/1.txt docs/link.txt")
+    before = on_holder(office, f"cd docs; {DESCRIBE}")
+    run_json(office, f"share snapshot create {FAST_SHARE} --yes")
+    on_holder(office, "echo second > docs/deep/1.txt; rm docs/link.txt")
+    points = run_json(office, f"restore points --share={FAST_SHARE}")["points"]
+    assert points[0]["kind"] == "snapshot"
+    run_json(office, f"restore files --share={FAST_SHARE} docs --overwrite --yes --confirm={FAST_SHARE}")
+    assert on_holder(office, f"cd docs; {DESCRIBE}") == before
+    assert protection(office)[FAST_SHARE]["snapshots"] == 1

@@ -166,7 +166,7 @@ OFFERS = (
     ),
     ServiceOffer(
         id="failover",
-        title=N_("Failover volume (preview)"),
+        title=N_("Failover volume"),
         icon="database",
         purpose=N_("Holds shares that are fast with small files and large folders. It is stored in Ceph."),
         keywords=N_("fast shares btrfs rbd speed"),

@@ -34,7 +34,7 @@ class VolumeQuery(NamedTuple):
 
 
 def volume_queries(state: ClusterState) -> dict[str, VolumeQuery]:
-    """Return a query for each volume that may have snapshots, or has a job. The facts are outdated when this changes."""
+    """Return a query for each volume that may have snapshots or a job. The facts are outdated when this changes."""
     pool = state.state_of(GLUSTER)
     shares = state.state_of(SHARE)
     backups = state.state_of(BACKUP)

@@ -15,7 +15,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import format_size
 from nasclustergui.machines.block_devices.model import DiskSurvey
-from nasclustergui.subsystems.share.failover.consequences import preview_consequence
+from nasclustergui.subsystems.share.failover.consequences import backup_consequence
 from nasclustergui.subsystems.share.failover.facts import OsdDisk, PoolFacts
 from nasclustergui.subsystems.share.failover.validation import parse_volume_size, require_room
 from nasclustergui.ui.theme.states import DisplayState
@@ -40,8 +40,8 @@ class FailoverVolumeForm(QWidget):
             "failover_volume.size": Field(_("Size, such as 500GB"), self.volume_size),
         }
         self.volume_size.setPlaceholderText(_("As large as possible"))
-        preview = preview_consequence()
-        banner = Banner(DisplayState.WARNING, preview.title, preview.text)
+        backup = backup_consequence()
+        banner = Banner(DisplayState.INFO, backup.title, backup.text)
         self.setLayout(col(banner, side_by_side(*self.fields.values()), self.room, self.keeps_timeouts, gap=8))
         for editor in (self.name, self.address, self.volume_size):
             editor.textChanged.connect(self.edited)

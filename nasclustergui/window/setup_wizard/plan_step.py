@@ -64,7 +64,7 @@ def _summary(description: ClusterDescription) -> Iterator[tuple[str, str]]:
     disk_count = sum(len(machine.disks) for machine in description.machines)
     yield _("Disks for bricks") if description.uses_gluster else _("Disks for OSDs"), str(disk_count)
     if volume := description.failover_volume:
-        yield _("Failover volume (preview)"), ", ".join(filter(None, (volume.name, volume.size)))
+        yield _("Failover volume"), ", ".join(filter(None, (volume.name, volume.size)))
     yield _("Storage network"), description.storage.network
     yield _("First volume"), services.volume
     if description.storage.client_networks is not None:

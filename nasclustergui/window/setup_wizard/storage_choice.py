@@ -18,7 +18,7 @@ class StorageChoice(QWidget):
     def __init__(self) -> None:
         super().__init__()
         self.gluster = QRadioButton("GlusterFS")
-        self.failover = QRadioButton(_("Failover volume (preview)"))
+        self.failover = QRadioButton(_("Failover volume"))
         self._obstacle = Label("", "caption", "critical", wrap=True)
         gluster_text = _("All nodes serve the files. With snapshots, backups and NFS, but slow with small files.")
         failover_text = _(

@@ -19,7 +19,7 @@ from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 def volume_columns(state: ShareState) -> list[Column[FailoverVolume]]:
     return [
-        Column(_("Failover volume"), lambda volume: (volume.name, _("preview")), ColumnKind.NAME, 190, icon="database"),
+        Column(_("Failover volume"), lambda volume: (volume.name, ""), ColumnKind.NAME, 190, icon="database"),
         Column(_("Status"), partial(volume_status, state), ColumnKind.STATE, width=140),
         Column(pgettext("failover volume", "Holder"), lambda volume: volume.holder or None, width=110),
         Column(_("Address"), lambda volume: volume.address, width=130),

@@ -29,12 +29,9 @@ def durability_consequence() -> Consequence:
     return Consequence(Severity.WARN, _("A crash can lose the last moments of a failover volume"), text)
 
 
-def preview_consequence() -> Consequence:
-    text = _(
-        "They have no snapshots, backups, size limits, recycle bins or NFS exports yet. "
-        "Their files can be read only while Ceph works. Keep a copy elsewhere."
-    )
-    return Consequence(Severity.WARN, _("Failover volumes are a preview"), text)
+def backup_consequence() -> Consequence:
+    text = _("Unlike bricks, Ceph's disks hold no readable files. The status warns until a backup job has saved it.")
+    return Consequence(Severity.WARN, _("A failover volume needs a backup"), text)
 
 
 def address_consequence(address: str, siblings: Sequence[str] = ()) -> Consequence:

@@ -105,7 +105,7 @@ def failover_volume_steps(
     *earlier, last = all_steps
     siblings = [volume.name for volume in state.volumes_at(definition.address) if volume.name != spec.name]
     notes = (
-        consequences.preview_consequence(),
+        consequences.backup_consequence(),
         consequences.durability_consequence(),
         consequences.address_consequence(definition.address, siblings),
         *consequences.expectation_consequences(facts.pool, {node.name: node.holder for node in nodes}),

@@ -43,9 +43,7 @@ class FailoverVolumesTable(ShareStateTable[FailoverVolume]):
         return item.name
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
-        text = _(
-            "A failover volume is stored in Ceph and served by one node at a time, which is fast. It is a preview."
-        )
+        text = _("A failover volume is stored in Ceph and served by one node at a time, which is fast.")
         return "database", _("No failover volumes"), text, [self._create_button]
 
     def object_path(self, row: Row) -> str:

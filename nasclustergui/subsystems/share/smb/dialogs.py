@@ -150,7 +150,7 @@ def _size_text(size: int) -> str:
 
 
 def _volume_label(state: ShareState, name: str) -> str:
-    return _("{volume} (failover, preview)").format(volume=name) if name in state.failover_volumes else name
+    return _("{volume} (failover)").format(volume=name) if name in state.failover_volumes else name
 
 
 class CreateShareDialog(_ShareForm):

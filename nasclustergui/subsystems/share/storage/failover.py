@@ -61,7 +61,7 @@ class FailoverStorage(ShareStorage):
 
     def prepare_share(self, directory: str, admin_node: ShareNode) -> ShareMount:
         """A top-level directory becomes a subvolume, so that it can have snapshots and a limit of its own."""
-        from nasclustergui.subsystems.share.failover.consequences import address_consequence, preview_consequence
+        from nasclustergui.subsystems.share.failover.consequences import address_consequence
 
         volume = self.state.require_failover_volume(self.volume)
         (holder,) = self.working_nodes()
@@ -72,7 +72,7 @@ class FailoverStorage(ShareStorage):
             FILE_ID_MODULE,
             FILE_ID_PARAMETERS,
             steps=(_subvolume_step(holder.name, path, directory.partition("/")[0]),) if directory else (),
-            consequences=(address_consequence(volume.address), preview_consequence()),
+            consequences=(address_consequence(volume.address),),
         )
 
     def previous_versions_steps(self, share: SmbShare, admin_node: ShareNode) -> list[Step]:

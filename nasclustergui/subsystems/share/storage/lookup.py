@@ -33,4 +33,4 @@ def shareable_volumes(state: ShareState) -> list[str]:
 
 def require_feature(storage: ShareStorage, feature: StorageFeature, *, field: str = "") -> None:
     if reason := storage.missing_feature_reason(feature):
-        raise InvalidInput(reason, field=field, hint=_("Failover volumes are a preview. GlusterFS volumes offer this."))
+        raise InvalidInput(reason, field=field)

@@ -5,7 +5,9 @@ from dataclasses import replace
 
 import pytest
 
+from nasclustergui.cluster.restore.failover import on_target_holder
 from nasclustergui.cluster.restore.model import SavedLimit
+from nasclustergui.cluster.restore.recovery.model import whole_volume_spec
 from nasclustergui.cluster.restore.recovery.plans import plan_recovery
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
@@ -14,9 +16,17 @@ from nasclustergui.subsystems.share.recovery.owners import owner_steps
 from nasclustergui.subsystems.share.recovery.saved import SavedFile
 from tests.plans import domain
 from tests.plans.recovery import EARLIER_FILES, FILES, NEW_CLUSTER, NT_HASH, facts
+from tests.support import failover_states
 from tests.support.shares import NODES, OFFICE, share, with_nodes
 
 MEMBER = "[global]\n" + "".join(f"\t{name} = {value}\n" for name, value in domain.MEMBERSHIP.items())
+FAILOVER_CLUSTER = with_nodes(
+    replace(failover_states.HEALTHY, shares=(), sessions=()),
+    *NODES,
+    **{
+        name: getattr(NEW_CLUSTER.nodes[0], name) for name in ("users", "groups", "samba_accounts", "global_parameters")
+    },
+)
 CONFLICTING = with_nodes(
     NEW_CLUSTER, "node3", users=(LocalUser("erin", 2001, 100),), groups=(LocalGroup("sales", 2010),)
 )
@@ -120,3 +130,37 @@ def test_an_id_without_a_former_account_is_reserved_or_its_new_holder_is_named()
     assert "reserved-id-2004" in commands(facts())
     taken = with_nodes(NEW_CLUSTER, *NODES, users=(LocalUser("erin", 2004, 100),))
     assert "IDs of restored files: erin." in notes(facts(state=taken))
+
+
+def onto_failover_volume(registry: str):
+    """Restore onto a cluster in which "fast" is a failover volume, whatever it was."""
+    recovery = facts(FILES | {SavedFile.REGISTRY: registry, SavedFile.EXPORTS: ""}, state=FAILOVER_CLUSTER)
+    (part,) = recovery.volumes
+    spec = whole_volume_spec(replace(part.point, volume="fast"))
+    spec = on_target_holder(spec, FAILOVER_CLUSTER, NODES, recovery.saved.shares)
+    return replace(recovery, volumes=(replace(part, spec=spec, quotas=None),))
+
+
+def test_a_glusterfs_share_comes_back_on_a_failover_volume_with_its_limit():
+    registry = (
+        "[sales]\n\tpath = /srv/gluster/fast/sales\n\tvfs objects = glusterfs_fuse\n\tnascluster:sizelimit = 4096\n"
+    )
+    plan = plan_recovery(onto_failover_volume(registry), None, "lab")
+    text = "\n".join(step.command_text for step in plan.steps)
+    order = ('"subvolumes": ["sales"]', "limit -- fast sales 4096", "path = /srv/failover/fast/sales")
+    assert sorted(order, key=text.index) == list(order)
+    assert "gluster" not in text.partition(order[0])[2].replace(".glusterfs", "")
+    assert {step.node for step in plan.steps if order[0] in step.command_text} == {"node2"}
+
+
+def test_a_limit_that_a_failover_volume_cannot_have_is_named_and_not_promised():
+    recovery = onto_failover_volume("[hr]\n\tpath = /srv/gluster/fast/staff/hr\n\tnascluster:sizelimit = 4096\n")
+    assert "Folders do not get their quota limits back. /staff/hr" in notes(recovery)
+    assert "sizelimit" not in commands(recovery)
+
+
+def test_a_failover_share_comes_back_on_glusterfs():
+    registry = "[sales]\n\tpath = /srv/failover/files/sales\n\tvfs objects = fileid\n\tfileid:algorithm = next_module\n"
+    text = commands(facts(FILES | {SavedFile.REGISTRY: registry}))
+    assert "path = /srv/gluster/files/sales" in text
+    assert "fileid" not in text

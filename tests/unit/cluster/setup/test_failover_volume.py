@@ -143,7 +143,7 @@ def test_plan_leads_to_a_mounted_volume_without_glusterfs() -> None:
     assert not [name for names in packages.values() for name in names if "gluster" in name]
     assert not [name for name in packages["nas5"] if "ceph" in name]
     assert not [item.title for item in plan.consequences if "GlusterFS" in item.title + item.text]
-    assert "Failover volumes are a preview" in [item.title for item in plan.consequences]
+    assert "A failover volume needs a backup" in [item.title for item in plan.consequences]
     assert image_size(plan) == 870 * GIB  # 85 % of the three disks that are left when one fails, in three copies
 
 
