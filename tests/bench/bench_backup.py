@@ -45,22 +45,30 @@ def run() -> Iterator[Figure]:
         install_runner(lab)
         create_volume(lab, "data", "node1:/bricks/d1/data")
         lab.exec(1, "sh", "-ec", FILL, str(LARGE_MB), str(SMALL_FILES), timeout=TIMEOUT)
-        disk = disk_target(lab, size_mb=4096)
-        job = LabJob(lab, disk, "data", use_snapshots=True)
-        lab.exec(1, "mount", "--mkdir", disk["device"], "/mnt/disk")
-        lab.exec(1, "cp", "-a", f"/mnt/disk/{job.name}", "/mnt/disk/plain")  # the same cost of deriving the key
-        lab.exec(1, "install", "/dev/stdin", TIMED_RESTIC, text=TIMED_RESTIC_SCRIPT)
-        password = f"--password-file=/etc/nasclustergui/backup/{job.name}/password"
+        job = LabJob(lab, disk_target(lab, size_mb=4096), "data", use_snapshots=True)
+        install_timed_restic(lab)
+        restic = plain_restic(lab, job)
         for title in ("first", "unchanged", "slightly changed"):
             if title == "slightly changed":
                 lab.sh(1, "date >> /mnt/data/docs/1.txt")
             lab.sh(1, "umount /mnt/data && mount -t glusterfs -o acl localhost:/data /mnt/data")  # an empty cache
-            plain = measure(lab, TIMED_RESTIC, "--repo=/mnt/disk/plain", password, "backup", "/mnt/data")
+            plain = measure(lab, *restic, "backup", "/mnt/data")
             ours = measure(lab, "nascluster-backup", "run", job.name)
             goal = 1.2 if title == "unchanged" else 1.1
             yield multiple(
                 f"Backup: {title} run / plain restic", ours.seconds, plain.seconds, goal, f"{ours} / {plain}"
             )
+
+
+def install_timed_restic(lab: Lab) -> None:
+    lab.exec(1, "install", "/dev/stdin", TIMED_RESTIC, text=TIMED_RESTIC_SCRIPT)
+
+
+def plain_restic(lab: Lab, job: LabJob) -> tuple[str, ...]:
+    """Return the command for a copy of the job's empty repository, whose key costs the same to derive."""
+    lab.exec(1, "mount", "--mkdir", job.target["device"], "/mnt/disk")
+    lab.exec(1, "cp", "-a", f"/mnt/disk/{job.name}", "/mnt/disk/plain")
+    return TIMED_RESTIC, "--repo=/mnt/disk/plain", f"--password-file=/etc/nasclustergui/backup/{job.name}/password"
 
 
 def measure(lab: Lab, *argv: str) -> Cost:

@@ -67,8 +67,12 @@ def holder(lab: Lab, volume: str) -> int:
 
 def create_volume_on_first_node(lab: Lab) -> None:
     run_app(lab, "failover-volume", "create", VOLUME, f"--size={SIZE}", f"--address={ADDRESS}", "--yes")
-    if holder(lab, VOLUME) != 1:
-        run_app(lab, "failover-volume", "move", VOLUME, "node1", "--yes")
+    move_volume(lab, 1)
+
+
+def move_volume(lab: Lab, n: int) -> None:
+    if holder(lab, VOLUME) != n:
+        run_app(lab, "failover-volume", "move", VOLUME, f"node{n}", "--yes")
 
 
 def set_ceph_timeouts(lab: Lab, *, short: bool) -> None:

@@ -17,6 +17,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "backup",
     "ceph",
     "drbd",
+    "failover_backup",
     "failover_volume",
     "journal",
     "k3s_lab",

@@ -11,7 +11,7 @@ import pytest
 from tests.lab.backup_commands import distant_schedules, password_option, run_json
 from tests.lab.backup_runner import WAIT_SECONDS, disk_target, install_restic, start_rest_server
 from tests.lab.cluster import Lab
-from tests.lab.failover_cluster import Writer, blocklist, holder, wait_until_recovered
+from tests.lab.failover_cluster import Writer, blocklist, holder, move_volume, wait_until_recovered
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
@@ -45,11 +45,6 @@ def on_holder(lab: Lab, script: str) -> str:
     return lab.sh(holder(lab, VOLUME), f"set -e; cd {FOLDER}; {script}", timeout=WAIT_SECONDS).stdout
 
 
-def move_to(lab: Lab, n: int) -> None:
-    if holder(lab, VOLUME) != n:
-        run_app(lab, "failover-volume", "move", VOLUME, f"node{n}", "--yes")
-
-
 def problem_titles(lab: Lab) -> str:
     return lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), "status", check=False, timeout=WAIT_SECONDS).stdout
 
@@ -70,7 +65,7 @@ def limit_upload(lab: Lab, n: int, kib: int) -> None:
 
 def start_slow_backup(lab: Lab) -> None:
     """Start the scheduled run on all nodes. That of node 1, which holds the volume, would take ten minutes."""
-    move_to(lab, 1)
+    move_volume(lab, 1)
     on_holder(lab, "head -c 10M /dev/urandom > large")
     limit_upload(lab, 1, 16)
     for n in lab.spec.numbers:
@@ -93,7 +88,7 @@ def test_volume_is_a_problem_until_it_has_a_backup(office: Lab) -> None:
     run_json(office, f"backup create {JOB} {sources} {target} {distant_schedules()} --yes")
     assert warning in problem_titles(office)
     assert smbclient(office, office.address(1), "put /etc/os-release release").returncode == 0
-    move_to(office, 2)
+    move_volume(office, 2)
     run_json(office, f"backup run {JOB} --yes")
     assert runner_status(office, 2)["backup"]["from_snapshot"] == [VOLUME]
     assert warning not in problem_titles(office)
@@ -106,7 +101,7 @@ def test_volume_is_a_problem_until_it_has_a_backup(office: Lab) -> None:
 
 def test_restored_files_are_as_they_were(office: Lab) -> None:
     before = on_holder(office, DESCRIBE)
-    move_to(office, 1)
+    move_volume(office, 1)
     on_holder(office, "rm -r docs/deep docs/link.txt; echo changed > docs/nested/file")
     run_json(office, f"restore files --share={FAST_SHARE} --from={JOB} docs --overwrite --yes --confirm={FAST_SHARE}")
     assert on_holder(office, DESCRIBE) == before
@@ -127,7 +122,7 @@ def test_backup_restores_onto_the_other_kind_of_volume(office: Lab) -> None:
 
 def test_scheduled_backup_starts_again_on_the_next_holder(office: Lab) -> None:
     start_slow_backup(office)
-    move_to(office, 2)
+    move_volume(office, 2)
     assert blocklist(office) == []
     assert wait_for_result(office, 1)["cause"] == "source-moved"
     assert wait_for_result(office, 2)["outcome"] == "succeeded"
@@ -165,7 +160,7 @@ def test_holder_is_cut_off_during_a_backup_and_a_restore(office: Lab) -> None:
 
 
 def test_job_with_a_disk_fetches_the_volume(office: Lab) -> None:
-    move_to(office, 2)
+    move_volume(office, 2)
     target = f"--target=disk:{disk_target(office)['uuid']}/backups --node=node1 {password_option(office)}"
     create = f"backup create usb --volume={VOLUME} {target} {distant_schedules()}"
     assert "away from node2, node3" in str(run_json(office, f"{create} --dry-run"))
