@@ -65,7 +65,9 @@ def service_units(name: str) -> list[str]:
 
 def job_text(job: BackupJob) -> str:
     """Return the job as JSON, with one setting per line."""
-    lines = ",\n".join(f'  "{key}": {json.dumps(value)}' for key, value in to_json_data(job).items())
+    data = to_json_data(job)
+    data["nodes"] = [{key: value for key, value in node.items() if value is not None} for node in data["nodes"]]
+    lines = ",\n".join(f'  "{key}": {json.dumps(value)}' for key, value in data.items())
     return f"{{\n{lines}\n}}\n"
 
 

@@ -15,7 +15,7 @@ def own_name(job: Job) -> str:
     """Return this node's name in the job, or else its host name."""
     with suppress(OSError):
         own_uuid = glusterd.own_uuid()
-        if name := next((node.name for node in job.nodes if node.uuid == own_uuid), ""):
+        if name := next((node.name for node in job.nodes if own_uuid and node.uuid == own_uuid), ""):
             return name
     return (job.has_ctdb_numbers and job.ctdb_member(ctdb.own_number())) or os.uname().nodename
 

@@ -229,7 +229,7 @@ def test_listing_that_a_lost_replica_cut_short_is_repeated(node, monkeypatch):
 
 
 def test_staging_directory_is_exclusive_and_private(node):
-    with node.mounted("data") as volume, import_module("restore_placing").staging_area(volume.top):
+    with node.mounted("data") as volume, import_module("restore_placing").staging_area(volume):
         assert node.restore("team")["cause"] == "busy"
     (node.volume / ".nascluster-restore").chmod(0o777)
     assert node.restore("team")["cause"] == "unsafe-staging"
