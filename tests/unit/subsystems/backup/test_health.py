@@ -52,7 +52,7 @@ def test_neither_a_working_job_nor_the_lack_of_one_is_a_problem():
 
 def test_each_trouble_has_its_problem():
     expected = [["failed"], ["drill"], ["overdue", "drill-overdue"], ["unusual"], ["repair"], ["nodes"], ["node:node2"]]
-    assert [keys(trouble) for trouble in TROUBLES.values()] == expected
+    assert [keys(trouble) for trouble in TROUBLES.values()] == [*expected, ["volume:fast"]]
 
 
 @pytest.mark.parametrize(("outcome", "expected"), [(RunOutcome.SUCCEEDED, []), (RunOutcome.CANCELLED, ["failed"])])
