@@ -75,6 +75,7 @@ nav:
           - user/client-access/nfs.md
           - user/client-access/adopting-shares.md
           - user/client-access/moving-in.md
+          - user/client-access/moving-shares.md
           - user/client-access/clients.md
           - user/client-access/shares.md
           - user/client-access/share-users.md
@@ -188,6 +189,7 @@ nav:
           - de/client-access/nfs.md
           - de/client-access/adopting-shares.md
           - de/client-access/moving-in.md
+          - de/client-access/moving-shares.md
           - de/client-access/clients.md
           - de/client-access/shares.md
           - de/client-access/share-users.md
@@ -296,6 +298,7 @@ nav:
           - design/domain.md
           - design/access.md
           - design/share-import.md
+          - design/share-move.md
           - design/usage.md
           - design/backup.md
           - design/file-restore.md

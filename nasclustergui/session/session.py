@@ -46,6 +46,7 @@ from nasclustergui.session.profile_driver import ProfileDriver, ProfileEdit
 from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDriver
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Manager, Subsystem
+from nasclustergui.subsystem.backup_coverage import BackupCoverage
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
 
@@ -224,6 +225,10 @@ class Session:
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions:
         return self._read_from_volume_owner(volume, lambda manager: manager.read_volume_options(volume, job))
+
+    def read_backup_coverage(self, job: Job) -> BackupCoverage | None:
+        subsystems = (subsystem for subsystem in configured_subsystems(self.profile) if subsystem.has_state)
+        return next(filter(None, (self.require_manager(each).read_backup_coverage(job) for each in subsystems)), None)
 
     def _read_from_volume_owner(self, volume: str, read: Callable[[Manager[Any]], T | None]) -> T:
         for subsystem in configured_subsystems(self.profile):

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.keyvalue.store import KeyValueStore
     from nasclustergui.remote.ssh.nodes import SshNodes
+    from nasclustergui.subsystem.backup_coverage import BackupCoverage
     from nasclustergui.subsystem.quotas import VolumeQuotas
     from nasclustergui.subsystem.volume_options import VolumeOptions
 
@@ -71,6 +72,9 @@ class Cluster(Protocol):
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions:
         """Read the options of a volume from the subsystem that has it. Raises NasError."""
+
+    def read_backup_coverage(self, job: Job) -> BackupCoverage | None:
+        """Read the backup jobs from the subsystem that has them, if there is one. Raises NasError."""
 
     def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
         """Return a store, by default the one with the data that all administrators share (see `core.store_kind`).
@@ -139,6 +143,10 @@ class Manager(BaseDriver, ABC, Generic[S]):
 
     def read_volume_options(self, volume: str, job: Job) -> VolumeOptions | None:
         """Read the options of a volume, or return None if the service has no such volume."""
+        return None
+
+    def read_backup_coverage(self, job: Job) -> BackupCoverage | None:
+        """Read the backup jobs, or return None if the service has none."""
         return None
 
     def past_events(self, job: Job) -> tuple[Event, ...]:

@@ -168,7 +168,7 @@ class Writer:
         address: str = ADDRESS,
     ) -> None:
         self._lab = lab
-        self._address = address
+        self.address = address
         self._repetitions = repetitions
         self.share = share
         self.flushes = flushes
@@ -221,5 +221,5 @@ class Writer:
         self._run(f"deltree {self.folder}")
 
     def _run(self, commands: str) -> bool:
-        result = smbclient(self._lab, self._address, commands, share=self.share, seconds=300)
+        result = smbclient(self._lab, self.address, commands, share=self.share, seconds=300)
         return result.returncode == 0 and "NT_STATUS" not in result.stdout

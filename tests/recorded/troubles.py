@@ -57,6 +57,7 @@ from tests.support import (
     nfs,
     probe_states,
     scaling_states,
+    share_moves,
     shares,
     subvolume_states,
 )
@@ -107,6 +108,8 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
         *failover_states.TROUBLES.items(),
         *subvolume_states.TROUBLES.items(),
     ):
+        yield description, having(with_shares, share=samba)
+    for description, samba in share_moves.TROUBLES.items():
         yield description, having(with_shares, share=samba)
     yield "a domain join was interrupted", having(with_shares, share=domain.HALF_JOINED)
     causes = tuple(domain_problems({"node1": replace(domain.LOOKUP, controllers=())}))

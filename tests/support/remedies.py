@@ -30,13 +30,14 @@ from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_rebala
 from nasclustergui.subsystems.share.announcements.model import AnnouncerFacts
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover.move_plans import plan_grow_failover_volume
+from nasclustergui.subsystems.share.move.plans import plan_move_share
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.server.plans import plan_change_smb_server
 from nasclustergui.subsystems.share.tuning.plans import TuningSpec, plan_tune_share
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.plans.docker import UNLOCK_KEY
 from tests.plans.failover_volumes import LOGIN
-from tests.support import failover_states, nfs
+from tests.support import failover_states, nfs, share_moves
 from tests.support.s3_setup_states import SPEC, finished_facts
 from tests.support.share_speed import volume_options
 from tests.support.surveyed_remedies import CLUSTER, SURVEYED_PLANNERS
@@ -96,6 +97,10 @@ def _grow_failover_volume(state: ClusterState, name: str) -> Plan:
     return plan_grow_failover_volume(failover_states.facts(_of(state, "share")), name, 2 * failover_states.SIZE)
 
 
+def _move_share(state: ClusterState, name: str) -> Plan:
+    return plan_move_share(_of(state, "share"), share_moves.FACTS, name, "fast", CLUSTER)
+
+
 def _tune(state: ClusterState, name: str) -> Plan:
     spec = TuningSpec(name, next(iter(WorkloadProfile)), benchmark=None)
     return plan_tune_share(_of(state, "share"), spec, volume_options(), state.profile)
@@ -117,6 +122,7 @@ PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
     "share.failover.grow": _grow_failover_volume,
     "share.failover.register": lambda state, name: plan_register_volume_name(_of(state, "share"), name, LOGIN, CLUSTER),
     "share.nfs.setup": lambda state, _subject: plan_setup_nfs(_of(state, "share"), nfs.setup_facts(), CLUSTER),
+    "share.smb.move": _move_share,
     "share.smb.server": _repair_announcements,
     "share.smb.tune": _tune,
     **SURVEYED_PLANNERS,

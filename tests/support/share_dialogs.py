@@ -7,6 +7,7 @@ from PySide6.QtWidgets import QDialog, QWidget
 from nasclustergui.subsystems.share.benchmark.dialogs import BenchmarkShareDialog
 from nasclustergui.subsystems.share.ctdb.dialogs import FloatingAddressesDialog, MoveAddressDialog
 from nasclustergui.subsystems.share.failover import dialogs as failover
+from nasclustergui.subsystems.share.move.dialogs import MoveShareDialog
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
 from nasclustergui.subsystems.share.subvolumes import dialogs as snapshots
@@ -21,7 +22,7 @@ from nasclustergui.subsystems.share.users.dialogs import (
 from nasclustergui.subsystems.share.users.import_dialog import ImportUsersDialog
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from tests.support import failover_states, subvolume_states
+from tests.support import failover_states, share_moves, subvolume_states
 from tests.support.domain_dialogs import domain_dialogs
 from tests.support.shares import OFFICE, PROFILE, WITH_ROUND_TRIPS
 
@@ -59,6 +60,9 @@ def _failover_dialogs(context: DialogContext) -> Iterator[QDialog]:
     create.show_facts(facts)
     yield create
     yield UsageDialog(context, "fast", "projects", {})
+    move = MoveShareDialog(context, "sales")
+    move.show_facts("fast", share_moves.FACTS)
+    yield move
     yield failover.MoveFailoverVolumeDialog(context, "fast")
     yield failover.RegisterVolumeNameDialog(context._replace(state=failover_states.IN_DOMAIN), "fast")
     for kind in (failover.GrowFailoverVolumeDialog, failover.VolumeAddressDialog, failover.DeleteFailoverVolumeDialog):

@@ -239,7 +239,7 @@ SUBVOLUME_MAINTENANCE = NodeProgram(
 FILE_IMPORT = NodeProgram(
     name="import",
     title=N_("File import"),
-    version=3,
+    version=4,
     own_files=lambda: {
         **_copies(_IMPORT, "share/permissions", "accounts.py"),
         **_copies(_IMPORT, "share_import", "nascluster_import/*.py", "nascluster-import"),

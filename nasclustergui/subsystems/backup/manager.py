@@ -19,6 +19,7 @@ from nasclustergui.execution.checks import CheckTable
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystem.backup_coverage import BackupCoverage
 from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample, read_exclusion_sample
 from nasclustergui.subsystems.backup.model import BackupNode, BackupState, RepositorySummary
@@ -129,8 +130,16 @@ class BackupManager(Manager[BackupState]):
         self.invalidate_cache()
         return self.read(job)
 
+    def read_backup_coverage(self, job: Job) -> BackupCoverage:
+        from nasclustergui.subsystems.backup.coverage import read_job_coverage
+
+        return read_job_coverage(self.nodes, self.read_once(job), job)
+
     def plan_input_readers(self) -> Mapping[type, PlanInputReader]:
+        from nasclustergui.subsystems.backup.coverage import JobCoverage
+
         return {
+            JobCoverage: lambda _old, replanner: self.read_backup_coverage(replanner.job),
             BackupState: lambda _old, replanner: replanner.read_cached(BackupState, self.read_once),
             ExclusionSample: self._read_sample,
         }

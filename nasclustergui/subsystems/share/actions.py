@@ -13,6 +13,12 @@ from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import domain_actions, membership_reason
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.move.copy_plans import (
+    can_cancel_move,
+    can_delete_copy,
+    plan_cancel_move,
+    plan_delete_copy,
+)
 from nasclustergui.subsystems.share.nfs.columns import ExportRow
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
 from nasclustergui.subsystems.share.remount.plans import plan_remount_volumes
@@ -108,6 +114,23 @@ def _failover_actions() -> list[RowAction]:
     ]
 
 
+def _move_actions() -> list[RowAction]:
+    in_menu = partial(RowAction, has_button=False)
+    return [
+        in_menu(
+            "move",
+            _("Move share…"),
+            "arrow-left-right",
+            _dialog("move.dialogs:MoveShareDialog"),
+            applies_to=lambda share: share.volume and share.in_registry,
+            unavailable_reason=unavailable_in_recordings,
+            keywords="migrate failover volume undo",
+        ),
+        in_menu("cancel-move", _("Cancel move…"), "circle-stop", plan_cancel_move, applies_to=can_cancel_move),
+        in_menu("delete-copy", _("Delete other copy…"), "trash-2", plan_delete_copy, applies_to=can_delete_copy),
+    ]
+
+
 def _share_actions() -> list[RowAction]:
     return [
         RowAction("edit", _("Edit…"), "pencil", _dialog("smb.dialogs:EditShareDialog"), has_button=True),
@@ -152,6 +175,7 @@ def _share_actions() -> list[RowAction]:
             unavailable_reason=_import_obstacle,
             keywords="migrate move copy old nas rsync usb",
         ),
+        *_move_actions(),
         RowAction(
             "adopt",
             _("Adopt share…"),

@@ -106,8 +106,11 @@ class ShareManager(Manager[ShareState]):
 
     def wait_for_task(self, step: Step, job: Job) -> None:
         from nasclustergui.subsystems.share.file_import.driver import wait_for_import
+        from nasclustergui.subsystems.share.move.driver import wait_for_move
+        from nasclustergui.subsystems.share.move.steps import MOVE_TASK
 
-        wait_for_import(self.nodes[step.node], step, job)
+        wait = wait_for_move if step.background_task == MOVE_TASK else wait_for_import
+        wait(self.nodes[step.node], step, job)
 
     def check_source(self) -> Nodes:
         return self.nodes
@@ -119,6 +122,7 @@ class ShareManager(Manager[ShareState]):
         from nasclustergui.subsystems.share.failover.read import FailoverFacts, read_failover_facts
         from nasclustergui.subsystems.share.file_import.model import ImportFacts
         from nasclustergui.subsystems.share.file_import.read import read_import_facts
+        from nasclustergui.subsystems.share.move.read import MoveFacts
 
         return {
             DomainFacts: lambda old, replanner: read_domain_facts(
@@ -127,5 +131,6 @@ class ShareManager(Manager[ShareState]):
             ShareState: lambda _old, replanner: replanner.read_cached(ShareState, self.read_fresh),
             FailoverFacts: lambda _old, replanner: read_failover_facts(self.cluster, replanner.job),
             ImportFacts: lambda _old, replanner: read_import_facts(self.nodes, replanner.job),
+            MoveFacts: lambda old, replanner: MoveFacts(*replanner((old.imports, old.backups, old.quotas))),
             AnnouncerFacts: lambda _old, replanner: read_announcer_facts(self.cluster, replanner.job),
         }

@@ -93,6 +93,8 @@ class Changes:
                 observed.append(record._replace(stamp=read_stamp(parent, name, info)))
 
         self._run.visit(self._announced, observe)
+        if observed:
+            self._run.destination.sync()
         self._run.index.store(*observed)
         keys = [(record.path, record.identity) for record in self._announced]
         self._run.index.execute_many("DELETE FROM announced WHERE path = ? AND identity = ?", keys)

@@ -74,6 +74,7 @@ def _delete(run: Run, parent: Folder, name: str, record: Record) -> None:
         if changes.claim(parent, name, record):
             os.unlink(name, dir_fd=parent.private)
         changes.settle()
+    run.destination.sync_folder(parent.private)
     run.index.forget(record.path, record.kind)
     run.index.add_finding(record.path, Finding.DELETED)
 

@@ -10,15 +10,17 @@ import stat
 import threading
 import time
 from collections.abc import Iterable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
+from nascluster_node import failover
 from nascluster_node.commands import CommandError, run_command
 from nascluster_node.isolation import enter_private_namespace
 from nascluster_node.names import IMPORT_STAGING
 from nascluster_node.volume_mount import IncompleteMount, MountFailed, VolumeMount, mount_volume
 
+from nascluster_import.failover_mount import FailoverMount, require_held
 from nascluster_import.model import Cause, Finding, RunFailed, Settings, Skipped
 from nascluster_import.permissions import Permissions, write_permissions
 from nascluster_import.tools import tool_environment
@@ -77,12 +79,23 @@ def clear_staging(staging: str, kept: Iterable[str] = ()) -> None:
         shutil.rmtree(f"{staging}/{name}")
 
 
+def staging_parent(destination: dict[str, Any], folder: str) -> str:
+    """Return where in the volume the staging folder is. btrfs cannot rename a file into another subvolume."""
+    volume = destination["volume"]
+    is_subvolume_possible = failover.is_failover_volume(volume) and failover.is_held(volume)
+    return (
+        failover.subvolume_of(volume, os.path.join(destination["directory"], folder)) if is_subvolume_possible else ""
+    )
+
+
 class Destination:
     """`directory` is the path in the volume that the source's top folder becomes."""
 
-    def __init__(self, settings: Settings, volume: Folder, mount: VolumeMount) -> None:
+    def __init__(self, settings: Settings, volume: Folder, mount: VolumeMount | FailoverMount) -> None:
         self.share_directory: str = settings.destination["directory"]
         self.directory = os.path.join(self.share_directory, settings.folder).rstrip("/")
+        self._staging_parent = staging_parent(settings.destination, settings.folder)
+        self.stages_in_top_folder = bool(self.directory) and self._staging_parent == self.directory
         self._volume = volume
         self._mount = mount
         self._lock = threading.Lock()
@@ -95,6 +108,16 @@ class Destination:
         with self._lock:
             self._mount.require_complete()
 
+    def sync(self) -> None:
+        """Make all changes survive a failover. The index must not record one that could be lost."""
+        if isinstance(self._mount, FailoverMount):
+            self._mount.sync()
+
+    def sync_folder(self, fd: int) -> None:
+        """Like `sync`, for one folder and its entries."""
+        if isinstance(self._mount, FailoverMount):
+            os.fsync(fd)
+
     @contextmanager
     def open_in_volume(self, path: str) -> Iterator[Folder]:
         with open_below(self._volume.live, path) as live, open_below(self._volume.private, path) as private:
@@ -104,14 +127,16 @@ class Destination:
 
     @contextmanager
     def open_staging(self, import_id: str) -> Iterator[str]:
-        """Yield a path of the folder that receives the copies. It is at the top of the volume, and closed to users.
+        """Yield a path of the folder that receives the copies. It is closed to users.
 
-        Unlike its name, the path cannot be redirected by a user who may write to the top of the volume.
+        Unlike its name, the path cannot be redirected by a user who may write to the folder above.
         """
         name = IMPORT_STAGING + import_id
-        with suppress(FileExistsError):
-            os.mkdir(name, 0o700, dir_fd=self._volume.private)
-        with opened(name, _FOLDER_FLAGS, self._volume.private) as fd:
+        with ExitStack() as stack:
+            parent = stack.enter_context(open_below(self._volume.private, self._staging_parent))
+            with suppress(FileExistsError):
+                os.mkdir(name, 0o700, dir_fd=parent)
+            fd = stack.enter_context(opened(name, _FOLDER_FLAGS, parent))
             if not is_private_to_root(os.fstat(fd)):
                 raise RunFailed(Cause.SHARE_UNAVAILABLE, f"{name} is open to others than root.")
             write_permissions(fd, Permissions(uid=0, gid=0, mode=0o700), {}, is_new=False)
@@ -119,7 +144,7 @@ class Destination:
                 yield f"/proc/{os.getpid()}/fd/{fd}"
             finally:
                 with suppress(OSError):  # It may hold part of a large file.
-                    os.rmdir(name, dir_fd=self._volume.private)
+                    os.rmdir(name, dir_fd=parent)
 
     def free_bytes(self) -> int:
         """Return the space that the import may use, within the limits of the share and of the volume."""
@@ -162,8 +187,23 @@ def _without_separators(text: str) -> str:
     return re.sub(r"[ /:]+", "/", text)
 
 
+def open_destination(settings: Settings) -> AbstractContextManager[Destination]:
+    is_failover = failover.is_failover_volume(settings.destination["volume"])
+    return _open_failover_volume(settings) if is_failover else _open_gluster_volume(settings)
+
+
 @contextmanager
-def open_destination(settings: Settings) -> Iterator[Destination]:
+def _open_failover_volume(settings: Settings) -> Iterator[Destination]:
+    volume = settings.destination["volume"]
+    require_held(volume)
+    with opened(settings.destination["mount"], _FOLDER_FLAGS) as fd:
+        mount = FailoverMount(volume, fd)
+        yield Destination(settings, Folder(fd, fd), mount)
+        mount.sync()
+
+
+@contextmanager
+def _open_gluster_volume(settings: Settings) -> Iterator[Destination]:
     mount_point = settings.destination["mount"]
     if not os.path.ismount(mount_point):
         raise RunFailed(Cause.SHARE_UNAVAILABLE, f"{mount_point} is not mounted.")

@@ -140,6 +140,7 @@ def _update_folder(run: Run, taken: TakenNames, parent: Folder, name: str, entry
         write_permissions(fd, permissions, json.loads(entry.attributes), is_new=False)
         is_mount = entry.is_mount or bool(record and record.is_mount)
         identity = folder_identity(fd)
+        run.destination.sync_folder(fd)
         run.index.store(begun._replace(version=entry.version, rights=rights, identity=identity, is_mount=is_mount))
 
 

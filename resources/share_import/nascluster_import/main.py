@@ -7,7 +7,6 @@ import fcntl
 import json
 import os
 import shutil
-import socket
 import sys
 import time
 from collections import Counter
@@ -20,13 +19,16 @@ from nascluster_node.names import IMPORT_STAGING
 
 from nascluster_import.metrics import RunDeadline
 from nascluster_import.progress import Progress
+from nascluster_import.service import STATE, lock_until_exit, notify_started, try_lock
 
-STATE = Path("/var/lib/nascluster-import")
 RUN_KINDS = ("check", "copy", "verify")
-_LOCK_ATTEMPTS = 20  # `status` holds the lock for a moment.
 
 
 def main() -> int:
+    if sys.argv[1:2] == ["move"]:
+        from nascluster_import import move
+
+        return move.main(sys.argv[2:])
     parser = argparse.ArgumentParser(prog="nascluster-import")
     parser.add_argument("action", choices=("status", "prepare", *RUN_KINDS, "mark-cancelled", "report", "finish"))
     parser.add_argument("id", nargs="?", default="")
@@ -66,26 +68,9 @@ def _read_runs(directory: Path) -> list[dict[str, Any]]:
     return sorted(filter(None, runs), key=lambda run: run["number"])
 
 
-def _try_lock(fd: int, mode: int) -> bool:
-    try:
-        fcntl.flock(fd, mode | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
-
-
-def _lock_until_exit(directory: Path) -> None:
-    fd = os.open(directory, os.O_DIRECTORY)
-    for _attempt in range(_LOCK_ATTEMPTS):
-        if _try_lock(fd, fcntl.LOCK_EX):
-            return
-        time.sleep(0.25)
-    sys.exit("The import is running.")
-
-
 def _read_status(directory: Path) -> dict[str, Any]:
     fd = os.open(directory, os.O_DIRECTORY)
-    is_idle = _try_lock(fd, fcntl.LOCK_SH)
+    is_idle = try_lock(fd, fcntl.LOCK_SH)
     runs = _read_runs(directory)
     os.close(fd)
     for run in runs if is_idle else runs[:-1]:
@@ -112,22 +97,20 @@ def _run(directory: Path, kind: str, *, delete: bool) -> None:
     os.environ["SQLITE_TMPDIR"] = str(directory)  # SQLite reads it when it is loaded.
     from nascluster_import.runner import execute
 
-    _lock_until_exit(directory)
+    lock_until_exit(directory)
     if (directory / "finished.json").exists():
         sys.exit("The import is finished.")
     number = max((run["number"] for run in _read_runs(directory)), default=0) + 1
     deadline = None if kind == "check" else RunDeadline(directory)
     progress = Progress(directory / f"{kind}.json", kind, number, deadline)
     (directory / f"{kind}-report.jsonl").write_bytes(b"")
-    if address := os.environ.pop("NOTIFY_SOCKET", ""):  # From now on, `status` shows this run.
-        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
-            systemd.sendto(b"READY=1", "\0" + address[1:] if address.startswith("@") else address)
+    notify_started()  # From now on, `status` shows this run.
     execute(directory, kind, progress, delete=delete)
 
 
 def _mark_cancelled(directory: Path) -> None:
     """Record that the last run was stopped on purpose, unless it had ended by then."""
-    _lock_until_exit(directory)
+    lock_until_exit(directory)
     run = _read_runs(directory)[-1]
     if run["state"] == "running":
         run.update(state="interrupted", cause="cancelled", seconds_left=None)
@@ -148,16 +131,18 @@ def _print_report(file: Path, limit: int) -> None:
 
 def _finish(directory: Path) -> None:
     """Keep only the settings, results and reports. The volume may no longer exist."""
-    from nascluster_import.destination import is_private_to_root
+    from nascluster_import.destination import is_private_to_root, staging_parent
 
-    _lock_until_exit(directory)
+    lock_until_exit(directory)
     with suppress(FileNotFoundError):
         shutil.rmtree(directory / "credentials")
     RunDeadline(directory).remove()
     for file in directory.glob("index.sqlite*"):
         file.unlink()
     write_json(directory / "finished.json", time.time())
-    staging = Path(_read_json(directory / "settings.json")["destination"]["mount"], IMPORT_STAGING + directory.name)
+    settings = _read_json(directory / "settings.json")
+    parent = staging_parent(settings["destination"], settings["folder"])
+    staging = Path(settings["destination"]["mount"], parent, IMPORT_STAGING + directory.name)
     with suppress(FileNotFoundError):
         if is_private_to_root(staging.lstat()):
             shutil.rmtree(staging)

@@ -29,8 +29,12 @@ class Cause(Enum):
     SOURCE_OVERLAPS = "source-overlaps"
     UNKNOWN_ACCOUNT = "unknown-account"
     SHARE_UNAVAILABLE = "share-unavailable"
+    VOLUME_MOVED = "volume-moved"
     SHARE_FULL = "share-full"
     NODE_FULL = "node-full"
+    MOVE_CHANGED = "move-changed"
+    CLIENTS_CONNECTED = "clients-connected"
+    FILES_FAILED = "files-failed"
     ERROR = "error"
 
 

@@ -106,11 +106,11 @@ def write_permissions(
     if (info.st_uid, info.st_gid) != (permissions.uid, permissions.gid):
         os.chown(file, permissions.uid, permissions.gid)
     for name, value in attributes.items():
-        _write_attribute(file, name, value)
+        write_attribute(file, name, value)
     present = () if is_new else os.listxattr(file)
     for name, value in acls.items():
         if value:
-            _write_attribute(file, name, value)
+            write_attribute(file, name, value)
         elif name in present:
             os.removexattr(file, name)
     # No file becomes setuid, and GlusterFS marks its own files with the other two bits.
@@ -119,7 +119,7 @@ def write_permissions(
         os.chmod(file, mode)
 
 
-def _write_attribute(file: int | str, name: str, value: str) -> None:
+def write_attribute(file: int | str, name: str, value: str) -> None:
     try:
         os.setxattr(file, name, bytes.fromhex(value))
     except OSError as error:

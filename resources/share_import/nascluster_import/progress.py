@@ -44,6 +44,10 @@ class Progress:
             for name, count in counts.items():
                 self._record[name] += count
 
+    def note(self, **values: object) -> None:
+        with self._lock:
+            self._record.update(values)
+
     def end(self, **result: object) -> None:
         self._has_ended.set()
         self._saver.join()

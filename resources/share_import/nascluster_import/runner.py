@@ -80,6 +80,8 @@ def _copy_pending(run: Run) -> None:
     run.progress.begin_phase("copying", *run.index.measure(IS_PENDING))
     update_folders(run)
     copy_files(run)
+    if run.destination.stages_in_top_folder:
+        run.index.mark_parents_changed(b"")
 
 
 def _write_report(index: Index, file: Path) -> dict[str, int]:

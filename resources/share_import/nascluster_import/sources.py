@@ -21,7 +21,7 @@ from nascluster_import import source_reader
 from nascluster_import.model import FILE, FOLDER, NANOSECONDS, Cause, Entry, FileState, RunFailed, storable_time
 from nascluster_import.tools import ToolFailed, tool_lines
 
-_OWN_VOLUMES = "/srv/gluster/"
+_OWN_VOLUMES = ("/srv/gluster/", "/srv/failover/")
 _SSH_OPTIONS = (
     "BatchMode=yes",
     "IdentitiesOnly=yes",
@@ -115,7 +115,7 @@ class RsyncSource(Source):
     def probe(self) -> str:
         mount_point = "".join(item["path"] for item in self._ask("mount", []))
         if not self._host:
-            _require_all_files_visible(mount_point)
+            require_all_files_visible(mount_point)
         return mount_point
 
     def _list_files(self, paths: list[bytes]) -> Iterator[dict[str, Any]]:
@@ -155,7 +155,7 @@ class RsyncSource(Source):
         return {os.fsencode(item["path"]): item["checksum"] for item in items}
 
 
-def _require_all_files_visible(mount_point: str) -> None:
+def require_all_files_visible(mount_point: str) -> None:
     """GlusterFS hides the files of a lost brick set without an error, so they would count as deleted."""
     mount = mount_at(mount_point)
     if mount and mount.file_system == GLUSTERFS:

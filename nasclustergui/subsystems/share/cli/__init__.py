@@ -9,6 +9,7 @@ from nasclustergui.subsystems.share.cli import (
     adoption_arguments,
     domain_arguments,
     import_arguments,
+    move_arguments,
     nfs_arguments,
     permission_arguments,
     setup_arguments,
@@ -27,6 +28,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     speed_arguments.add_commands(commands)
     permission_arguments.add_commands(commands)
     import_arguments.add_commands(commands)
+    move_arguments.add_commands(commands)
     domain_arguments.add_commands(commands)
     nfs_arguments.add_commands(commands)
     adoption_arguments.add_commands(commands)

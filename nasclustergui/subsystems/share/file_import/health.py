@@ -13,6 +13,10 @@ def import_problems(state: ShareState) -> Iterator[Problem]:
     for node in state.nodes:
         for failure in node.failed_imports:
             text, hint = explain_cause(failure.cause)
+            share = state.find_share(failure.share)
+            volume = state.failover_volumes.get(share.volume) if share and share.is_on_failover_volume else None
+            if volume and volume.holder != node.name:
+                hint = move_back_advice(volume.name, node.name)
             ending = _("The warning ends with the next pass or verification, or with “share import finish”.")
             yield Problem(
                 key=f"share/import/{failure.share}/{node.name}",
@@ -25,6 +29,14 @@ def import_problems(state: ShareState) -> Iterator[Problem]:
             )
 
 
+def move_back_advice(volume: str, node: str) -> str:
+    text = _(
+        "An import runs on one node, which must hold the volume. "
+        "Run “failover-volume move {volume} {node}”, and start the import again. What has been copied is kept."
+    )
+    return text.format(volume=volume, node=node)
+
+
 def explain_cause(cause: str) -> tuple[str, str]:
     """Return what has happened, and what to do."""
     again = _("Start it again. What has been copied is kept.")
@@ -32,7 +44,7 @@ def explain_cause(cause: str) -> tuple[str, str]:
     mount = _("Nothing was deleted. Check the path, and that its disk is mounted.")
     causes = {
         "cancelled": (_("The run was cancelled."), again),
-        "interrupted": (_("The run was stopped, or its node has restarted."), again),
+        "interrupted": (_("The run was stopped, its node has restarted, or its failover volume has moved."), again),
         "source-unreachable": (_("The source cannot be read."), _("Check the address and the connection.")),
         "source-untrusted": (
             _("The source's host key is not the one in the known_hosts file."),
@@ -52,7 +64,14 @@ def explain_cause(cause: str) -> tuple[str, str]:
             _("Create it or correct the mapping. Write a group as @NAME."),
         ),
         "share-unavailable": (_("The share's files cannot be reached."), _("Check the volume and its mount.")),
+        "volume-moved": (
+            _("The node no longer holds the failover volume."),
+            _("Move the volume back to it, and start the run again."),
+        ),
         "share-full": (_("The share has no space left for the import."), _("Free some space, or raise its limit.")),
+        "files-failed": (_("Some files could not be copied."), ""),
+        "clients-connected": (_("Some clients could not be disconnected from the share."), ""),
+        "move-changed": (_("The move has been cancelled or changed meanwhile."), ""),
         "node-full": (_("The node's system disk has no space left for the list of files."), ""),
     }
     return causes.get(cause, (_("The run has failed."), again))

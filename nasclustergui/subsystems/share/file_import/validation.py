@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from nasclustergui.core.errors import InvalidInput, raise_first_invalid
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.file_import.health import move_back_advice
 from nasclustergui.subsystems.share.file_import.model import (
     REQUIRED_CREDENTIALS,
     ImportCredential,
@@ -69,7 +70,7 @@ def import_nodes(state: ShareState, share: SmbShare) -> list[str]:
         names = [
             node.name
             for node in storage_nodes(state, share)
-            if any(volume.name == share.volume for volume in node.volumes)
+            if (share.is_on_failover_volume or any(volume.name == share.volume for volume in node.volumes))
             and (mount := node.mount_of(share.path))
             and not mount.directory
         ]
@@ -83,7 +84,8 @@ def find_destination(state: ShareState, name: str, node_name: str) -> ImportDest
     node = state.node(node_name)
     if node is None or node_name not in import_nodes(state, share):
         text = _("{node} cannot reach the files of {name} now.").format(node=node_name, name=share.name)
-        raise InvalidInput(text, field="node")
+        hint = move_back_advice(share.volume, node_name) if share.is_on_failover_volume else ""
+        raise InvalidInput(text, field="node", hint=hint)
     storage = share_storage(node, share)
     return ImportDestination(
         volume=share.volume,

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.share.access.consequences import access_consequenc
 from nasclustergui.subsystems.share.access.prediction import with_nfs_config
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
+from nasclustergui.subsystems.share.move.guards import refuse_copy_of_share
 from nasclustergui.subsystems.share.nfs.consequences import (
     clients_text,
     export_warnings,
@@ -51,6 +52,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner
     config = require_config(state)
     require_feature(storage_named(state, export.volume), StorageFeature.NFS, field="volume")
     export = replace(validate_export(with_volume_port(state, config, export)), id=config.revision + 1)
+    refuse_copy_of_share(state, export.volume, export.directory)
     if existing := config.find_export(export.name):
         error = AlreadyInEffect if existing == replace(export, id=existing.id) else NameTaken
         raise error(_("Export {name} already exists.").format(name=export.name), field="name")

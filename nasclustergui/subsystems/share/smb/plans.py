@@ -21,6 +21,8 @@ from nasclustergui.subsystems.share.access.prediction import with_share
 from nasclustergui.subsystems.share.checks import ListedAccountsExist, NodeProbeSucceeds
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare, parse_smb_bool
+from nasclustergui.subsystems.share.move.guards import refuse_copy_of_share
+from nasclustergui.subsystems.share.move.model import move_record
 from nasclustergui.subsystems.share.nfs.consequences import shared_with_nfs_warnings
 from nasclustergui.subsystems.share.round_trips import VolumeRoot, account_consequence, new_share_steps
 from nasclustergui.subsystems.share.sessions.revocation import revoke_share_access
@@ -94,6 +96,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     validate_name(spec.name)
     validate_directory(spec.directory)
     refuse_internal_directory(spec.directory)
+    refuse_copy_of_share(state, spec.volume, spec.directory)
     storage = storage_named(state, spec.volume)
     require_features(storage, spec)
     validate_preset(spec)
@@ -245,6 +248,9 @@ def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
     if size_limit(share):
         consequences.append(Consequence(Severity.INFO, _("The directory keeps its quota")))
     consequences += kept_snapshot_consequences(state, share)
+    if record := move_record(share):
+        title = _("The share's other copy in {location} is kept, and no longer shown").format(location=record.copy)
+        consequences.append(Consequence(Severity.WARN, title))
     if sessions:
         files = (file for session in sessions for file in session.files if file.is_in(share))
         text = join_sentences(connected_clients_text(sessions), unsaved_files_text(files))

@@ -5,7 +5,9 @@ from __future__ import annotations
 import posixpath
 from dataclasses import replace
 
+from nasclustergui.core.internal_names import SNAPSHOTS
 from nasclustergui.subsystems.share.model import STALE_SIZE_MODULE, SmbShare
+from nasclustergui.subsystems.share.move.model import with_record
 from nasclustergui.subsystems.share.smb.bin_parameters import (
     ROOT_PREEXEC,
     can_prepare_bins,
@@ -30,6 +32,7 @@ def convert_share(
         mount_path: Where the nodes mount the new volume.
         directory: Its directory in the new volume, if that differs.
     """
+    share = replace(share, parameters=with_record(share.parameters, None))  # That of a move is about other places.
     directory = share.directory if directory is None else directory
     spec = share_spec(share)
     # Previous versions and the size limit are turned off and on again, so that they get the new kind's parameters.
@@ -40,6 +43,9 @@ def convert_share(
     parameters["vfs objects"] = _converted_modules(replace(share, parameters=plain), is_failover=is_failover)
     if is_failover:
         parameters |= FILE_ID_PARAMETERS
+        vetoed = parameters.get("veto files", "").rstrip("/")
+        if not directory and f"/{SNAPSHOTS}/" not in f"{vetoed}/":  # It has the snapshots of all shares.
+            parameters["veto files"] = f"/{SNAPSHOTS}{vetoed}/"
     moved = replace(
         share, parameters=parameters, nodes=(), volume=volume, directory=directory, is_on_failover_volume=is_failover
     )

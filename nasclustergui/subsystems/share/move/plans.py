@@ -1,0 +1,253 @@
+"""Plan a move as a chain: prepare, copy, switch, let the export follow, and let the backup follow.
+
+Each plan is built from the state that the one before has left, and the same command continues an interrupted chain.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity, sort_by_severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.recipe import rebuildable_from_fresh_state
+from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.move import steps
+from nasclustergui.subsystems.share.move.consequences import copy_consequences, switch_consequences
+from nasclustergui.subsystems.share.move.exports import create_export_steps, delete_export_steps, moved_export
+from nasclustergui.subsystems.share.move.model import (
+    MoveRecord,
+    MoveStage,
+    ShareMove,
+    location_of,
+    move_record,
+    with_record,
+)
+from nasclustergui.subsystems.share.move.read import MoveFacts
+from nasclustergui.subsystems.share.move.steps import MountedLocation
+from nasclustergui.subsystems.share.move.validation import mount_path, refuse_unfinished_import, resolve_move
+from nasclustergui.subsystems.share.round_trips import VolumeRoot, new_share_steps
+from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
+from nasclustergui.subsystems.share.smb.plans import require_features, require_modules, require_registry_share
+from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
+from nasclustergui.subsystems.share.storage.conversion import convert_share
+from nasclustergui.subsystems.share.storage.interface import SizeLimitChange, StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named
+from nasclustergui.subsystems.share.subvolumes.consequences import leftover_limit
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
+
+
+class _Mounts(NamedTuple):
+    """The holder of the failover volume, which is the one node that reaches both copies."""
+
+    node: str
+    source: MountedLocation
+    target: MountedLocation
+
+
+@rebuildable_from_fresh_state
+def plan_move_share(
+    state: ShareState,
+    facts: MoveFacts,
+    name: str,
+    volume: str,
+    cluster: str,
+    *,
+    directory: str | None = None,
+    copy_only: bool = False,
+) -> Plan:
+    """Plan a move, its continuation or its undoing. With `copy_only`, the share stays where it is for now."""
+    share = require_registry_share(state, name)
+    record = move_record(share)
+    if record and record.stage is MoveStage.SWITCHED and volume == share.volume:
+        return _plan_follow(
+            state, facts, ShareMove(share.name, record.copy, location_of(share), record.export), cluster
+        )
+    move = resolve_move(state, share, volume, directory)
+    refuse_unfinished_import(facts.imports, share.name)
+    admin_node = require_admin_node(state)
+    storage = storage_named(state, volume)
+    require_features(storage, share_spec(share))
+    mount = storage.prepare_share(move.target.directory, admin_node)
+    mounts = _find_mounts(state, move, target_path=mount.path)
+    moved = _converted(state, share, mounts.target)
+    require_modules(state, moved.vfs_modules)
+    require_prerequisites(state, moved)
+    limit = _size_limit(state, facts, moved)
+    has_snapshots = share_spec(moved).previous_versions or share_schedules(moved)
+    copying = with_record(share.parameters, MoveRecord(MoveStage.COPYING, move.target))
+    title = _("Record the move in Samba's registry")
+    preparation = (
+        *(create_export_steps(state, share.name, record.export) if record else ()),
+        steps.install_step(mounts.node),
+        *mount.steps,
+        *(() if record else (_require_empty_step(mounts, share.name),)),
+        steps.store_step(admin_node.name, title, share.name, old=share.parameters, new=copying),
+        _directory_step(mounts, share.name),
+        *limit.steps,
+        *(storage.previous_versions_steps(moved, admin_node) if has_snapshots else ()),
+    )
+    consequences = [*copy_consequences(share, move), *limit.consequences]
+    if not storage.is_failover:  # Those of a failover volume are about a new share's address.
+        consequences += mount.consequences
+    if copy_only:
+        text = _("To switch, move it again without this option. That copies only what has changed.")
+        consequences.append(Consequence(Severity.INFO, _("The share stays on its volume for now"), text))
+    else:
+        consequences += switch_consequences(state, share, move, storage)
+        backup_steps, backup_consequences = _backup_change(facts, move, cluster)
+        if backup_steps:
+            require_feature(storage, StorageFeature.BACKUPS)
+        consequences += backup_consequences
+    copy = _plan_copy(state, facts, move, mount.path, cluster, copy_only=copy_only)
+    return replace(_part(move, cluster, preparation, then=copy), consequences=sort_by_severity(consequences))
+
+
+@rebuildable_from_fresh_state
+def _plan_copy(
+    state: ShareState, facts: MoveFacts, move: ShareMove, target_path: str, cluster: str, *, copy_only: bool
+) -> Plan:
+    """It can take days, so it holds no cluster lock and is not blamed for what else happens meanwhile."""
+    mounts = _find_mounts(state, move, target_path)
+    copy = steps.run_step(mounts.node, _("Copy the files"), "copy", move.share, mounts.target, mounts.source)
+    copy = replace(copy, undo_command=steps.stop_step(mounts.node, move.share).command, undo_title=_("Stop copying"))
+    switch = None if copy_only else _plan_switch(state, facts, move, target_path, cluster)
+    return replace(_part(move, cluster, [copy], then=switch), takes_cluster_lock=False, checks_side_effects=False)
+
+
+@rebuildable_from_fresh_state
+def _plan_switch(state: ShareState, facts: MoveFacts, move: ShareMove, target_path: str, cluster: str) -> Plan:
+    """If the last pass fails, the share opens again. An export's rollback could not tell whether it has switched."""
+    share = require_registry_share(state, move.share)
+    current = resolve_move(state, share, move.target.volume, move.target.directory)
+    refuse_unfinished_import(facts.imports, share.name)
+    mounts = _find_mounts(state, current, target_path)
+    node = _registry_node(state, avoided=mounts.node).name
+    copying = with_record(share.parameters, MoveRecord(MoveStage.COPYING, current.target))
+    closed = with_record(copying, MoveRecord(MoveStage.CLOSED, current.target, current.export))
+    moved = _converted(state, share, mounts.target)
+    switched = with_record(moved.parameters, MoveRecord(MoveStage.SWITCHED, current.source, current.export))
+    close = steps.store_step(node, _("Close the share"), share.name, old=copying, new=closed, can_undo=True)
+    title = _("Disconnect the clients, and copy the last changes")
+    switch = (
+        replace(close, risk=Risk.CAUTION, undo_title=_("Open the share again")),
+        *delete_export_steps(state, share.name, current.export),
+        steps.run_step(mounts.node, title, "last-pass", share.name, mounts.target, mounts.source),
+        steps.store_step(
+            node,
+            _("Open the share on volume {volume}").format(volume=moved.volume),
+            share.name,
+            old=closed,
+            new=switched,
+        ),
+    )
+    plan = _part(move, cluster, switch, then=_plan_follow(state, facts, current, cluster, target_path))
+    return replace(plan, rollback_on_failure=current.export is None, checks_side_effects=False)
+
+
+@rebuildable_from_fresh_state
+def _plan_follow(state: ShareState, facts: MoveFacts, move: ShareMove, cluster: str, target_path: str = "") -> Plan:
+    share = require_registry_share(state, move.share)
+    mounts = _find_mounts(state, move, target_path)
+    close = Step(
+        _("Close the old copy in {location}").format(location=move.source),
+        mounts.node,
+        steps.move_command("close", move.share, mounts.source),
+        DRIVER,
+        unverified_reason=_("The program checks this itself."),
+    )
+    follow = (
+        *create_export_steps(state, share.name, move.export and moved_export(move, move.export)),
+        steps.install_step(mounts.node),
+        close,
+        *_size_limit(state, facts, _converted(state, share, mounts.target)).steps,
+        *new_share_steps(state, share.name, move.target.volume, VolumeRoot(mounts.node, mounts.target.mount_path)),
+    )
+    plan = _part(move, cluster, follow, then=_plan_finish(state, facts, move, cluster))
+    return replace(plan, checks_side_effects=False)
+
+
+@rebuildable_from_fresh_state
+def _plan_finish(state: ShareState, facts: MoveFacts, move: ShareMove, cluster: str) -> Plan:
+    share = require_registry_share(state, move.share)
+    finish = steps.store_step(
+        require_admin_node(state).name,
+        _("Record the end of the move"),
+        share.name,
+        old=with_record(share.parameters, MoveRecord(MoveStage.SWITCHED, move.source, move.export)),
+        new=with_record(share.parameters, MoveRecord(MoveStage.DONE, move.source)),
+    )
+    backup_steps, _consequences = _backup_change(facts, move, cluster)
+    return replace(_part(move, cluster, [*backup_steps, finish], then=None), rollback_on_failure=bool(backup_steps))
+
+
+def _part(move: ShareMove, cluster: str, own_steps: Sequence[Step], *, then: Plan | None) -> Plan:
+    undo = _("Move the share back to volume {volume}. Newer files are kept.")
+    return Plan(
+        title=_("Move share {name} to {volume}").format(name=move.share, volume=move.target.volume),
+        cluster=cluster,
+        steps=tuple(own_steps),
+        undo_text=undo.format(volume=move.source.volume),
+        confirmation_name=move.share,
+        locked_resources=(steps.move_resource(move.share),),
+        cancel_effect_text=_("What has been copied is kept. The status shows how to continue or cancel the move."),
+        icon="arrow-left-right",
+        follow_up_recipe=then.rebuild_recipe if then else None,
+    )
+
+
+def _find_mounts(state: ShareState, move: ShareMove, target_path: str) -> _Mounts:
+    """`target_path` is where a plan that comes before mounts the new volume, or ""."""
+    volume = state.failover_volumes.get(move.target.volume) or state.require_failover_volume(move.source.volume)
+    holder = state.node(volume.holder)
+    if holder is None:
+        raise InvalidInput(_("Failover volume {volume} is not mounted.").format(volume=volume.name))
+    source = MountedLocation(move.source, mount_path(holder, move.source.volume))
+    target = MountedLocation(move.target, target_path or mount_path(holder, move.target.volume))
+    for place in (source, target):
+        if not place.mount_path:
+            raise InvalidInput(
+                _("{node} cannot reach {location} now.").format(node=holder.name, location=place.location)
+            )
+    return _Mounts(holder.name, source, target)
+
+
+def _registry_node(state: ShareState, *, avoided: str) -> ShareNode:
+    """Prefer another node than the holder, so that the share can be opened again if that one fails."""
+    usable = (node for node in state.clustered_nodes if node.ctdb_leader and node.has_current_accounts)
+    return next((node for node in usable if node.name != avoided), None) or require_admin_node(state)
+
+
+def _converted(state: ShareState, share: SmbShare, target: MountedLocation) -> SmbShare:
+    volume = target.location.volume
+    is_failover = volume in state.failover_volumes
+    return convert_share(share, volume, target.mount_path, is_failover=is_failover, directory=target.location.directory)
+
+
+def _size_limit(state: ShareState, facts: MoveFacts, moved: SmbShare) -> SizeLimitChange:
+    """An earlier copy may still have a limit that the share has lost since."""
+    size = size_limit(moved)
+    if size or leftover_limit(state, moved) or (facts.quotas and moved.directory):
+        return storage_named(state, moved.volume).size_limit_change(moved.directory, size, facts.quotas)
+    return SizeLimitChange()
+
+
+def _require_empty_step(mounts: _Mounts, share: str) -> Step:
+    title = _("Check that {location} is empty").format(location=mounts.target.location)
+    command = steps.move_command("require-empty", share, mounts.target)
+    return Step(title, mounts.node, command, DRIVER, unverified_reason=_("The program checks this itself."))
+
+
+def _directory_step(mounts: _Mounts, share: str) -> Step:
+    title = _("Prepare the directory {path}").format(path=mounts.target.location)
+    command = steps.move_command("create", share, mounts.target)
+    return Step(title, mounts.node, command, DRIVER, unverified_reason=_("The program checks this itself."))
+
+
+def _backup_change(facts: MoveFacts, move: ShareMove, cluster: str) -> tuple[list[Step], list[Consequence]]:
+    plans = facts.backups.move_plans(str(move.source), str(move.target), move.share, cluster) if facts.backups else []
+    return [step for plan in plans for step in plan.steps], [item for plan in plans for item in plan.consequences]

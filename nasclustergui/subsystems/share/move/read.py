@@ -1,0 +1,34 @@
+"""Read what a move must know besides the shares."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from nasclustergui.core.job import Job
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystem.backup_coverage import BackupCoverage
+from nasclustergui.subsystem.quotas import VolumeQuotas
+from nasclustergui.subsystems.share.file_import.model import ImportFacts
+from nasclustergui.subsystems.share.file_import.read import read_import_facts
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.move.model import move_record
+from nasclustergui.subsystems.share.smb.parameters import size_limit
+
+
+@dataclass(frozen=True)
+class MoveFacts:
+    """`quotas` are those of the new volume, if it has any and the share has a size limit or an earlier copy."""
+
+    imports: ImportFacts
+    backups: BackupCoverage | None = None
+    quotas: VolumeQuotas | None = None
+
+
+def read_move_facts(cluster: Cluster, state: ShareState, name: str, volume: str, job: Job) -> MoveFacts:
+    share = state.require_share(name)
+    needs_quotas = (size_limit(share) or move_record(share)) and volume in state.volumes
+    return MoveFacts(
+        read_import_facts(cluster.nodes, job),
+        cluster.read_backup_coverage(job),
+        cluster.read_volume_quotas(volume, job) if needs_quotas else None,
+    )
