@@ -12,12 +12,14 @@ from pathlib import Path
 
 from nascluster_node import failover
 from nascluster_node.commands import run_command
-from nascluster_node.failover_limits import read_size_limit
+from nascluster_node.failover_limits import query_file_system, read_size_limit
 from nascluster_node.failover_snapshots import list_snapshots, list_subvolumes
 from nascluster_node.files import read_json
 
 PROGRAM = Path("/usr/local/lib/nascluster-subvolumes")
 RESULTS = Path("/run/nascluster-subvolumes")
+FS_IOC_GETFLAGS = 0x80086601
+FS_NOCOW_FL = 0x00800000
 
 
 def program_version() -> int:
@@ -31,11 +33,16 @@ def program_version() -> int:
     return 0
 
 
+def copies_on_write(path: Path) -> bool:
+    return not int.from_bytes(query_file_system(path, FS_IOC_GETFLAGS, bytes(8))[:4], sys.byteorder) & FS_NOCOW_FL
+
+
 def read_volume(volume: str) -> dict[str, object]:
     subvolumes = {
         name: {
             "snapshots": {snapshot.name: snapshot.time for snapshot in list_snapshots(volume, name)},
             "quota": read_size_limit(failover.mount_point(volume) / name),
+            "copies_on_write": copies_on_write(failover.mount_point(volume) / name),
         }
         for name in ("", *list_subvolumes(volume))
     }

@@ -32,7 +32,11 @@ from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.interface import StorageFeature
 from nasclustergui.subsystems.share.storage.lookup import storage_of
-from nasclustergui.subsystems.share.subvolumes.actions import share_snapshot_actions, snapshot_actions
+from nasclustergui.subsystems.share.subvolumes.actions import (
+    copy_on_write_actions,
+    share_snapshot_actions,
+    snapshot_actions,
+)
 from nasclustergui.subsystems.share.users import plans
 from nasclustergui.subsystems.share.users.model import AccountState
 
@@ -230,6 +234,7 @@ def _share_actions() -> list[RowAction]:
             keywords="chmod world readable",
         ),
         *share_snapshot_actions(),
+        *copy_on_write_actions(),
         *_speed_actions(applies_to=lambda share: share.volume),
         RowAction(
             "server",

@@ -1,4 +1,4 @@
-"""The arguments of the `share snapshot` commands."""
+"""The arguments of the commands `share snapshot` and `share copy-on-write`."""
 
 from __future__ import annotations
 
@@ -24,3 +24,6 @@ def add_commands(commands: CommandGroup) -> None:
         add("schedule", _("create snapshots on a schedule"), "subvolumes.cli:schedule", share, runs_plan=True)
     )
     add("schedules", _("list the snapshot schedules"), "subvolumes.cli:list_schedules")
+    text = _("turn copy-on-write off for the databases and disk images of a share on a failover volume, or on again")
+    setting = commands.add_command("copy-on-write", text, "subvolumes.cli:set_copy_on_write", share, runs_plan=True)
+    setting.add_argument("setting", choices=("on", "off"), help=_("whether new files are copied on write"))

@@ -126,12 +126,14 @@ def _space_problems(volume: FailoverVolume) -> Iterator[Problem]:
         text = join_sentences(_("btrfs is short of space for its metadata."), text)
     else:
         return
+    has_snapshots = any(subvolume.snapshots for subvolume in (volume.subvolumes or {}).values())
+    snapshot_advice = _("Deleted files free their space only once the snapshots that have them are deleted too.")
     yield Problem(
         key=_key(volume, "space"),
         severity=Severity.WARN if space.available else Severity.CRITICAL,
         title=title.format(volume=volume.name),
         text=text,
-        advice=(_("Grow the volume, or delete files."),),
+        advice=(_("Grow the volume, or delete files."), *([snapshot_advice] if has_snapshots else [])),
         action=Action("share.failover.grow", subject=volume.name, label=_("Grow…")),
         subject=volume.name,
         resolution=Resolution.MANUAL,

@@ -94,6 +94,7 @@ class Subvolume:
         quota: None while the volume's quotas are off.
         current_periods: The schedule periods, such as "daily", whose latest snapshot is not overdue.
         schedule_error: Why the last run of its snapshot schedules has failed.
+        copies_on_write: False if its top folder has the attribute C, which new files inherit.
     """
 
     name: str
@@ -101,6 +102,7 @@ class Subvolume:
     quota: SubvolumeQuota | None = None
     current_periods: tuple[str, ...] = ()
     schedule_error: str = ""
+    copies_on_write: bool = True
 
     @property
     def limit(self) -> int:

@@ -1,4 +1,4 @@
-"""Read the space that clients see in the shares with a size limit or recycle bins."""
+"""Read the space that clients see in the shares with a size limit or recycle bins. `statfs` omits btrfs's quotas."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _BINS_LINE = re.compile(r"^(\d+) ([01]) (.+)$", re.MULTILINE)
 
 
 def read_usage(nodes: Nodes, state: ShareState, job: Job, timeout: float) -> tuple[ShareUsage, ...]:
-    """Ask one node for each volume. Shares that cannot be read are left out. `statfs` reports GlusterFS's quotas."""
+    """Ask one node for each volume. Shares that cannot be read are left out."""
     groups: dict[tuple[str, str], list[SmbShare]] = {}
     for share in state.shares:
         if (size_limit(share) or _has_measurable_bins(share)) and (serving := serving_nodes(state, share)):

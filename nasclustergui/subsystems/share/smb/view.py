@@ -25,7 +25,7 @@ from nasclustergui.subsystems.share.smb.columns import share_columns
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog
 from nasclustergui.subsystems.share.smb.parameters import AUDIT_TAG, share_purpose, share_spec
 from nasclustergui.subsystems.share.smb.presets import purpose_title
-from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
+from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules, share_subvolume
 from nasclustergui.subsystems.share.table import ShareStateTable
 from nasclustergui.subsystems.share.usage.dialogs import UsageDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -100,6 +100,7 @@ class SharesTable(ShareStateTable[SmbShare]):
 def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
     spec = share_spec(share)
     purpose = share_purpose(share)
+    subvolume = share_subvolume(state, share)
     faults = {node.name: share_failure_reason(node, share) for node in state.nodes if node.name in share.nodes}
     return [
         Fact(_("Comment"), printable(spec.comment)),
@@ -114,6 +115,7 @@ def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
         *([Fact(_("Days in the recycle bin"), str(spec.recycle_days))] if spec.recycle_days else []),
         Fact(_("Previous versions"), _("yes") if spec.previous_versions else _("no")),
         *(Fact(_("Snapshots"), describe_schedule(schedule)) for schedule in share_schedules(share).values()),
+        *([Fact(_("Copy-on-write"), _("no"))] if subvolume and not subvolume.copies_on_write else []),
         Fact(_("macOS support"), _("yes") if spec.macos else _("no")),
         Fact(_("Encryption required"), _("yes") if spec.require_encryption else _("no")),
         *([Fact(_("Flush every write"), _("yes"))] if spec.flush_writes else []),

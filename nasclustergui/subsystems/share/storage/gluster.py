@@ -24,6 +24,10 @@ FUSE_MODULE = "glusterfs_fuse"
 
 class GlusterStorage(ShareStorage):
     def missing_feature_reason(self, feature: StorageFeature) -> str:
+        if feature is StorageFeature.SHARE_SNAPSHOTS:
+            return _(
+                "GlusterFS takes snapshots of whole volumes. Use the volume's “Snapshots” tab, or “gluster snapshot”."
+            )
         return ""
 
     def client_addresses(self) -> list[str]:

@@ -17,6 +17,7 @@ class StorageFeature(Enum):
     """What not every kind of volume offers."""
 
     PREVIOUS_VERSIONS = auto()
+    SHARE_SNAPSHOTS = auto()
     SIZE_LIMITS = auto()
     NFS = auto()
     IMPORT = auto()

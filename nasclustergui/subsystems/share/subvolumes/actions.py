@@ -1,4 +1,4 @@
-"""The actions for snapshots, on a share and on the Snapshots tab."""
+"""The actions on a share's subvolume, and those of the Snapshots tab."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from nasclustergui.core.actions import RowAction, dialogs_in
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.subvolumes.copy_on_write import plan_set_copy_on_write
 from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 from nasclustergui.subsystems.share.subvolumes.plans import (
     no_snapshots_reason,
@@ -22,7 +23,7 @@ def share_snapshot_actions() -> list[RowAction]:
     action = partial(
         RowAction,
         applies_to=lambda share: share.volume,
-        unavailable_reason=lambda _state, share: no_snapshots_reason(share),
+        unavailable_reason=no_snapshots_reason,
         has_button=False,
         menu_group="snapshots",
         keywords="previous versions btrfs",
@@ -37,6 +38,21 @@ def share_snapshot_actions() -> list[RowAction]:
             _dialog("dialogs:RemoveShareScheduleDialog"),
             applies_to=share_schedules,
         ),
+    ]
+
+
+def copy_on_write_actions() -> list[RowAction]:
+    action = partial(
+        RowAction,
+        icon="database",
+        plan_or_dialog_factory=plan_set_copy_on_write,
+        applies_to=lambda share: share.is_on_failover_volume,
+        has_button=False,
+        keywords="nodatacow chattr database disk image outlook",
+    )
+    return [
+        action("copy-on-write-off", _("Turn off copy-on-write…"), extra_args=(False,)),
+        action("copy-on-write-on", _("Turn on copy-on-write…"), extra_args=(True,)),
     ]
 
 

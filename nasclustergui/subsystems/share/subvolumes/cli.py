@@ -1,4 +1,4 @@
-"""The `share snapshot` commands."""
+"""The commands `share snapshot` and `share copy-on-write`."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from nasclustergui.subsystems.share.subvolumes.columns import (
     snapshot_rows,
     snapshots_read_error,
 )
+from nasclustergui.subsystems.share.subvolumes.copy_on_write import plan_set_copy_on_write
 from nasclustergui.subsystems.share.subvolumes.parameters import scheduled_label, share_schedules, share_subvolume
 from nasclustergui.ui.tables.columns import build_text_rows
 
@@ -83,4 +84,10 @@ def schedule(session: Session, options: Namespace) -> Exit:
     else:
         wanted = schedule_from_options(options, share.volume, share_schedules(share).get(period))
         plan = plans.plan_schedule_snapshots(state, share.name, wanted, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def set_copy_on_write(session: Session, options: Namespace) -> Exit:
+    state = read_configured_state(session)
+    plan = plan_set_copy_on_write(state, options.name, options.setting == "on", session.profile.name)
     return run_plan_command(session, plan, options)

@@ -8,7 +8,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX
 from nasclustergui.core.text import printable
-from nasclustergui.core.units import short_time
+from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import SubvolumeSnapshot, snapshot_directory
 from nasclustergui.subsystems.share.model import ShareState
@@ -60,7 +60,7 @@ def snapshot_columns(state: ShareState) -> list[Column[SnapshotRow]]:
     return [
         Column(_("Snapshot"), lambda row: row.snapshot.name, ColumnKind.NAME, width=300, icon="camera"),
         Column(_("Shares"), lambda row: ", ".join(row.shares) or None, width=180),
-        Column(_("Created"), lambda row: short_time(row.snapshot.created_at), width=170),
+        Column(_("Created"), lambda row: exact_time(row.snapshot.created_at), width=170),
         Column(_("Directory"), lambda row: printable(row.directory), width=STRETCH),
     ]
 

@@ -18,6 +18,8 @@ from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
+from nasclustergui.subsystems.share.storage.interface import StorageFeature
+from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import whole_volume_consequences
 from nasclustergui.subsystems.share.subvolumes.parameters import (
     SCHEDULES,
@@ -32,12 +34,10 @@ DEFAULT_LABEL = "manual"
 _LABEL = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}")
 
 
-def no_snapshots_reason(share: SmbShare) -> str:
+def no_snapshots_reason(state: ShareState, share: SmbShare) -> str:
     """Return why the share cannot have snapshots of its own, or ""."""
-    if share.is_on_failover_volume:
-        return ""
     if share.volume:
-        return _("GlusterFS takes snapshots of whole volumes. Use the volume's “Snapshots” tab, or “gluster snapshot”.")
+        return storage_of(state, share).missing_feature_reason(StorageFeature.SHARE_SNAPSHOTS)
     return _("Only shares on failover volumes have snapshots of their own.")
 
 
@@ -46,7 +46,7 @@ def require_subvolume(state: ShareState, owner: str) -> tuple[FailoverVolume, Su
     volume_name, slash, directory = owner.partition("/")
     if not slash:
         share = state.require_share(owner)
-        if reason := no_snapshots_reason(share):
+        if reason := no_snapshots_reason(state, share):
             raise InvalidInput(reason)
         volume_name = share.volume
         directory = share.directory
@@ -197,7 +197,7 @@ def plan_schedule_snapshots(state: ShareState, name: str, schedule: SnapshotSche
 @rebuildable_from_fresh_state
 def plan_unschedule_snapshots(state: ShareState, name: str, period: SchedulePeriod, cluster: str) -> Plan:
     share = require_registry_share(state, name)
-    if reason := no_snapshots_reason(share):
+    if reason := no_snapshots_reason(state, share):
         raise InvalidInput(reason)
     schedules = share_schedules(share)
     if period not in schedules:

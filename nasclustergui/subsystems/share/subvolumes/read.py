@@ -102,6 +102,7 @@ def parse_report(data: Mapping[str, Any], volume: str) -> SubvolumeReport:
             snapshots=tuple(SubvolumeSnapshot(*item) for item in facts["snapshots"].items()),
             quota=facts["quota"] and SubvolumeQuota(*facts["quota"]),
             current_periods=_current_periods(facts["snapshots"], data["time"]),
+            copies_on_write=facts["copies_on_write"],
             schedule_error=last_run.get("schedule_errors", {}).get(name, ""),
         )
         for name, facts in held["subvolumes"].items()

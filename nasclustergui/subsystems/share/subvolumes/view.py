@@ -35,6 +35,6 @@ class SnapshotsTable(ShareStateTable[SnapshotRow]):
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _(
             "Create or schedule snapshots in the menu of a share on a failover volume. "
-            "Those of a GlusterFS volume are on that volume's page."
+            "Other volumes have theirs on their own page."
         )
         return "camera", _("No snapshots"), text, []

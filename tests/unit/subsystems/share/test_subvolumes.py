@@ -112,7 +112,8 @@ def test_usage_is_that_of_the_subvolume_and_unknown_while_it_is_counted() -> Non
 
 @pytest.mark.parametrize(("age", "periods"), [(4000, ("hourly",)), (4300, ()), (-86400, ())])
 def test_snapshot_is_overdue_by_the_nodes_clock(age: int, periods: tuple[str, ...]) -> None:
-    subvolumes = {"projects": {"snapshots": {"auto-hourly_x": 10**9 - age, "manual_x": 10**9}, "quota": None}}
+    times = {"auto-hourly_x": 10**9 - age, "manual_x": 10**9}
+    subvolumes = {"projects": {"snapshots": times, "quota": None, "copies_on_write": True}}
     data = {"version": 1, "time": 10**9, "volumes": {"fast": {"subvolumes": subvolumes, "last_run": {}}}}
     assert parse_report(data, "fast").subvolumes[0].current_periods == periods
 
