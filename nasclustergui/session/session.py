@@ -46,7 +46,6 @@ from nasclustergui.session.profile_driver import ProfileDriver, ProfileEdit
 from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDriver
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import Manager, Subsystem
-from nasclustergui.subsystem.backup_coverage import BackupCoverage
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystem.volume_options import VolumeOptions
 
@@ -56,6 +55,7 @@ if TYPE_CHECKING:
     from nasclustergui.recording.recorder import Recorder
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.keyvalue.store import KeyValueStore
+    from nasclustergui.subsystem.backup_coverage import BackupCoverage
 
 CERTIFICATES_DRIVER = "certificates"
 NODE_LIST_DRIVER = "node-list"

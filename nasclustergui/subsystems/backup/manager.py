@@ -6,6 +6,7 @@ import time
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.clock import is_playback, wall_time
 from nasclustergui.core.command import Command, Result
@@ -19,11 +20,13 @@ from nasclustergui.execution.checks import CheckTable
 from nasclustergui.recording.states import record_and_replay
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystem.backup_coverage import BackupCoverage
 from nasclustergui.subsystems.backup.commands import READ_TIMEOUT, read_command
 from nasclustergui.subsystems.backup.exclusions import ExclusionSample, read_exclusion_sample
 from nasclustergui.subsystems.backup.model import BackupNode, BackupState, RepositorySummary
 from nasclustergui.subsystems.backup.read import parse_node, read_repository, run_explained
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystem.backup_coverage import BackupCoverage
 
 # Seconds between two readings of a node, unless a job is running there
 JOB_NODE_INTERVAL = 30.0

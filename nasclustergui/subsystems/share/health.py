@@ -14,8 +14,7 @@ from nasclustergui.subsystems.share.domain.health import membership_problems, na
 from nasclustergui.subsystems.share.failover.health import failover_problems
 from nasclustergui.subsystems.share.failover.local_locks import local_lock_problems
 from nasclustergui.subsystems.share.file_import.health import import_problems
-from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.move.health import move_problems
+from nasclustergui.subsystems.share.model import MOVE_PARAMETER, ShareState
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.size_limits.health import full_bin_problems, size_limit_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
@@ -46,11 +45,14 @@ def _sorted_problems(state: ShareState) -> tuple[Problem, ...]:
         *full_bin_problems(state),
         *announcement_problems(state),
         *import_problems(state),
-        *move_problems(state),
         *nfs_problems(state),
         *account_problems(state),
         *access_problems(state),
     ]
+    if any(MOVE_PARAMETER in share.parameters for share in state.shares):
+        from nasclustergui.subsystems.share.move.health import move_problems
+
+        found += move_problems(state)
     return sort_by_severity(found)
 
 

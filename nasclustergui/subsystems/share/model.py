@@ -21,6 +21,7 @@ DRIVER = "share"
 STALE_SIZE_MODULE = "io_uring"  # With this VFS module, FUSE trusts the file size that its node last saw.
 PURPOSE_PARAMETER = "nascluster:purpose"  # Samba ignores it.
 LOCAL_LOCKS_PARAMETER = "nascluster:locallocks"  # See failover/local_locks.py
+MOVE_PARAMETER = "nascluster:move"  # The stage of a move. See move/model.py
 USER_DIRECTORY = "/%u"
 BIN_PREPARER = "/usr/local/lib/nascluster-recycle/prepare_bin.py"
 

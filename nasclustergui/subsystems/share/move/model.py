@@ -8,10 +8,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from nasclustergui.core.codec import from_json_data, to_json_data
-from nasclustergui.subsystems.share.model import SmbShare
+from nasclustergui.subsystems.share.model import MOVE_PARAMETER, SmbShare
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 
-STAGE_PARAMETER = "nascluster:move"
 _COPY_PARAMETER = "nascluster:copy"
 _EXPORT_PARAMETER = "nascluster:moveexport"
 
@@ -70,7 +69,7 @@ def location_of(item: SmbShare | NfsExport) -> ShareLocation:
 
 
 def move_record(share: SmbShare) -> MoveRecord | None:
-    stage = share.parameters.get(STAGE_PARAMETER, "")
+    stage = share.parameters.get(MOVE_PARAMETER, "")
     volume, _slash, directory = share.parameters.get(_COPY_PARAMETER, "").partition("/")
     if stage not in set(MoveStage) or not volume:
         return None
@@ -83,13 +82,13 @@ def move_record(share: SmbShare) -> MoveRecord | None:
 
 def with_record(parameters: Mapping[str, str], record: MoveRecord | None) -> dict[str, str]:
     """Return the parameters with this record instead of their own. The share is closed or opened accordingly."""
-    own = {STAGE_PARAMETER, _COPY_PARAMETER, _EXPORT_PARAMETER}
-    if parameters.get(STAGE_PARAMETER) == MoveStage.CLOSED:
+    own = {MOVE_PARAMETER, _COPY_PARAMETER, _EXPORT_PARAMETER}
+    if parameters.get(MOVE_PARAMETER) == MoveStage.CLOSED:
         own.add("available")
     changed = {name: value for name, value in parameters.items() if name not in own}
     if record is None:
         return changed
-    changed[STAGE_PARAMETER] = record.stage.value
+    changed[MOVE_PARAMETER] = record.stage.value
     changed[_COPY_PARAMETER] = f"{record.copy.volume}/{record.copy.directory}"
     if record.export:
         changed[_EXPORT_PARAMETER] = json.dumps(to_json_data(record.export), separators=(",", ":"))

@@ -16,8 +16,8 @@ from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UNIT_TIMEOUT
 from nasclustergui.subsystems.share.file_import.commands import PROGRAM, import_id
-from nasclustergui.subsystems.share.model import DRIVER
-from nasclustergui.subsystems.share.move.model import STAGE_PARAMETER, ShareLocation
+from nasclustergui.subsystems.share.model import DRIVER, MOVE_PARAMETER
+from nasclustergui.subsystems.share.move.model import ShareLocation
 from nasclustergui.subsystems.share.smb.steps import registry_step
 
 MOVE_TASK = "move"
@@ -88,4 +88,4 @@ def store_step(
 def _store_command(share: str, *, before: Mapping[str, str], after: Mapping[str, str]) -> Command:
     script = load_script("share", "store_moving_share.sh") + "\n" + load_script("share", "import_share.sh") + _RELOAD
     lines = (f"{name} = {value}" for name, value in after.items())
-    return shell(script, before.get(STAGE_PARAMETER, ""), share, *lines, timeout=90.0)
+    return shell(script, before.get(MOVE_PARAMETER, ""), share, *lines, timeout=90.0)

@@ -10,8 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from nasclustergui.local.reached_services import ReachedServices, workstation_name
 from nasclustergui.subsystems.share.availability import is_share_disabled
-from nasclustergui.subsystems.share.model import NewRestriction, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.move.model import STAGE_PARAMETER, MoveStage
+from nasclustergui.subsystems.share.model import MOVE_PARAMETER, NewRestriction, SmbShare, parse_smb_bool
 from nasclustergui.subsystems.share.smb.host_rules import admits_address
 from nasclustergui.subsystems.share.smb.parameters import INTENDED_NETWORKS, INTENDED_READ_ONLY, parse_list
 
@@ -41,7 +40,7 @@ def _restrictions(share: SmbShare, address: str) -> Iterator[tuple[str, str]]:
     """Yield each right of the clients with the setting that denies it, or with "". Omit those denied on purpose."""
     if share.is_local_homes:
         return
-    if share.parameters.get(STAGE_PARAMETER) != MoveStage.CLOSED:
+    if share.parameters.get(MOVE_PARAMETER) != "closed":
         yield "connect", "available = no" if is_share_disabled(share) else ""
     if not parse_smb_bool(share.parameter_value("read only", "yes")):
         yield "write", ""
