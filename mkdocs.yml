@@ -73,6 +73,7 @@ nav:
           - user/client-access/permissions.md
           - user/client-access/access.md
           - user/client-access/nfs.md
+          - user/client-access/failover-nfs.md
           - user/client-access/adopting-shares.md
           - user/client-access/moving-in.md
           - user/client-access/moving-shares.md
@@ -187,6 +188,7 @@ nav:
           - de/client-access/permissions.md
           - de/client-access/access.md
           - de/client-access/nfs.md
+          - de/client-access/failover-nfs.md
           - de/client-access/adopting-shares.md
           - de/client-access/moving-in.md
           - de/client-access/moving-shares.md

@@ -15,7 +15,11 @@ fi
 ! printf '%s\n' "$settings" | grep -qi 'nascluster:announce = yes' || echo @announced
 awk '/^[ \t]*[^# \t]/ { print "@address", $1 }' /etc/ctdb/public_addresses 2>/dev/null
 if [ -e /etc/ganesha/nascluster.conf ]; then
-  printf '%s\n' @nfs '@unit nfs-ganesha.service' '@path /etc/ganesha/nascluster.conf'
-  ! grep -q '"has_node_servers": false' /etc/ganesha/nascluster.conf || echo @nfs-without-node-servers
-  ! grep -q '"has_volume_servers": true' /etc/ganesha/nascluster.conf || echo @nfs-volume-servers
+  printf '%s\n' @nfs '@path /etc/ganesha/nascluster.conf'
+  ! grep -qF '"has_volume_servers": true' /etc/ganesha/nascluster.conf || echo @nfs-volume-servers
+  if grep -qF '"has_node_servers": false' /etc/ganesha/nascluster.conf; then
+    echo @nfs-without-node-servers
+  else
+    echo '@unit nfs-ganesha.service'
+  fi
 fi

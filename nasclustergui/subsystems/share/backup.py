@@ -27,6 +27,7 @@ from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import mount_steps, mount_unit
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
 from nasclustergui.subsystems.share.nfs.facts import read_node_facts
+from nasclustergui.subsystems.share.nfs.failover import mask_step
 from nasclustergui.subsystems.share.nfs.model import NfsConfig
 from nasclustergui.subsystems.share.nfs.setup import ganesha_install_step
 from nasclustergui.subsystems.share.recovery.unix_accounts import READ_ACCOUNTS, parse_accounts, parse_former_accounts
@@ -168,12 +169,15 @@ def _rejoin_advice(member: SavedService) -> str:
 def _read_preparation(node: Node, saved: SavedService, job: Job) -> Iterator[Step]:
     present = require_tagged_lines(node.name, node.run(READ_ACCOUNTS, job))
     yield from account_steps(node.name, saved.facts, present)
-    servers = NfsConfig(
-        has_node_servers="nfs-without-node-servers" not in saved.facts,
-        has_volume_servers="nfs-volume-servers" in saved.facts,
-    )
-    if "nfs" in saved.facts and (facts := read_node_facts(node, job)).needs_packages(servers):
-        yield ganesha_install_step(facts, servers)
+    if "nfs" in saved.facts:
+        config = NfsConfig(
+            has_node_servers="nfs-without-node-servers" not in saved.facts,
+            has_volume_servers="nfs-volume-servers" in saved.facts,
+        )
+        if (facts := read_node_facts(node, job)).needs_packages(config):
+            yield ganesha_install_step(facts, config)
+        if not config.has_node_servers:
+            yield mask_step(node.name)
     if "announced" in saved.facts:
         yield from announcements.setup_steps(node.name, firewall=None)
 

@@ -130,6 +130,7 @@ monitor() {
         : >$runtime/failures
         touch $answered 2>/dev/null
         within 3 check_exports
+        [ -e $runtime/holders ] || address_holders >$runtime/holders # Or the first move would count as one of all.
         # CTDB resets the connections that it knows after a takeover. Later releases find them by themselves.
         # shellcheck source=/dev/null
         grep -q update_tickles "${0%/*}/10.interface.script" || (. "$CTDB_BASE/functions" && update_tickles 2049)

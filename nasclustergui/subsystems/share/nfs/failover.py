@@ -79,7 +79,9 @@ def export_notes(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
 
 def crash_warning() -> Consequence:
     """Ganesha flushes a file's data when the client asks, but never a directory."""
-    text = _("Closed files keep their content. Lock with flock or fcntl, not by creating a file or a directory.")
+    text = _(
+        "Files that were closed before are complete. Lock with flock or fcntl, not by creating a file or a directory."
+    )
     title = _("A crash of the holder can undo the last renames, deletions and new empty files")
     return Consequence(Severity.INFO, title, text)
 
