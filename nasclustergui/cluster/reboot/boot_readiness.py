@@ -21,7 +21,10 @@ from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.session.state import ClusterState
 
 _STARTED_BY_ANOTHER_DAEMON = frozenset({"glusterfsd"})  # glusterd starts the bricks
-_SUPERVISED_TEMPLATES = ("ceph-osd@",)  # ceph-volume may start them, which Ceph's own check knows
+_SUPERVISED_TEMPLATES = (
+    "ceph-osd@",  # ceph-volume may start them, which Ceph's own check knows
+    "nascluster-nfs@",  # The agent of a failover volume starts them on its holder.
+)
 _GENERATED_AT_BOOT = frozenset({"rc-local.service"})
 _CAN_BE_ENABLED = frozenset({"disabled", "enabled-runtime"})
 

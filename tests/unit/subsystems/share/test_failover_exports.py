@@ -4,6 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from nasclustergui.cluster.reboot.boot_readiness import units_not_enabled
+from nasclustergui.cluster.reboot.probe import parse_probe
+from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan
@@ -115,3 +118,9 @@ def test_edit_of_a_volumes_export_is_noticed() -> None:
     line = "#volume fast:     Squash = root_squash;"
     assert edited_exports(CONFIG, text) == []
     assert edited_exports(CONFIG, text.replace(line, line.replace("root", "no_root"))) == [EXPORT]
+
+
+def test_a_volumes_server_need_not_be_enabled_for_a_reboot() -> None:
+    units = ("@unit nascluster-nfs@fast.service static", "@unit nfs-ganesha.service disabled")
+    output = "\n".join(("@boot b1", "@uptime 1000.5", "@now 1798286400", "@systemd running", *units, "@end"))
+    assert units_not_enabled(parse_probe("node2", Result(0, output))) == ["nfs-ganesha.service"]
