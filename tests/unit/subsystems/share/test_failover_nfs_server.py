@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import shutil
+import sys
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import MagicMock
 
 import pytest
 
@@ -17,6 +19,8 @@ pytest.importorskip("fcntl")
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(bundled_path("node"))
     patch.syspath_prepend(bundled_path("failover"))
+    for binding in ("rados", "rbd"):
+        patch.setitem(sys.modules, binding, MagicMock())
     from nascluster_volume import nfs_unit
     from nascluster_volume.nfs_clients import ClientList
     from nascluster_volume.volume import Volume
