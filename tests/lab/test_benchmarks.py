@@ -18,6 +18,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "ceph",
     "drbd",
     "failover_backup",
+    "failover_snapshots",
     "failover_volume",
     "journal",
     "k3s_lab",

@@ -31,7 +31,7 @@ NEWER_KEYWORDS = frozenset(
 # Runs a module's imports and definitions, but none of its other statements. The services' own bindings are stand-ins.
 LOAD_DEFINITIONS = """
 import ast, pathlib, sys, types, unittest.mock
-for name in ("rados", "cephfs"):
+for name in ("rados", "rbd", "cephfs"):
     sys.modules[name] = unittest.mock.MagicMock()
 path = pathlib.Path(sys.argv[1])
 sys.argv = [path.name, "1", "1"]
@@ -83,7 +83,17 @@ def test_every_module_loads_on_the_real_interpreter(tmp_path: Path) -> None:
     require_commands("micromamba")
     options = ("--yes", "--prefix", str(tmp_path / "python"), "--override-channels", "--channel", "conda-forge")
     subprocess.run(("micromamba", "create", *options, f"python={VERSION}"), capture_output=True, check=True)
-    shared = ("backup", "cluster_store", "gluster", "node", "probes", "share_import", "verify")
+    shared = (
+        "backup",
+        "cluster_store",
+        "failover",
+        "gluster",
+        "node",
+        "probes",
+        "share_import",
+        "subvolumes",
+        "verify",
+    )
     shared_path = os.pathsep.join(str(RESOURCES / name) for name in shared)
     failures = {}
     for path in sorted(RESOURCES.rglob("*.py")):
