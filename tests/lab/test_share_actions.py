@@ -1,0 +1,106 @@
+"""The small actions on a share, on both kinds of volume. `unit/project/test_share_actions.py` names the other ones."""
+
+from __future__ import annotations
+
+import shlex
+from typing import NamedTuple
+
+import pytest
+
+from tests.lab.backports import add_backports
+from tests.lab.cluster import Lab
+from tests.lab.failover_cluster import holder
+from tests.lab.services import failover_volume, shares
+from tests.lab.smb_cluster import run_app, smbclient
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+LAB = {"nodes": 3, "disks": 1, "etcd": False, "shares": True, "failover_volume": True, "memory_mb": 2048}
+PUT = "put /etc/os-release"
+
+
+class Share(NamedTuple):
+    """`node` has its volume mounted."""
+
+    lab: Lab
+    name: str
+    volume: str
+    path: str
+    address: str
+    node: int
+
+    def run(self, line: str, status: int = 0) -> str:
+        return run_app(self.lab, *shlex.split(line), status=status)
+
+    def sh(self, script: str) -> str:
+        return self.lab.sh(self.node, script, timeout=120).stdout
+
+    def accepts(self, commands: str, name: str = "") -> bool:
+        result = smbclient(self.lab, self.address, commands, share=name or self.name)
+        return result.returncode == 0 and "NT_STATUS" not in result.stdout
+
+
+@pytest.fixture(scope="module", params=[shares, failover_volume], ids=["gluster", "failover"])
+def share(cluster: Lab, request: pytest.FixtureRequest) -> Share:
+    kind = request.param
+    name = f"on-{kind.VOLUME}"
+    run_app(cluster, "share", "create", name, kind.VOLUME, f"--user={shares.SMB_USER}", "--audit", "--yes")
+    address = shares.FLOATING_ADDRESSES[0] if kind is shares else failover_volume.ADDRESS
+    node = holder(cluster, failover_volume.VOLUME)
+    return Share(cluster, name, kind.VOLUME, f"{kind.MOUNT_POINT}/{name}", address, node)
+
+
+def test_log_says_who_deleted_a_file(share: Share) -> None:
+    assert share.accepts(f"{PUT} old; del old")
+    assert f"|unlinkat|ok|{share.path}/old" in share.run("node logs all --unit smbd --grep smb-audit")
+
+
+def test_older_share_is_corrected(share: Share) -> None:
+    assert share.accepts(f"{PUT} kept")
+    share.sh(f"chmod o+rX {share.path} {share.path}/kept && net conf setparm {share.name} 'create mask' 0775")
+    share.run(f"share close-to-others {share.name} --yes --confirm {share.name}")
+    assert share.sh(f"find {share.path} -perm /o=rwx") == ""
+
+    share.sh(f"net conf delparm {share.name} 'acl allow execute always'")
+    share.sh(
+        f"net conf setparm {share.name} 'create mask' 0660 && net conf setparm {share.name} 'force create mode' 0660"
+    )
+    share.run(f"share allow-programs {share.name} --yes")
+    assert share.sh(f"net conf getparm {share.name} 'acl allow execute always'") == "yes\n"
+
+    share.sh(f"net conf delparm {share.name} 'posix locking'")
+    share.run(f"share update-settings {share.name} --yes")
+    assert share.sh(f"net conf getparm {share.name} 'posix locking'") == "no\n"
+    assert share.accepts(f"get kept /dev/null; {PUT} new")
+
+
+def test_share_from_smb_conf_is_adopted(share: Share) -> None:
+    name = f"{share.name}-old"
+    for n in share.lab.spec.numbers:
+        section = f"[{name}]\n  path = {share.path}\n  writeable = yes\n"
+        share.lab.exec(n, "tee", "-a", "/etc/samba/smb.conf", text=section)
+    share.run(f"share adopt {name} --yes")
+    assert name in share.sh("net conf listshares")
+    assert share.accepts(f"{PUT} adopted", name)
+    share.run(f"share delete {name} --yes --confirm {name}")
+    assert not share.accepts("ls", name)
+
+
+def test_cancelled_move_leaves_the_share_where_it_is(share: Share) -> None:
+    other_volume = failover_volume.VOLUME if share.volume == shares.VOLUME else shares.VOLUME
+    share.run(f"share move {share.name} {other_volume} --copy-only --yes")
+    share.run(f"share move-cancel {share.name} --yes")
+    share.run(f"share move-delete-copy {share.name} --yes --confirm {share.name}")
+    assert share.accepts(f"{PUT} stayed")
+    assert (
+        share.sh(f"ls -d /srv/*/*/{share.name}/stayed /srv/*/*/{share.name}") == f"{share.path}\n{share.path}/stayed\n"
+    )
+
+
+def test_export_gets_an_owner(share: Share) -> None:
+    add_backports(share.lab, *share.lab.spec.numbers)
+    share.run("share nfs setup --yes")
+    name = f"{share.name}-nfs"
+    share.run(f"share nfs create {name} --volume={share.volume} --directory={name} --rw=10.77.0.0/24 --yes")
+    share.run(f"share nfs set-owner {name} 1500:1600 --yes")
+    assert share.sh(f"stat -c %u:%g {share.path}-nfs") == "1500:1600\n"
+    assert f":/{name}" in share.run(f"share nfs show {name}")
