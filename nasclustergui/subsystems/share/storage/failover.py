@@ -28,7 +28,6 @@ class FailoverStorage(ShareStorage):
 
     def missing_feature_reason(self, feature: StorageFeature) -> str:
         return {
-            StorageFeature.IMPORT: _("Files cannot be imported into a failover volume yet."),
             StorageFeature.TUNING: _("Tuning sets GlusterFS options, which a failover volume does not have."),
         }.get(feature, "")
 
