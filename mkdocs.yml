@@ -68,6 +68,8 @@ nav:
           - user/storage/cephfs.md
           - user/storage/failover-volumes.md
           - user/storage/failover-snapshots.md
+          - user/storage/failover-scrub.md
+          - user/storage/failover-rescue.md
       - Client access:
           - user/client-access/clustered-smb.md
           - user/client-access/permissions.md
@@ -183,6 +185,8 @@ nav:
           - de/storage/cephfs.md
           - de/storage/failover-volumes.md
           - de/storage/failover-snapshots.md
+          - de/storage/failover-scrub.md
+          - de/storage/failover-rescue.md
       - Client-Zugriff:
           - de/client-access/clustered-smb.md
           - de/client-access/permissions.md
@@ -296,6 +300,7 @@ nav:
           - design/share-coherence.md
           - design/share-speed.md
           - design/failover-volumes.md
+          - design/failover-rescue.md
           - design/nfs.md
           - design/domain.md
           - design/access.md

@@ -74,6 +74,7 @@ def failover_volumes():
         name[: -len(".json")]: {
             "definition": "".join(read_lines(f"{VOLUME_DEFINITIONS}/{name}")),
             "status": "".join(read_lines(f"/run/nascluster-volumes/{name}")),
+            **{kind: "".join(read_lines(f"/run/nascluster-volumes/{name[:-4]}{kind}")) for kind in ("scrub", "rescue")},
         }
         for name in names
     }

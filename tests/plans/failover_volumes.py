@@ -11,6 +11,9 @@ from nasclustergui.subsystems.share.domain.model import DomainLogin
 from nasclustergui.subsystems.share.domain.volume_names import plan_register_volume_name
 from nasclustergui.subsystems.share.failover import move_plans, plans
 from nasclustergui.subsystems.share.failover.model import FailoverVolumeSpec
+from nasclustergui.subsystems.share.failover.reports import ScrubPhase
+from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
+from nasclustergui.subsystems.share.failover.scrub import plans as scrub
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share
@@ -20,11 +23,15 @@ from tests.support.failover_states import (
     HEALTHY,
     IN_DOMAIN,
     LOCAL_LOCKS,
+    ONE_LEFT,
     PROJECTS,
     REGISTERED,
+    RESCUING,
+    SCRUBBED,
     SIZE,
     WITHOUT_SHARE,
     facts,
+    with_holder,
 )
 from tests.support.shares import OFFICE
 
@@ -42,6 +49,11 @@ def examples() -> Iterator[Plan]:
     yield move_plans.plan_move_failover_volume(GIVEN_UP, "fast", "node3", "office")
     yield move_plans.plan_grow_failover_volume(facts(), "fast", 2 * SIZE)
     yield move_plans.plan_change_volume_address(facts(), "fast", "10.20.0.211")
+    yield scrub.plan_start_scrub(with_holder(scrub=SCRUBBED), "fast", "office")
+    yield scrub.plan_stop_scrub(with_holder(scrub=replace(SCRUBBED, phase=ScrubPhase.SCRUBBING)), "fast", "office")
+    yield from (scrub.plan_schedule_scrub(with_holder(scrub=SCRUBBED), "fast", days, "office") for days in (0, 7))
+    yield plan_rescue(ONE_LEFT, "office")
+    yield plan_end_rescue(RESCUING, "office")
     yield plan_register_volume_name(IN_DOMAIN, "fast", LOGIN, "office")
     yield plans.plan_delete_failover_volume(facts(replace(REGISTERED, shares=OFFICE.shares)), "fast")
     yield plan_create_share(HEALTHY, ShareSpec("scans", "fast", "scans"), "office")

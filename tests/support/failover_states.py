@@ -19,6 +19,7 @@ from nasclustergui.subsystems.share.failover.model import (
     VolumeSpace,
 )
 from nasclustergui.subsystems.share.failover.read import FailoverFacts
+from nasclustergui.subsystems.share.failover.reports import RescueReport, ScrubReport
 from nasclustergui.subsystems.share.model import MountOrigin, PoolVolume, PublicAddress, ShareState, VolumeMount
 from nasclustergui.subsystems.share.setup.model import CtdbFacts, SmbNodeFacts, SmbSetupFacts, VolumeFacts
 from nasclustergui.subsystems.share.smb.model import ShareSpec
@@ -102,6 +103,19 @@ GIVEN_UP = with_agents(node2=replace(STANDBY, phase=AgentPhase.FAILED, error="ba
 MOVING = with_agents(
     node1=replace(STANDBY, phase=AgentPhase.RELEASING), node2=replace(STANDBY, phase=AgentPhase.WAITING)
 )
+SCRUBBED = ScrubReport(interval_days=30, finished_at=1_790_000_000, passed_at=1_790_000_000)
+DAMAGED = replace(SCRUBBED, is_damaged=True, damaged_files=("projects/plans/roof.dwg",), damaged_count=1)
+ONE_LEFT = with_nodes(
+    replace(with_agents(node2=STANDBY), ctdb=None), "node2", "node3", error="No response within 5 s", volume_agents=()
+)
+
+
+def with_rescue(report: RescueReport, state: ShareState = ONE_LEFT) -> ShareState:
+    return with_nodes(state, "node1", volume_agents=(replace(STANDBY, rescue=report),))
+
+
+RESCUING = with_rescue(RescueReport(is_mounted=True, written_at=1_790_000_000))
+
 # Each state by the title of a problem that it has.
 TROUBLES = {
     "Failover volume fast is unavailable": with_holder(phase=AgentPhase.HUNG),
@@ -110,6 +124,12 @@ TROUBLES = {
     "Failover volume fast has failed on two nodes": GIVEN_UP,
     "node3 could not take over failover volume fast": with_agents(node3=None),
     "Failover volume fast is at risk on node2": with_holder(phase=AgentPhase.SILENT, space=None),
+    "1 file on failover volume fast is damaged": with_holder(scrub=DAMAGED),
+    "Failover volume fast has bad blocks": with_holder(scrub=replace(SCRUBBED, is_damaged=True)),
+    "Failover volume fast is not being scrubbed": with_holder(scrub=replace(SCRUBBED, is_overdue=True)),
+    "Only node1 is left for the failover volumes": ONE_LEFT,
+    "node1 serves a read-only copy of failover volume fast": RESCUING,
+    "The rescue of failover volume fast on node1 is not complete": with_rescue(RescueReport(error="bad superblock")),
     "Failover volume fast is full": with_holder(space=replace(SPACE, available=0)),
     "Failover volume fast is nearly full": with_holder(space=replace(SPACE, available=10 * GIB)),
     "Failover volume fast has little room for further files": with_holder(space=replace(SPACE, metadata_available=0)),

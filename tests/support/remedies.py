@@ -132,7 +132,7 @@ LAB_TESTS = {"node.rebuild": "rebuild"}
 # These open a view, an editor or a login.
 WITHOUT_PLAN = frozenset({
     "balancer.certificates", "balancer.edit-config", "balancer.versions", "config.access", "consul.login", "nodes.add",
-    "nodes.connect", "power.ups", "share.smb.import-files", "share.users.domain-status",
+    "nodes.connect", "power.ups", "restore.files", "share.smb.import-files", "share.users.domain-status",
 })  # fmt: skip
 
 

@@ -7,6 +7,7 @@ from PySide6.QtWidgets import QDialog, QWidget
 from nasclustergui.subsystems.share.benchmark.dialogs import BenchmarkShareDialog
 from nasclustergui.subsystems.share.ctdb.dialogs import FloatingAddressesDialog, MoveAddressDialog
 from nasclustergui.subsystems.share.failover import dialogs as failover
+from nasclustergui.subsystems.share.failover.scrub.dialogs import ScrubScheduleDialog
 from nasclustergui.subsystems.share.move.dialogs import MoveShareDialog
 from nasclustergui.subsystems.share.server.dialogs import SmbServerDialog
 from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
@@ -64,6 +65,9 @@ def _failover_dialogs(context: DialogContext) -> Iterator[QDialog]:
     move.show_facts("fast", share_moves.FACTS)
     yield move
     yield failover.MoveFailoverVolumeDialog(context, "fast")
+    yield ScrubScheduleDialog(
+        context._replace(state=failover_states.with_holder(scrub=failover_states.SCRUBBED)), "fast"
+    )
     yield failover.RegisterVolumeNameDialog(context._replace(state=failover_states.IN_DOMAIN), "fast")
     for kind in (failover.GrowFailoverVolumeDialog, failover.VolumeAddressDialog, failover.DeleteFailoverVolumeDialog):
         dialog = kind(context, "fast")

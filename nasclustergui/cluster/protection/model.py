@@ -73,7 +73,7 @@ class Protection:
         snapshots: The number of those that contain it. `last_snapshot` is None if its time is unknown.
         seconds_at_risk: The age of the last backup, or None if there is no usable one.
         stale: Whether any of this is from an earlier reading.
-        last_verified: When its replicas were last compared. `verification` is the result, as text.
+        last_verified: When its replicas were last compared or a scrub passed. `verification` is the result, as text.
     """
 
     kind: DataKind

@@ -26,6 +26,7 @@ from nasclustergui.subsystems.gluster.topology import layout_text
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.failover.scrub.texts import brief_scrub_text, scrub_summary
 from nasclustergui.subsystems.share.subsystem import SHARE
 
 _SUBSYSTEMS = (GLUSTER, SHARE, BACKUP, CEPH, DRBD, DOCKER, K3S)
@@ -89,6 +90,9 @@ def _failover_items(
         if ceph
         else "",
         stale=any(subsystem.id in state.read_errors for subsystem in (SHARE, BACKUP)),
+        last_verified=(volume.scrub.passed_at or None) if volume.scrub else None,
+        verification=brief_scrub_text(volume.scrub),
+        verification_details=scrub_summary(volume.scrub),
     )
     yield _with_subvolume_snapshots(item, volume, "")
     for source in sources:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from pathlib import PurePosixPath
 
 from PySide6.QtWidgets import QWidget
 
@@ -28,6 +29,7 @@ RESTORE_ACTION = "restore.files"
 class FileRestoreFlow(Flow):
     """Handles "restore.files", whose optional subject is VOLUME, VOLUME@SNAPSHOT, share/NAME or export/NAME.
 
+    The subject may also be VOLUME//FOLDER.
     The browser closes for a plan. It comes back if the plan is discarded, or has activated a snapshot for it.
     Also handles "restore.all", whose subject is a backup job.
     """
@@ -52,6 +54,9 @@ class FileRestoreFlow(Flow):
             return True
         if action_id != RESTORE_ACTION:
             return False
+        if position := self._position_in_volume(subject):
+            self._open(position)
+            return True
         point_id = ""
         if subject and "/" not in subject:
             volume, _at, point_id = subject.partition("@")
@@ -62,6 +67,17 @@ class FileRestoreFlow(Flow):
                 return True
         self.toast_requested.emit(DisplayState.INFO, _("Files can only be restored into an existing volume."))
         return True
+
+    def _position_in_volume(self, subject: str) -> BrowserPosition | None:
+        """Open VOLUME//FOLDER in the innermost share that has it, since snapshots and backups may cover only that."""
+        volume, separator, folder = subject.partition("//")
+        candidates = [
+            location
+            for location in self._locations()
+            if separator and location.volume == volume and PurePosixPath(folder).is_relative_to(location.directory)
+        ]
+        location = max(candidates, key=lambda location: len(location.directory), default=None)
+        return location and BrowserPosition(location, folder=folder)
 
     def on_plan_discarded(self, plan: Plan) -> None:
         if position := self._positions_by_plan_title.pop(plan.title, None):

@@ -21,6 +21,7 @@ _FAILOVER = "/usr/local/lib/nascluster-volume"
 FAILOVER_EVENTS = "/etc/ctdb/events/legacy/09.nascluster-volumes.script"
 _FAILOVER_DROP_IN = f"{UNITS_DIR}/ctdb.service.d/nascluster-volumes.conf"
 _SUBVOLUMES = "/usr/local/lib/nascluster-subvolumes"
+_RESCUE = "/usr/local/lib/nascluster-rescue"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
 _FOLLOW = "/usr/local/lib/nascluster-follow"
@@ -210,12 +211,14 @@ FAILOVER_AGENT = NodeProgram(
     own_files=lambda: {
         **_copies(_FAILOVER, "failover", "nascluster-volume", "nascluster_volume/*.py"),
         **_copies(UNITS_DIR, "failover", "nascluster-volume@.service", "nascluster-nfs@.service"),
+        **_copies(_FAILOVER, "failover", "nascluster-scrub", "nascluster_scrub/*.py"),
+        **_copies(UNITS_DIR, "failover", "nascluster-scrub@.service"),
         _FAILOVER_DROP_IN: resource_text("failover", "ctdb.conf"),
         FAILOVER_EVENTS: resource_text("failover", "events.sh"),
     },
     main_file=f"{_FAILOVER}/nascluster-volume",
     paths=(_FAILOVER, FAILOVER_EVENTS, _FAILOVER_DROP_IN),
-    units=("nascluster-volume@*", "nascluster-nfs@*"),
+    units=("nascluster-volume@*", "nascluster-nfs@*", "nascluster-scrub@*"),
     services=("nascluster-volume@*.service", "nascluster-nfs@*.service"),
     packages=("python3", "python3-rados", "python3-rbd", "ceph-common", "btrfs-progs"),
     in_use_test="ls /etc/nascluster-volumes/*.json",
@@ -235,6 +238,17 @@ SUBVOLUME_MAINTENANCE = NodeProgram(
     packages=("python3", "btrfs-progs"),
     in_use_test="ls /etc/nascluster-volumes/*.json",
     removal_command="failover-volume delete",
+)
+FAILOVER_RESCUE = NodeProgram(
+    name="rescue",
+    title=N_("Rescue of failover volumes"),
+    version=1,
+    own_files=lambda: _copies(_RESCUE, "failover_rescue", "nascluster-rescue", "nascluster_rescue/*.py"),
+    main_file=f"{_RESCUE}/nascluster-rescue",
+    paths=(_RESCUE,),
+    tasks=("nascluster-rescue-*.service",),
+    in_use_test="test -e /run/nascluster-rescue",
+    removal_command="failover-volume rescue --end",
 )
 FILE_IMPORT = NodeProgram(
     name="import",
@@ -401,6 +415,7 @@ NODE_PROGRAMS = (
     NFS_EVENTS,
     FAILOVER_AGENT,
     SUBVOLUME_MAINTENANCE,
+    FAILOVER_RESCUE,
     FILE_IMPORT,
     BACKUP_RUNNER,
     BACKEND_SYNC_AGENT,

@@ -12,6 +12,8 @@ from nasclustergui.subsystems.share.access.closing import has_common_group
 from nasclustergui.subsystems.share.access.plans import plan_close_to_others
 from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node
 from nasclustergui.subsystems.share.domain.actions import domain_actions, membership_reason
+from nasclustergui.subsystems.share.failover.rescue.plans import plan_end_rescue, plan_rescue
+from nasclustergui.subsystems.share.failover.scrub.plans import plan_start_scrub, plan_stop_scrub
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.move.copy_plans import (
     can_cancel_move,
@@ -73,6 +75,10 @@ def _tuning_obstacle(state: ShareState, item: SmbShare | ExportRow) -> str:
 
 def _failover_actions() -> list[RowAction]:
     changing = partial(RowAction, unavailable_reason=unavailable_in_recordings)
+    scrub = partial(RowAction, has_button=False, menu_group="scrub", keywords="verify checksum corruption bit rot")
+    rescue = partial(
+        RowAction, needs_no_selection=True, has_button=False, menu_group="rescue", keywords="disaster survivor dead"
+    )
     return [
         changing(
             "create",
@@ -107,6 +113,11 @@ def _failover_actions() -> list[RowAction]:
             unavailable_reason=membership_reason,
             keywords="kerberos dns name active directory",
         ),
+        scrub("scrub", _("Scrub now…"), "shield-check", plan_start_scrub),
+        scrub("stop-scrub", _("Stop scrub…"), "ban", plan_stop_scrub),
+        scrub("scrub-schedule", _("Scrub schedule…"), "clock", _dialog("failover.scrub.dialogs:ScrubScheduleDialog")),
+        rescue("rescue", _("Rescue files…"), "life-buoy", plan_rescue),
+        rescue("end-rescue", _("End rescue…"), "life-buoy", plan_end_rescue),
         changing(
             "remove",
             _("Delete…"),

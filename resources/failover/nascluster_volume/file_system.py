@@ -43,6 +43,11 @@ def unmount_command(volume: Volume) -> tuple[str, ...]:
     return ("umount", "--no-canonicalize", str(volume.mount_point))
 
 
+def cancel_scrub_command(volume: Volume) -> tuple[str, ...]:
+    """In Linux 6.12, a scrub goes on when the process that started it is killed, and keeps the volume busy."""
+    return ("btrfs", "scrub", "cancel", str(volume.mount_point))
+
+
 def grow_command(volume: Volume) -> tuple[str, ...]:
     return ("btrfs", "filesystem", "resize", "max", str(volume.mount_point))
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import signal
+import subprocess
 import time
+from contextlib import suppress
 
 from nascluster_node.files import replace_file
 
@@ -27,6 +29,7 @@ class Release:
         self._heartbeat = Heartbeat(context, mapping)
         self._started_at = time.monotonic()
         self._error = ""
+        self._cancellation: subprocess.Popen[bytes] | None = None
         self._was_hung = context.reporter.status.phase is Phase.HUNG
 
     def run(self) -> None:
@@ -66,6 +69,11 @@ class Release:
         if file_system.is_mounted(volume):
             is_late = time.monotonic() - self._started_at > _TERMINATE_SECONDS
             users.signal_users(volume, signal.SIGKILL if is_late else signal.SIGTERM)
+            if is_late and (self._cancellation is None or self._cancellation.poll() is not None):
+                command = file_system.cancel_scrub_command(volume)
+                self._cancellation = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                with suppress(subprocess.TimeoutExpired):
+                    self._cancellation.wait(1)
             self._context.run(file_system.unmount_command(volume), self._report)
 
     def _report(self) -> None:

@@ -57,6 +57,7 @@ from nasclustergui.subsystems.scaling import drift as scaling_drift
 from nasclustergui.subsystems.scaling import plans as scaling
 from nasclustergui.subsystems.share.announcements.steps import setup_steps as announcement_steps
 from nasclustergui.subsystems.share.domain.dns_renewal import dns_renewal_steps
+from nasclustergui.subsystems.share.failover.rescue.plans import plan_rescue
 from nasclustergui.subsystems.share.failover.steps import agent_installation_steps
 from nasclustergui.subsystems.share.file_import.plans import plan_create_import
 from nasclustergui.subsystems.share.file_import.read import read_import_facts
@@ -67,6 +68,7 @@ from tests.plans import share_import
 from tests.recorded import pools
 from tests.recorded.gluster_troubles import SNAPSHOT_BRICK
 from tests.support import backup_jobs, nfs, scaling_states, service_scenes
+from tests.support.failover_states import ONE_LEFT
 from tests.support.monitoring_states import healthy_monitoring
 from tests.support.platforms import needs_linux
 from tests.unit.machines.heartbeat.test_heartbeat import SETTINGS as HEARTBEAT_SETTINGS
@@ -158,6 +160,7 @@ CHANGES: dict[NodeProgram, Callable[[], Iterable[Step]]] = {
     catalog.NFS_EVENTS: lambda: plan_setup_nfs(nfs.NOT_SET_UP, nfs.setup_facts(), "lab").steps,
     catalog.FAILOVER_AGENT: lambda: agent_installation_steps("node1"),
     catalog.SUBVOLUME_MAINTENANCE: lambda: installation_steps("node1"),
+    catalog.FAILOVER_RESCUE: lambda: plan_rescue(ONE_LEFT, "lab").steps,
     catalog.FILE_IMPORT: create_import,
     catalog.BACKUP_RUNNER: prepare_backup_node,
     catalog.BACKEND_SYNC_AGENT: follow_service,

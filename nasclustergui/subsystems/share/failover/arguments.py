@@ -32,4 +32,14 @@ def add_commands(parser: argparse.ArgumentParser) -> None:
     )
     text = _("give a failover volume a name in the domain, so that clients log in with Kerberos")
     add_login_options(commands.add_command("register", text, "cli:register_name", volume, runs_plan=True))
+    text = _("start comparing a failover volume's data with its checksums; “list” shows the result")
+    change = commands.add_command(
+        "scrub", text, "scrub.cli:scrub", volume, runs_plan=True
+    ).add_mutually_exclusive_group()
+    change.add_argument("--stop", action="store_true", help=_("stop the running scrub instead"))
+    text = _("set the days between scheduled scrubs instead, or 0 for none")
+    change.add_argument("--every", type=int, metavar="DAYS", help=text)
+    text = _("serve read-only copies of all failover volumes from the last node that is left")
+    rescue = commands.add_command("rescue", text, "rescue.cli:rescue", runs_plan=True)
+    rescue.add_argument("--end", action="store_true", help=_("end the rescue, and start Ceph and CTDB again"))
     commands.add_command("delete", _("delete a failover volume with all files"), "cli:delete", volume, runs_plan=True)

@@ -12,6 +12,7 @@ from nasclustergui.subsystems.share.availability import possible_holders
 from nasclustergui.subsystems.share.domain.settings import volume_dns_name
 from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.failover.scrub.texts import brief_scrub_text, scrub_summary
 from nasclustergui.subsystems.share.failover.status import volume_status
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
@@ -25,6 +26,13 @@ def volume_columns(state: ShareState) -> list[Column[FailoverVolume]]:
         Column(_("Address"), lambda volume: volume.address, width=130),
         Column(_("Used"), usage_text, width=170),
         Column(_("Free in Ceph"), lambda _volume: _pool_text(state), width=120, hide_below_width=950),
+        Column(
+            _("Last scrub"),
+            lambda volume: brief_scrub_text(volume.scrub),
+            width=120,
+            hide_below_width=1070,
+            tip=lambda volume: scrub_summary(volume.scrub),
+        ),
         Column(_("Shares"), lambda volume: ", ".join(_share_names(state, volume)) or None, width=STRETCH),
     ]
 
@@ -56,6 +64,7 @@ def volume_json(state: ShareState, volume: FailoverVolume) -> dict[str, Any]:
         "space": to_json_data(volume.space),
         "pool": to_json_data(volume.pool),
         "shares": _share_names(state, volume),
+        "scrub": to_json_data(volume.scrub),
         "phases": {node: agent.phase.value for node, agent in volume.agents.items()},
         "error": outage_reason(volume),
     }

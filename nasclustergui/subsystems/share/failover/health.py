@@ -29,7 +29,12 @@ def failover_problems(state: ShareState) -> Iterator[Problem]:
         yield from _node_problems(state, volume)
         yield from _space_problems(volume)
         yield from _setting_problems(state, volume)
+        yield from _scrub_problems(volume)
     yield from _pool_problems(state)
+    if state.failover_volumes:
+        from nasclustergui.subsystems.share.failover.rescue.health import rescue_problems
+
+        yield from rescue_problems(state)
 
 
 def _key(volume: FailoverVolume, *parts: str) -> str:
@@ -138,6 +143,13 @@ def _space_problems(volume: FailoverVolume) -> Iterator[Problem]:
         subject=volume.name,
         resolution=Resolution.MANUAL,
     )
+
+
+def _scrub_problems(volume: FailoverVolume) -> Iterator[Problem]:
+    if volume.scrub:
+        from nasclustergui.subsystems.share.failover.scrub.health import scrub_problems
+
+        yield from scrub_problems(volume.name, volume.scrub, _key(volume, "scrub"))
 
 
 def _setting_problems(state: ShareState, volume: FailoverVolume) -> Iterator[Problem]:

@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from nasclustergui.subsystems.share.failover.reports import RescueReport, ScrubReport
+
 MOUNT_ROOT = "/srv/failover"
 DEFINITIONS = "/etc/nascluster-volumes"
 DEFINITION_FORMAT = 1
@@ -150,6 +152,8 @@ class VolumeAgent:
     space: VolumeSpace | None = None
     pool: PoolSpace | None = None
     subvolume_report: SubvolumeReport | None = None
+    scrub: ScrubReport | None = None
+    rescue: RescueReport | None = None
 
     @property
     def is_serving(self) -> bool:
@@ -207,6 +211,10 @@ class FailoverVolume:
     def subvolume_of(self, directory: str) -> Subvolume | None:
         """Return the subvolume that is the directory's top folder, or None if it is none or that is unknown."""
         return (self.subvolumes or {}).get(directory.partition("/")[0])
+
+    @property
+    def scrub(self) -> ScrubReport | None:
+        return self.agents[self.holder].scrub if self.holder else None
 
     @property
     def pool(self) -> PoolSpace | None:

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.share.failover.model import (
     VolumeSpace,
     failover_mount_point,
 )
+from nasclustergui.subsystems.share.failover.reports import parse_rescue_report, parse_scrub_report
 
 _SILENT_SECONDS = 60  # An agent reports every 10 s, unless it waits for Ceph.
 
@@ -27,8 +28,10 @@ def parse_agents(data: Mapping[str, Any]) -> Iterator[VolumeAgent]:
         definition = VolumeDefinition(name, address)
         is_mounted = any(f" {failover_mount_point(name)} btrfs rw" in line for line in data["mounts"])
         status = _json_object(files["status"])
+        scrub = parse_scrub_report(_json_object(files.get("scrub", "")))
+        rescue = parse_rescue_report(_json_object(files.get("rescue", "")))
         if status.get("phase") not in set(AgentPhase) or data["uptime"] - status["uptime"] > _SILENT_SECONDS:
-            yield VolumeAgent(definition, is_mounted=is_mounted)
+            yield VolumeAgent(definition, is_mounted=is_mounted, scrub=scrub, rescue=rescue)
             continue
         space = status["space"]
         pool = status["pool"]
@@ -43,6 +46,8 @@ def parse_agents(data: Mapping[str, Any]) -> Iterator[VolumeAgent]:
             size=status["size"],
             space=space and VolumeSpace(space["size"], space["used"], space["available"], space["metadata_available"]),
             pool=pool and PoolSpace(pool["stored"], pool["available"]),
+            scrub=scrub,
+            rescue=rescue,
         )
 
 

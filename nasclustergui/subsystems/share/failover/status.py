@@ -29,6 +29,8 @@ def volume_status(state: ShareState, volume: FailoverVolume, failed_nodes: Colle
         return DisplayState.CRITICAL, _("Unavailable")
     if volume.space and not volume.space.available:
         return DisplayState.CRITICAL, _("Full")
+    if volume.scrub and volume.scrub.is_damaged:
+        return DisplayState.CRITICAL if volume.scrub.damaged_files else DisplayState.WARNING, _("Damaged")
     if len(capable) < len(state.clustered_nodes):
         return DisplayState.WARNING, _("Degraded")
     return DisplayState.OK, _("Healthy")

@@ -14,6 +14,7 @@ from nasclustergui.subsystems.share.domain.settings import volume_dns_name
 from nasclustergui.subsystems.share.failover.columns import volume_columns
 from nasclustergui.subsystems.share.failover.faults import agent_fault, outage_reason
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, failover_mount_point
+from nasclustergui.subsystems.share.failover.scrub.texts import scrub_summary
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.table import ShareStateTable
@@ -70,6 +71,8 @@ def _volume_facts(state: ShareState, volume: FailoverVolume) -> list[Fact]:
         facts.append(Fact(_("Free for metadata"), format_size(volume.space.metadata_available)))
     if volume.pool:
         facts.append(Fact(_("All failover volumes in Ceph"), format_size(volume.pool.stored)))
+    if volume.scrub:
+        facts.append(Fact(_("Scrub"), scrub_summary(volume.scrub)))
     if reason := outage_reason(volume):
         facts.append(Fact(_("Details"), reason))
     others = (node.name for node in state.clustered_nodes if node.name != volume.address_node and not node.error)

@@ -1,0 +1,1 @@
+"""The rescue of failover volumes from one surviving node."""

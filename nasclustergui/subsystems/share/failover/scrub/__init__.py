@@ -1,0 +1,1 @@
+"""The scrubbing of failover volumes."""
