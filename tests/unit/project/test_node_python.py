@@ -87,6 +87,7 @@ def test_every_module_loads_on_the_real_interpreter(tmp_path: Path) -> None:
         "backup",
         "cluster_store",
         "failover",
+        "failover_rescue",
         "gluster",
         "node",
         "probes",

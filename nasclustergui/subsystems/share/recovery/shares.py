@@ -47,7 +47,7 @@ def volume_steps(state: ShareState, saved: SavedServer) -> Iterator[Step]:
     nodes = require_all_members(state)
     names = [node.name for node in nodes]
     admin_node = require_admin_node(state).name
-    for volume in _gluster_volumes(state, saved):
+    for volume in _volumes_on_all_nodes(state, saved):
         if unmounted := [node.name for node in nodes if not node.is_on_mounted_volume(mount_point(volume))]:
             yield volume_options_step(volume, admin_node)
             yield from mount_steps(volume, unmounted)
@@ -88,7 +88,7 @@ def _path(state: ShareState, item: SmbShare | NfsExport) -> str:
     return f"{volume_root(state, item.volume)}/{item.directory}"
 
 
-def _gluster_volumes(state: ShareState, saved: SavedServer) -> list[str]:
+def _volumes_on_all_nodes(state: ShareState, saved: SavedServer) -> list[str]:
     volumes = {share.volume for share in saved.shares} | {export.volume for export in saved.exports}
     return sorted(volumes - state.failover_volumes.keys())
 
@@ -156,7 +156,7 @@ def _has_export(config: NfsConfig, export: NfsExport) -> bool:
 
 
 def _afterwards(state: ShareState, saved: SavedServer, config: NfsConfig | None) -> ShareState:
-    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _gluster_volumes(state, saved)]
+    mounts = [VolumeMount(volume, mount_point(volume)) for volume in _volumes_on_all_nodes(state, saved)]
     members = tuple(node.name for node in state.clustered_nodes)
     shares = {share.name.lower(): share for share in state.shares}
     shares |= {share.name.lower(): replace(share, nodes=members) for share in saved.shares}
