@@ -104,3 +104,23 @@ def test_export_gets_an_owner(share: Share) -> None:
     share.run(f"share nfs set-owner {name} 1500:1600 --yes")
     assert share.sh(f"stat -c %u:%g {share.path}-nfs") == "1500:1600\n"
     assert f":/{name}" in share.run(f"share nfs show {name}")
+
+
+def test_schedule_snapshots_and_limit_are_removed(cluster: Lab) -> None:
+    def run(line: str) -> str:
+        return run_app(cluster, *line.split())
+
+    snapshots = f"ls {failover_volume.MOUNT_POINT}/.snaps/shares/archive"
+    run(f"share create archive {failover_volume.VOLUME} --previous-versions --size-limit=20MiB --yes")
+    run("share snapshot schedule archive daily --keep=2 --yes --confirm=archive")
+    run("share snapshot create archive --yes")
+    run("share snapshot schedule archive daily remove --yes")
+    assert "archive" not in run("share snapshot schedules")
+    run("share set archive --size-limit=0 --yes")
+    assert f"{2 << 20} blocks" in smbclient(cluster, failover_volume.ADDRESS, "ls", share="archive").stdout
+    run("share delete archive --yes")
+    assert "manual_" in cluster.sh(holder(cluster, failover_volume.VOLUME), snapshots).stdout
+    run(
+        f"share snapshot delete {failover_volume.VOLUME}/archive --all --yes --confirm={failover_volume.VOLUME}/archive"
+    )
+    assert cluster.sh(holder(cluster, failover_volume.VOLUME), snapshots, check=False).stdout == ""

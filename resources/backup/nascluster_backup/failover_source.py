@@ -45,8 +45,7 @@ def _mount(stack: ExitStack, job: Job, volume: str, report: Report) -> None:
     stack.callback(os.close, os.open(failover.mount_point(volume), os.O_RDONLY | os.O_DIRECTORY))
     _require_held(volume)
     with suppress(OSError):  # A full volume must still be backed up.
-        backup_directory(volume).parent.mkdir(mode=0o755, exist_ok=True)
-        backup_directory(volume).mkdir(mode=0o700, exist_ok=True)
+        _prepare_backup_directory(volume)
         note_folders(volume, _served_folders(job, volume), since=report.result.started - 1)
     mounts = {"": failover.mount_point(volume)}
     if job.use_snapshots:
@@ -62,6 +61,16 @@ def _mount(stack: ExitStack, job: Job, volume: str, report: Report) -> None:
         stack.enter_context(bind_mount(snapshot, Source(volume, path).directory))
 
 
+def _prepare_backup_directory(volume: str) -> Path:
+    """Raise OSError if the users of a share of the whole volume could have put something else there."""
+    directory = backup_directory(volume)
+    for folder, mode in ((directory.parent, 0o711), (directory, 0o700)):
+        folder.mkdir(mode=mode, exist_ok=True)
+        if folder.is_symlink() or folder.lstat().st_uid != os.geteuid():
+            raise OSError(f"{folder} is a link, or belongs to a user.")
+    return directory
+
+
 def _served_folders(job: Job, volume: str) -> Iterator[str]:
     yield ""
     yield from (source.path for source in job.sources if source.volume == volume)
@@ -74,7 +83,7 @@ def _served_folders(job: Job, volume: str) -> Iterator[str]:
 @contextmanager
 def _temporary_snapshots(job: Job, volume: str) -> Iterator[dict[str, Path]]:
     """Yield a snapshot for the path of each subvolume. In its parent's snapshot, a subvolume is an empty folder."""
-    folder = backup_directory(volume) / job.name
+    folder = _prepare_backup_directory(volume) / job.name
     folder.mkdir(exist_ok=True)
     with _locked(folder, wait=True):
         try:
@@ -106,8 +115,6 @@ def _subvolumes(job: Job, volume: str, path: str = "") -> Iterator[str]:
 
 @contextmanager
 def _locked(folder: Path, *, wait: bool) -> Iterator[None]:
-    if folder.resolve() != folder or folder.stat().st_uid != os.geteuid():
-        raise OSError(f"{folder} is a link, or belongs to a user.")
     descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if wait else fcntl.LOCK_NB))
@@ -124,6 +131,7 @@ def _delete_snapshots(folder: Path) -> None:
 def delete_leftover_snapshots() -> None:
     """Delete those of runs that were killed or lost their volume. They keep the space of deleted files in use."""
     for volume in filter(failover.is_held, failover.volume_names()):
-        for folder in backup_directory(volume).glob("*/"):
-            with suppress(BackupError, OSError), _locked(folder, wait=False):
-                _delete_snapshots(folder)
+        with suppress(OSError):
+            for folder in filter(Path.is_dir, _prepare_backup_directory(volume).iterdir()):
+                with suppress(BackupError, OSError), _locked(folder, wait=False):
+                    _delete_snapshots(folder)

@@ -8,6 +8,7 @@ import pytest
 from nasclustergui.subsystems.share.actions import row_actions
 from tests.support.failover_states import HEALTHY, PROJECTS
 from tests.support.source import PACKAGE
+from tests.tools.catalogue import source_texts
 
 ROOT = PACKAGE.parent
 SHARES = (HEALTHY.require_share("team"), PROJECTS)  # On GlusterFS, and on a failover volume
@@ -15,14 +16,16 @@ SHARES = (HEALTHY.require_share("team"), PROJECTS)  # On GlusterFS, and on a fai
 
 @dataclass(frozen=True)
 class Refused:
+    """The start of the application's reason, and the page of the manual that has the same words."""
+
+    reason: str
     page: str
-    sentence: str
 
 
-NO_TUNING = Refused(
-    "storage/failover-volumes.md", "Tuning sets GlusterFS options, which a failover volume does not have."
-)
-NO_OWN_SNAPSHOTS = Refused("storage/failover-volumes.md", "GlusterFS takes snapshots of whole volumes.")
+NO_TUNING = Refused("Tuning sets GlusterFS options", "storage/failover-volumes.md")
+NO_OWN_SNAPSHOTS = Refused("GlusterFS takes snapshots of whole volumes", "storage/failover-snapshots.md")
+NO_COPY_ON_WRITE = Refused("Copy-on-write can be set only", "storage/failover-snapshots.md")
+NO_NFS_BENCHMARK = Refused("NFS cannot be measured on a failover volume", "client-access/failover-nfs.md")
 BOTH = ("share_actions", "share_actions")
 # The action's command, and the lab tests that run it on GlusterFS and on a failover volume
 ACTIONS = {
@@ -45,7 +48,9 @@ ACTIONS = {
     "smb/close-to-others": ("share close-to-others", *BOTH),
     "smb/create-snapshot": ("share snapshot create", NO_OWN_SNAPSHOTS, "failover_snapshots"),
     "smb/schedule-snapshots": ("share snapshot schedule", NO_OWN_SNAPSHOTS, "failover_snapshots"),
-    "smb/unschedule-snapshots": ("share snapshot schedule", NO_OWN_SNAPSHOTS, "failover_snapshots"),
+    "smb/unschedule-snapshots": ("daily remove", NO_OWN_SNAPSHOTS, "share_actions"),
+    "smb/copy-on-write-off": ("share copy-on-write", NO_COPY_ON_WRITE, "failover_snapshots"),
+    "smb/copy-on-write-on": ("share copy-on-write", NO_COPY_ON_WRITE, "failover_snapshots"),
     "smb/benchmark": ("share benchmark", "share_speed", "failover_features"),
     "smb/tune": ("share tune", "share_speed", NO_TUNING),
     "smb/remove": ("share delete", *BOTH),
@@ -54,7 +59,7 @@ ACTIONS = {
     "nfs/owner": ("nfs set-owner", *BOTH),
     "nfs/copy": ("nfs show", *BOTH),
     "nfs/restore-files": ("restore files", "recovery", "failover_backups"),
-    "nfs/benchmark": ("share benchmark", "share_speed", "failover_features"),
+    "nfs/benchmark": ("share benchmark", "share_speed", NO_NFS_BENCHMARK),
     "nfs/tune": ("share tune", "share_speed", NO_TUNING),
     "nfs/remove": ("nfs delete", "nfs", "failover_nfs"),
 }
@@ -78,8 +83,9 @@ def test_action_runs_in_the_lab_or_is_refused(key: str, kind: int) -> None:
     find_reason = OFFERED[key].unavailable_reason
     reason = find_reason(HEALTHY, SHARES[kind]) if find_reason else ""
     if isinstance(outcome, Refused):
-        assert outcome.sentence in reason
-        assert outcome.sentence in (ROOT / "docs/user" / outcome.page).read_text("utf-8")
+        reasons = [reason] if reason else [text.singular for text in source_texts()]  # Or the plan refuses it.
+        assert any(text.startswith(outcome.reason) for text in reasons)
+        assert outcome.reason in (ROOT / "docs/user" / outcome.page).read_text("utf-8")
     else:
         source = (ROOT / f"tests/lab/test_{outcome}.py").read_text("utf-8")
         assert command in re.sub(r'[\s",()]+', " ", source)
