@@ -9,8 +9,9 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from nascluster_node import failover
+from nascluster_node.bind_mounts import bind_mount
 from nascluster_node.commands import run_command
-from nascluster_node.isolation import bind_mount, enter_private_namespace
+from nascluster_node.isolation import enter_private_namespace
 from restore_files import DIRECTORY_FLAGS, Entry, Failure, read_directory
 
 PLACEHOLDER_INODE = 2  # Of the empty folder that a snapshot has instead of a subvolume

@@ -102,6 +102,10 @@ SAVED_BY_TESTS = {
     "setup-disks": SavedByTest(
         "window/test_setup_wizard.py", "test_used_disk_can_be_selected_after_a_confirmed_wipe", "setup-used-disk"
     ),
+    "share-move": SavedByTest("subsystems/share/test_move_dialog.py", "test_plan_follows_the_fields", "share-move"),
+    "share-snapshots": SavedByTest(
+        "subsystems/share/test_snapshots_tab.py", "test_selected_snapshot_or_all_are_deleted", "share-snapshots"
+    ),
     "share-tune": SavedByTest(
         "subsystems/share/test_speed_dialogs.py",
         "test_without_round_trips_a_share_is_tuned_only_unmeasured",

@@ -10,8 +10,8 @@ from itertools import takewhile
 from pathlib import Path
 
 from nascluster_node import failover
+from nascluster_node.bind_mounts import bind_mount
 from nascluster_node.folder_ages import backup_directory, note_folders
-from nascluster_node.isolation import bind_mount
 from nascluster_node.names import is_internal_name
 
 from nascluster_backup.errors import BackupError, Cause

@@ -14,7 +14,6 @@ from typing import IO
 _LIBC = ctypes.CDLL(None, use_errno=True)
 _CLONE_NEWNS = 0x20000
 _MS_REC_SLAVE = 0x4000 | 0x80000
-_MS_BIND = 0x1000
 _MNT_DETACH = 2
 _PR_SET_PDEATHSIG = 1
 _LAST_OUTPUT_BYTES = 2000
@@ -30,17 +29,6 @@ def enter_private_namespace(directory: Path) -> None:
         or _LIBC.mount(b"tmpfs", bytes(directory), b"tmpfs", 0, b"mode=700")
     ):
         raise OSError(ctypes.get_errno(), "cannot create a mount namespace")
-
-
-@contextmanager
-def bind_mount(source: Path, directory: Path) -> Iterator[None]:
-    """Show `source` at an existing directory during the block."""
-    if _LIBC.mount(bytes(source), bytes(directory), None, _MS_BIND, None):
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), str(directory))
-    try:
-        yield
-    finally:
-        detach_mount(directory)
 
 
 def detach_mount(directory: Path) -> None:

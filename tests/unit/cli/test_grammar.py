@@ -61,6 +61,7 @@ OTHER_MEANINGS = {
 # Commands that are named after what they list.
 PLURALS = {
     "The singular is a released command with arguments": ("etcd locks", "gluster snapshot schedules"),
+    "It is named as for GlusterFS": ("share snapshot schedules",),
     "A report, not a list of objects that can be managed": (
         "alerts",
         "node versions",
@@ -86,6 +87,7 @@ INCOMPLETE_GROUPS = {
         "ceph s3 key",
         "ceph s3 rule",
         "failover-volume",
+        "share snapshot",
     ),
     "Listed by `ceph image list`": ("ceph trash", "ceph snapshot"),
 }

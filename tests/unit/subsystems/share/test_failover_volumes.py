@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from nasclustergui.cluster.protection.sources import require_share_source, share_sources
+from nasclustergui.cluster.protection.sources import require_share_source
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk
@@ -281,10 +281,8 @@ def test_every_preset_is_created_on_the_holder(purpose: SharePurpose) -> None:
     assert "glusterfs" not in commands(plan)
 
 
-def test_no_backup_of_a_glusterfs_volume_counts_for_the_share() -> None:
-    assert [source.volume for source in share_sources(HEALTHY) if source.share == "projects"] == [""]
-    with pytest.raises(InvalidInput, match="cannot be backed up"):
-        require_share_source(HEALTHY, "projects")
+def test_share_is_a_source_for_backups() -> None:
+    assert require_share_source(HEALTHY, "projects").location == "fast/projects"
 
 
 def test_share_can_flush_every_write() -> None:
