@@ -35,8 +35,8 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec, size_limit
 from nasclustergui.subsystems.share.smb.plans import require_features, require_modules, require_registry_share
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.storage.conversion import convert_share
-from nasclustergui.subsystems.share.storage.interface import SizeLimitChange, StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named
+from nasclustergui.subsystems.share.storage.interface import SizeLimitChange
+from nasclustergui.subsystems.share.storage.lookup import storage_named
 from nasclustergui.subsystems.share.subvolumes.consequences import leftover_limit
 from nasclustergui.subsystems.share.subvolumes.parameters import share_schedules
 
@@ -99,9 +99,7 @@ def plan_move_share(
         consequences.append(Consequence(Severity.INFO, _("The share stays on its volume for now"), text))
     else:
         consequences += switch_consequences(state, share, move, storage)
-        backup_steps, backup_consequences = _backup_change(facts, move, cluster)
-        if backup_steps:
-            require_feature(storage, StorageFeature.BACKUPS)
+        _steps, backup_consequences = _backup_change(facts, move, cluster)
         consequences += backup_consequences
     copy = _plan_copy(state, facts, move, mount.path, cluster, copy_only=copy_only)
     return replace(_part(move, cluster, preparation, then=copy), consequences=sort_by_severity(consequences))
