@@ -77,7 +77,7 @@ class FileRestoreFlow(Flow):
             if separator and location.volume == volume and PurePosixPath(folder).is_relative_to(location.directory)
         ]
         location = max(candidates, key=lambda location: len(location.directory), default=None)
-        return location and BrowserPosition(location, folder=folder)
+        return BrowserPosition(location, folder=folder) if location else None
 
     def on_plan_discarded(self, plan: Plan) -> None:
         if position := self._positions_by_plan_title.pop(plan.title, None):

@@ -33,7 +33,6 @@ from nasclustergui.subsystems.share.smb.program_plans import plan_allow_programs
 from nasclustergui.subsystems.share.smb.update_plans import plan_update_share
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.interface import StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.subvolumes.actions import (
     copy_on_write_actions,
     share_snapshot_actions,
@@ -56,14 +55,6 @@ def row_actions() -> dict[str, list[RowAction]]:
         "users": [*_user_actions(), *domain_actions()],
         "nodes": _node_actions(),
     }
-
-
-def _needs(feature: StorageFeature) -> Callable[[ShareState, SmbShare], str]:
-    return lambda state, share: storage_of(state, share).missing_feature_reason(feature)
-
-
-def _import_obstacle(state: ShareState, share: SmbShare) -> str:
-    return unavailable_in_recordings(state, share) or _needs(StorageFeature.IMPORT)(state, share)
 
 
 def _tuning_obstacle(state: ShareState, item: SmbShare | ExportRow) -> str:
@@ -187,7 +178,7 @@ def _share_actions() -> list[RowAction]:
             "download",
             _dialog("file_import.dialogs.import_files:ImportFilesDialog"),
             applies_to=lambda share: share.volume,
-            unavailable_reason=_import_obstacle,
+            unavailable_reason=unavailable_in_recordings,
             keywords="migrate move copy old nas rsync usb",
         ),
         *_move_actions(),

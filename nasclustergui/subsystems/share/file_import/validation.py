@@ -22,8 +22,6 @@ from nasclustergui.subsystems.share.file_import.model import (
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.permissions.model import AclKind
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
-from nasclustergui.subsystems.share.storage.interface import StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_of
 
 SOURCE_FORMS = "ssh://root@HOST/PATH, smb://USER@HOST/SHARE, /PATH"
 _PORTS = {ImportSourceKind.SSH: 22, ImportSourceKind.SMB: 445}
@@ -65,7 +63,6 @@ def default_permissions(share: SmbShare, source: ImportSource) -> ImportPermissi
 
 def import_nodes(state: ShareState, share: SmbShare) -> list[str]:
     """Return the nodes that can run an import. Raises InvalidInput if there is none."""
-    require_feature(storage_of(state, share), StorageFeature.IMPORT)
     if share.volume and not share.uses_libgfapi and "%" not in share.path:
         names = [
             node.name

@@ -16,6 +16,7 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UNIT_TIMEOUT
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.model import NFS_PORT, UNIT, VOLUME_PORTS, NfsConfig, NfsExport
+from nasclustergui.subsystems.share.storage.lookup import storage_named
 
 _RESTART_SERVICES = 'systemctl daemon-reload && systemctl try-restart -- "$@"'
 _MASK = 'systemctl -q disable --now "$1" && systemctl -q mask "$1"'
@@ -34,7 +35,7 @@ def with_needed_servers(state: ShareState, config: NfsConfig) -> NfsConfig:
 
 def with_volume_port(state: ShareState, config: NfsConfig, export: NfsExport) -> NfsExport:
     """Return the export with the port of its volume's server. Raises InvalidInput."""
-    if export.volume not in state.failover_volumes:
+    if not storage_named(state, export.volume).is_failover:
         return replace(export, volume_port=0)
     ports = {volume: exports[0].port for volume, exports in config.exports_by_failover_volume.items()}
     usable = VOLUME_PORTS if config.has_node_servers else (NFS_PORT, *VOLUME_PORTS)

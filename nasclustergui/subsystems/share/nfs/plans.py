@@ -38,8 +38,6 @@ from nasclustergui.subsystems.share.smb.round_trips import (
     unix_account_steps,
 )
 from nasclustergui.subsystems.share.smb.update_plans import posix_locking_consequences, posix_locking_steps
-from nasclustergui.subsystems.share.storage.interface import StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named
 from nasclustergui.subsystems.share.volume_options import (
     volume_options_consequence,
     volume_options_step,
@@ -50,7 +48,6 @@ from nasclustergui.subsystems.share.volume_options import (
 def plan_create_export(state: ShareState, export: NfsExport, cluster: str, owner: str = "") -> Plan:
     """Plan a new export. `owner` is as for `plan_set_export_owner`, or "" for the default."""
     config = require_config(state)
-    require_feature(storage_named(state, export.volume), StorageFeature.NFS, field="volume")
     export = replace(validate_export(with_volume_port(state, config, export)), id=config.revision + 1)
     refuse_copy_of_share(state, export.volume, export.directory)
     if existing := config.find_export(export.name):

@@ -70,8 +70,8 @@ from nasclustergui.subsystems.share.smb.validation import (
     validate_preset,
     with_account_names,
 )
-from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange, StorageFeature
-from nasclustergui.subsystems.share.storage.lookup import require_feature, storage_named, storage_of
+from nasclustergui.subsystems.share.storage.interface import ShareStorage, SizeLimitChange
+from nasclustergui.subsystems.share.storage.lookup import storage_named, storage_of
 from nasclustergui.subsystems.share.subvolumes.consequences import (
     kept_snapshot_consequences,
     leftover_limit,
@@ -81,10 +81,6 @@ from nasclustergui.subsystems.share.texts import connected_clients_text, unsaved
 from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile, share_parameters
 
 _LOCKED_RESOURCES = ("share/smb",)
-_FEATURES_BY_SETTING = {
-    "size_limit": StorageFeature.SIZE_LIMITS,
-    "previous_versions": StorageFeature.PREVIOUS_VERSIONS,
-}
 
 
 @rebuildable_from_fresh_state
@@ -351,9 +347,6 @@ def _essential(parameters: Mapping[str, str]) -> dict[str, str]:
 
 def require_features(storage: ShareStorage, spec: ShareSpec, current: ShareSpec | None = None) -> None:
     """Refuse to turn on a setting that the volume does not offer."""
-    for name, feature in _FEATURES_BY_SETTING.items():
-        if getattr(spec, name) and not (current and getattr(current, name)):
-            require_feature(storage, feature, field=name if name == "size_limit" else "")
     has_common_bins = spec.recycle_bin and spec.purpose is not SharePurpose.HOMES
     reason = storage.recycle_bin_obstacle(spec.directory.strip("/"))
     if reason and has_common_bins and not (current and current.recycle_bin):

@@ -27,9 +27,9 @@ class FailoverStorage(ShareStorage):
     is_failover = True
 
     def missing_feature_reason(self, feature: StorageFeature) -> str:
-        return {
-            StorageFeature.TUNING: _("Tuning sets GlusterFS options, which a failover volume does not have."),
-        }.get(feature, "")
+        if feature is StorageFeature.TUNING:
+            return _("Tuning sets GlusterFS options, which a failover volume does not have.")
+        return ""
 
     def client_addresses(self) -> list[str]:
         return [self.state.require_failover_volume(self.volume).address]

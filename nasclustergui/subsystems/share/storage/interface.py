@@ -16,11 +16,7 @@ from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
 class StorageFeature(Enum):
     """What not every kind of volume offers."""
 
-    PREVIOUS_VERSIONS = auto()
     SHARE_SNAPSHOTS = auto()
-    SIZE_LIMITS = auto()
-    NFS = auto()
-    IMPORT = auto()
     TUNING = auto()
 
 

@@ -8,7 +8,7 @@ from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
 from nasclustergui.subsystems.share.storage.gluster import GlusterStorage
-from nasclustergui.subsystems.share.storage.interface import ShareStorage, StorageFeature
+from nasclustergui.subsystems.share.storage.interface import ShareStorage
 
 
 def storage_of(state: ShareState, share: SmbShare | NfsExport) -> ShareStorage:
@@ -29,8 +29,3 @@ def shareable_volumes(state: ShareState) -> list[str]:
     """Return the volumes on which a share can be created. GlusterFS is the default, so its volumes come first."""
     started = (name for name, volume in state.volumes.items() if volume.is_started)
     return list(dict.fromkeys((*started, *state.failover_volumes)))
-
-
-def require_feature(storage: ShareStorage, feature: StorageFeature, *, field: str = "") -> None:
-    if reason := storage.missing_feature_reason(feature):
-        raise InvalidInput(reason, field=field)
