@@ -135,7 +135,7 @@ def test_holder_is_cut_off_during_a_backup_and_a_restore(office: Lab) -> None:
     start_slow_backup(office)
     on_holder(office, "rm -r docs")
     words = ("restore", "files", f"--share={FAST_SHARE}", f"--from={JOB}", "docs", "--yes")
-    pause_restore = "until pkill -STOP -f '^[^ ]*restic .* restore '; do sleep 0.05; done"
+    pause_restore = "until pkill -STOP -f '^[^ ]*restic .* restore .*--target=/proc/'; do sleep 0.05; done"
     with Writer(office, FAST_SHARE, flushes=True) as writer, ThreadPoolExecutor() as executor:
         restore = executor.submit(run_app, office, *words, status=1)
         office.sh(1, pause_restore, timeout=WAIT_SECONDS)
