@@ -13,7 +13,6 @@ from nasclustergui.core.object_status import member_path
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.subsystems.share.availability import node_names
 from nasclustergui.subsystems.share.ctdb.columns import node_columns, node_json
-from nasclustergui.subsystems.share.failover.columns import volume_columns, volume_json
 from nasclustergui.subsystems.share.guards import config_read_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import export_rows, export_table
@@ -24,6 +23,8 @@ from nasclustergui.ui.tables.columns import build_text_rows
 
 
 def state_json(state: ShareState) -> dict[str, Any]:
+    from nasclustergui.subsystems.share.failover.columns import volume_json
+
     return {
         "smb": None if config_read_error(state) else [share_json(state, share) for share in state.shares],
         "nfs": nfs_json(state),
@@ -41,6 +42,8 @@ def print_status_tables(state: ShareState | None, error: NasError | None, health
     nodes = build_text_rows([name_column._replace(title=_("Share node")), *other_columns], node_names(state))
     print_table(health.add_to_table(nodes, [member_path(SAMBA_PATH, name) for name in node_names(state)]))
     if volumes := list(state.failover_volumes.values()):
+        from nasclustergui.subsystems.share.failover.columns import volume_columns
+
         print_line()
         paths = [failover_volume_path(volume.name) for volume in volumes]
         print_table(health.add_to_table(build_text_rows(volume_columns(state), volumes), paths))
