@@ -20,6 +20,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.drain import DrainKeyState
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.backup.plans.jobs import plan_create_job
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
 from nasclustergui.subsystems.balancer.following.plans import plan_follow_service
 from nasclustergui.subsystems.docker.plans.access import plan_unlock
@@ -38,6 +39,7 @@ from nasclustergui.subsystems.share.tuning.profiles import WorkloadProfile
 from tests.plans.docker import UNLOCK_KEY
 from tests.plans.failover_volumes import LOGIN
 from tests.support import failover_states, nfs, share_moves
+from tests.support.backup_jobs import FAILOVER_JOB, credentials
 from tests.support.s3_setup_states import SPEC, finished_facts
 from tests.support.share_speed import volume_options
 from tests.support.surveyed_remedies import CLUSTER, SURVEYED_PLANNERS
@@ -108,6 +110,9 @@ def _tune(state: ClusterState, name: str) -> Plan:
 
 # These need a choice or a further reading. Each takes the problem's state and the action's subject.
 PLANNERS: dict[str, Callable[[ClusterState, str], Plan]] = {
+    "backup.create": lambda state, _subject: plan_create_job(
+        _of(state, "backup"), FAILOVER_JOB, credentials(), CLUSTER
+    ),
     "balancer.follow": _follow_service,
     "docker.unlock": lambda state, node: plan_unlock(_of(state, "docker"), node.split(), UNLOCK_KEY, CLUSTER),
     "drbd.promote": lambda state, path: plan_promote(_of(state, "drbd"), *path.split("/"), CLUSTER, force=True),
