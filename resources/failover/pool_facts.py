@@ -29,7 +29,8 @@ def main() -> None:
         json.dump(answers, sys.stdout)
 
 
-try:
-    main()
-except (rados.Error, rbd.Error) as error:
-    sys.exit(str(error))
+if __name__ == "__main__":
+    try:
+        main()
+    except (rados.Error, rbd.Error) as error:
+        sys.exit(str(error))

@@ -48,7 +48,8 @@ def main(pool_name: str, limit: str, *settings: str) -> None:
         json.dump({"flush_milliseconds": round(milliseconds, 1), "short_timeouts": is_fast}, sys.stdout)
 
 
-try:
-    main(*sys.argv[1:])
-except rados.Error as error:
-    sys.exit(str(error))
+if __name__ == "__main__":
+    try:
+        main(*sys.argv[1:])
+    except rados.Error as error:
+        sys.exit(str(error))
