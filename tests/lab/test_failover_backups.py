@@ -11,7 +11,7 @@ import pytest
 from tests.lab.backup_commands import distant_schedules, password_option, run_json
 from tests.lab.backup_runner import WAIT_SECONDS, disk_target, install_restic, start_rest_server
 from tests.lab.cluster import Lab
-from tests.lab.failover_cluster import Writer, blocklist, holder, move_volume, wait_until_recovered
+from tests.lab.failover_cluster import Writer, blocklist, holder, mounting_nodes, move_volume, wait_until_recovered
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
@@ -142,7 +142,7 @@ def test_holder_is_cut_off_during_a_backup_and_a_restore(office: Lab) -> None:
         office.unplug(1)
         try:
             writer.wait_for_writes()
-            successor = holder(office, VOLUME)
+            (successor,) = set(mounting_nodes(office, VOLUME)) - {1}  # Node 1 keeps its mount until it is back.
         finally:
             office.plug(1)
         assert wait_for_result(office, 1)["outcome"] == "failed"
