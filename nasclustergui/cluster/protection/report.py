@@ -82,13 +82,12 @@ def _failover_items(
     state: ClusterState, volume: FailoverVolume, sources: list[BackupSource], facts: ProtectionFacts
 ) -> Iterator[Protection]:
     ceph = state.state_of(CEPH)
+    pools = ceph.pools if ceph else ()
     item = Protection(
         DataKind.FAILOVER_VOLUME,
         volume.name,
         source=BackupSource(volume.name),
-        redundancy=next((redundancy_text(pool) for pool in ceph.pools if pool.name == FAILOVER_POOL), "")
-        if ceph
-        else "",
+        redundancy=next((redundancy_text(pool) for pool in pools if pool.name == FAILOVER_POOL), ""),
         stale=any(subsystem.id in state.read_errors for subsystem in (SHARE, BACKUP)),
         last_verified=(volume.scrub.passed_at or None) if volume.scrub else None,
         verification=brief_scrub_text(volume.scrub),
@@ -109,7 +108,9 @@ def _with_subvolume_snapshots(
     own = volume.subvolume_of(path) or subvolumes.get("")
     if own is None or (not path and len(subvolumes) > 1):
         return item
-    since = 0.0 if path == own.name else folder.since if folder else None
+    since = folder.since if folder else None
+    if path == own.name:
+        since = 0.0
     times = [each.created_at for each in own.snapshots if since is not None and each.created_at > since]
     return replace(item, snapshots=len(times), last_snapshot=max(times, default=None))
 

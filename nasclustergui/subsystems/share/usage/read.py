@@ -26,7 +26,7 @@ def failover_usage_target(volume: str, cluster: str) -> UsageTarget[ShareManager
 
 
 def scan_on_holder(manager: ShareManager, volume: str, directory: str, job: Job) -> UsageReport:
-    """Find the holder anew, since a scan is repeated after a move. Raises NasError or Cancelled."""
+    """Look up the holder each time, since a scan is repeated after a move. Raises NasError or Cancelled."""
     (holder,) = FailoverStorage(manager.read(job), volume).working_nodes()
     scan = UsageScan(volume, directory, job)
     scan.run_part(manager.nodes[holder.name], bundled_script("failover", "scan_usage.py"), (volume, directory), job)
