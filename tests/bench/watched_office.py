@@ -9,7 +9,8 @@ from contextlib import contextmanager
 
 from tests.bench.watched_lab import ROOT
 from tests.faults.life import features
-from tests.faults.life.office import LAB, Office
+from tests.faults.life.office import Office
+from tests.faults.life.storage import GLUSTER
 from tests.lab.cluster import Lab, take_down
 from tests.lab.inside import hub_command
 from tests.lab.new_cluster import MANAGERS, Workstation
@@ -34,8 +35,8 @@ def office_workstation() -> Iterator[Workstation]:
     take_down_stale()
     name = process_lab_name("watch")
     try:
-        with Lab.up(name=name, **(LAB | {"nodes": len(MANAGERS)})) as lab:
-            office = Office(lab, log=lab.paths.root / "office.log", program=PATIENT_PROGRAM)
+        with Lab.up(name=name, **{**GLUSTER.lab_options, "nodes": len(MANAGERS)}) as lab:
+            office = Office(lab, GLUSTER, log=lab.paths.root / "office.log", program=PATIENT_PROGRAM)
             for feature in FEATURES:
                 feature(office)
             yield office.first_workstation

@@ -10,8 +10,10 @@ from tests.faults.campaign import Campaign
 from tests.faults.failover import campaign as failover
 from tests.faults.failover.events import EVENTS as FAILOVER_EVENTS
 from tests.faults.kinds import Kind, possible_faults
-from tests.faults.life.campaign import EVENTS_PER_SEED, NO_EVENT, LifeCampaign
-from tests.faults.life.events import EVENTS, draw_events
+from tests.faults.life import failover as failover_life
+from tests.faults.life.campaign import NO_EVENT, LifeCampaign
+from tests.faults.life.events import EVENTS
+from tests.faults.life.storage import FAILOVER, GLUSTER
 from tests.faults.report import progress_line, summary
 from tests.faults.results import Mode, Result, append_result, has_passed, load_results
 from tests.faults.scenes import SCENES
@@ -45,8 +47,11 @@ def build_parser() -> argparse.ArgumentParser:
     add("--summary", type=Path, nargs="*", metavar="FILE", help="only sum up the results of earlier runs")
     add = parser.add_argument_group("the life campaign").add_argument
     add("--life", action="store_true", help="take one cluster with every office feature through random events")
-    add("--length", type=int, default=EVENTS_PER_SEED, metavar="N", help="how many events (default: %(default)s)")
-    add("--event", nargs="+", choices=[*EVENTS, NO_EVENT], default=[], metavar="NAME", help="run these: %(choices)s")
+    add("--without-gluster", action="store_true", help="keep the files on a failover volume")
+    lengths = f"{GLUSTER.events_per_seed}, or {FAILOVER.events_per_seed} without GlusterFS"
+    add("--length", type=int, metavar="N", help=f"how many events (default: {lengths})")
+    events = [*EVENTS | failover_life.EVENTS, NO_EVENT]
+    add("--event", nargs="+", choices=events, default=[], metavar="NAME", help="run these: %(choices)s")
     add("--keep", metavar="LAB", help="leave the lab up under this name, and continue on it if it exists")
     add("--patient", action="store_true", help="give the application ten times its time limits, for a busy host")
     add = parser.add_argument_group("the campaign for failover volumes").add_argument
@@ -103,16 +108,17 @@ def run_campaign(options: argparse.Namespace) -> bool:
 
 
 def run_life_campaign(options: argparse.Namespace) -> bool:
-    if options.list:
-        print(*draw_events(options.seed, options.length), sep="\n")
-        return True
     campaign = LifeCampaign(
         seed=options.seed,
         lab_name=options.keep or Campaign().lab_name,
         output=options.output,
         keeps_lab=bool(options.keep),
         is_patient=options.patient,
+        storage=FAILOVER if options.without_gluster else GLUSTER,
     )
+    if options.list:
+        print(*campaign.drawn_events(options.length), sep="\n")
+        return True
     results = campaign.run(options.length, options.event)
     passed = sum(not result.failures for result in results)
     print("", *results, f"{passed} of {len(results)} passed", sep="\n")

@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 
 from tests.faults.life import features
-from tests.faults.life import office as life_office
 from tests.faults.life.documents import TEAM_SHARE
 from tests.faults.life.judges import expecting_alert
 from tests.faults.life.office import BACKUP_JOB, Office
+from tests.faults.life.storage import GLUSTER
 from tests.lab.cluster import Lab
 from tests.lab.services.shares import FLOATING_ADDRESSES, SMB_PASSWORD
 from tests.lab.standalone_nas import StandaloneNas, running_nas
@@ -25,7 +25,7 @@ from tests.tools.package_check import newest
 from tests.tools.parts import ROOT
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-LAB = life_office.LAB | {"nodes": 3}
+LAB = {**GLUSTER.lab_options, "nodes": 3}
 SHARE = f"//{FLOATING_ADDRESSES[0]}/{TEAM_SHARE}"
 OUTSIDE_CHECKOUT = ("env", "--chdir=/", "--unset=PYTHONPATH", "QT_QPA_PLATFORM=offscreen", "NAS_SMOKE_SECONDS=600")
 
@@ -42,7 +42,7 @@ def wheel_program(tmp_path_factory: pytest.TempPathFactory) -> tuple[str, ...]:
 
 @pytest.fixture(scope="module")
 def office(wheel_program: tuple[str, ...], cluster: Lab) -> Office:
-    office = Office(cluster, log=cluster.paths.root / "office.log", program=wheel_program)
+    office = Office(cluster, GLUSTER, log=cluster.paths.root / "office.log", program=wheel_program)
     features.install_machines(office)
     features.start_outside_servers(office)
     features.set_up_cluster(office)

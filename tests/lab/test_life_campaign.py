@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.faults.life.campaign import EVENTS_PER_SEED, LifeCampaign
+from tests.faults.life.campaign import LifeCampaign
+from tests.faults.life.storage import GLUSTER
 from tests.lab.requirements import lab_name, require_lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -17,4 +18,4 @@ def test_features_survive_the_events(seed: int, output: Path) -> None:
     require_lab()
     setup, *events = LifeCampaign(seed, lab_name("life"), output / f"life-{seed}.jsonl").run()
     assert {result.event: result.failures for result in (setup, *events) if result.failures} == {}
-    assert len(events) == EVENTS_PER_SEED
+    assert len(events) == GLUSTER.events_per_seed

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import asdict, dataclass, field
 from functools import partial
@@ -14,11 +14,12 @@ from random import Random
 
 from nasclustergui.console.exit_codes import Exit
 from tests.faults.clients import ClientFailure
-from tests.faults.life.documents import Documents
-from tests.faults.life.events import EVENTS, draw_events, is_possible
+from tests.faults.life import failover
+from tests.faults.life.events import EVENTS, Event, draw_events, is_possible
 from tests.faults.life.features import FEATURES, set_up_office
 from tests.faults.life.judges import JUDGES, expecting_alert
-from tests.faults.life.office import LAB, CommandFailure, Office
+from tests.faults.life.office import CommandFailure, Office
+from tests.faults.life.storage import GLUSTER, Storage
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
 from tests.lab.node_logs import keep_for_test
@@ -26,7 +27,6 @@ from tests.lab.paths import LabError, LabPaths
 from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.lab.program import PROGRAM
 
-EVENTS_PER_SEED = 10
 NO_EVENT = "none"  # only runs the judges
 COMMANDS = "commands"  # stands for the event itself among the failures
 SETTLE_SECONDS = 180
@@ -62,8 +62,16 @@ class LifeCampaign:
     output: Path
     keeps_lab: bool = False
     is_patient: bool = False
+    storage: Storage = GLUSTER
 
-    def run(self, count: int = EVENTS_PER_SEED, named_events: Sequence[str] = ()) -> list[EventResult]:
+    @property
+    def events(self) -> Mapping[str, Event]:
+        return failover.EVENTS if self.storage.is_failover else EVENTS
+
+    def drawn_events(self, count: int | None = None) -> list[str]:
+        return draw_events(self.seed, self.storage.events_per_seed if count is None else count, self.events)
+
+    def run(self, count: int | None = None, named_events: Sequence[str] = ()) -> list[EventResult]:
         """Run the named events, or those of the seed that the lab has not seen. A failed command ends the run."""
         self.output.parent.mkdir(parents=True, exist_ok=True)
         results = []
@@ -77,32 +85,34 @@ class LifeCampaign:
     @contextmanager
     def _open_office(self) -> Iterator[Office]:
         is_continued = self.keeps_lab and LabPaths(self.lab_name).spec.exists()
-        lab = Lab.open(self.lab_name) if is_continued else Lab.up(name=self.lab_name, **LAB)
+        lab = Lab.open(self.lab_name) if is_continued else Lab.up(name=self.lab_name, **self.storage.lab_options)
         try:
             program = PATIENT_PROGRAM if self.is_patient else PROGRAM
-            yield Office(lab, log=self.output.with_suffix(".log"), program=program)
+            yield Office(lab, self.storage, log=self.output.with_suffix(".log"), program=program)
         finally:
             if not self.keeps_lab:
                 lab.down()
 
     def _actions(
-        self, office: Office, count: int, named_events: Sequence[str]
+        self, office: Office, count: int | None, named_events: Sequence[str]
     ) -> Iterator[tuple[str, Callable[[], None]]]:
         if len(office.state.finished_features) < len(FEATURES):
             yield "setup", partial(set_up_office, office)
-        for event in named_events or draw_events(self.seed, count)[len(office.state.past_events) :]:
+        for event in named_events or self.drawn_events(count)[len(office.state.past_events) :]:
             yield event, partial(self._apply, office, event)
 
     def _apply(self, office: Office, event: str) -> None:
         past_events = office.state.past_events
         if event == NO_EVENT:
             return
+        if event not in self.events:
+            raise LabError(f"the event {event} does not apply to this kind of storage")
         if not is_possible(event, past_events):
             raise LabError(f"the cluster has nothing to {event}")
         past_events.append(event)
         try:
-            with on_hub(self.lab_name), Documents(office.folder).being_written():
-                EVENTS[event](office, Random(f"{self.seed}:{len(past_events)}"))
+            with on_hub(self.lab_name), office.documents.being_written():
+                self.events[event](office, Random(f"{self.seed}:{len(past_events)}"))
         finally:
             office.save()
 
@@ -158,10 +168,10 @@ def _repeat_until_settled(run: Callable[[str], str], line: str, *, only_status: 
 
 def _ask_judges(office: Office, result: EventResult) -> None:
     """The other judges work while the alert is on its way."""
-    documents = Documents(office.folder)
+    judges = failover.JUDGES if office.storage.is_failover else JUDGES
     with result.recording("alert"), ExitStack() as stack:
         with result.recording("alert"):
             stack.enter_context(expecting_alert(office))
-        for name, judge in JUDGES.items():
+        for name, judge in judges.items():
             with result.recording(name):
-                judge(office, documents)
+                judge(office, office.documents)

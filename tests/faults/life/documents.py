@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import os
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
-from itertools import cycle
+from itertools import cycle, islice
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 
 from tests.faults.clients import ClientFailure
 from tests.lab.nfs_client import NfsClient
 from tests.lab.paths import LabError
-from tests.lab.services.shares import FLOATING_ADDRESSES, SMB_PASSWORD, SMB_USER
+from tests.lab.services.shares import SMB_PASSWORD, SMB_USER
 from tests.lab.shell import run
 
 TEAM_SHARE = "team"
@@ -55,7 +55,8 @@ def read_tree(folder: Path) -> dict[str, bytes]:
 class Documents:
     """A file whose last change was not acknowledged is in doubt, and may have any content or be missing."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, addresses: Sequence[str]) -> None:
+        self._addresses = addresses
         self._acknowledged = folder / "acknowledged"
         self._in_doubt = folder / "in-doubt"
         self._acls = folder / "acls"
@@ -77,19 +78,20 @@ class Documents:
     def edit(self) -> None:
         """Write new files through every address. Over SMB, also overwrite one and delete one."""
         folder = _new_name()
+        first, second, third = addresses = list(islice(cycle(self._addresses), 3))
         for share in SMB_SHARES:
             earlier_files = sorted(self.expected(share))
-            smbclient(FLOATING_ADDRESSES[0], share, f"mkdir {folder}")
-            for address in FLOATING_ADDRESSES:
+            smbclient(first, share, f"mkdir {folder}")
+            for address in addresses:
                 self._put(address, share, f"{folder}/{_new_name()}")
             if earlier_files:
-                self._put(FLOATING_ADDRESSES[1], share, earlier_files[0])
+                self._put(second, share, earlier_files[0])
                 with self.changing(share, earlier_files[-1], content=None):
-                    smbclient(FLOATING_ADDRESSES[2], share, f"del {earlier_files[-1]}")
-        _write(self._acls / folder, read_windows_acl(FLOATING_ADDRESSES[0], folder).encode())
+                    smbclient(third, share, f"del {earlier_files[-1]}")
+        _write(self._acls / folder, read_windows_acl(first, folder).encode())
 
     def write_over_nfs(self) -> None:
-        for address in FLOATING_ADDRESSES:
+        for address in self._addresses:
             name = _new_name()
             content = os.urandom(FILE_BYTES)
             with closing(NfsClient(address, f"/{EXPORT}", uid=NFS_UID)) as client, self.changing(EXPORT, name, content):
@@ -101,7 +103,7 @@ class Documents:
         finished = threading.Event()
 
         def write() -> None:
-            addresses = cycle(FLOATING_ADDRESSES)
+            addresses = cycle(self._addresses)
             while not finished.wait(WRITE_INTERVAL):
                 with suppress(ClientFailure, LabError):
                     self._put(next(addresses), TEAM_SHARE, _new_name())

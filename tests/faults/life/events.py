@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from pathlib import PurePosixPath
 from random import Random
 
 from tests.faults.life.features import hand_over_profile
-from tests.faults.life.office import REPLICAS, Member, Office
+from tests.faults.life.office import REPLICAS, WAIT_SECONDS, Member, Office
 from tests.lab.paths import LabError
 from tests.lab.power import switch_on
 from tests.lab.procs import wait_until
 from tests.lab.services.shares import VOLUME
 
-WAIT_SECONDS = 300
 # An event that takes something away needs an earlier one that has added it.
 PREREQUISITES = {"shrink": "grow", "remove": "add"}
 
@@ -50,7 +49,7 @@ def rebuild_node(office: Office, random: Random) -> None:
     member = random.choice(office.members)
     office.lab.reinstall(member.machine)
     office.prepare_system(member.machine)
-    _wait_until_missed(office, member)
+    wait_until_missed(office, member)
     office.change(f"node rebuild {member.name} {office.first_login(member)}")
 
 
@@ -61,7 +60,7 @@ def replace_node(office: Office, random: Random) -> None:
     _delete_snapshots(office)
     lab.poweroff(old.machine)
     office.members.remove(old)
-    _wait_until_missed(office, old)
+    wait_until_missed(office, old)
     new = office.add_machine(old.role)
     disks = " ".join(f"--disk={lab.add_disk(new.machine)}" for _brick in bricks)
     host = lab.address(new.machine)
@@ -111,7 +110,7 @@ def maintain_node(office: Office, random: Random) -> None:
 
 def shut_down(office: Office, random: Random) -> None:
     office.change("cluster shutdown")
-    _wait_for(lambda: not any(node.on for node in office.lab.status()), "all nodes are off")
+    wait_for(lambda: not any(node.on for node in office.lab.status()), "all nodes are off")
     _start(office, random)
 
 
@@ -124,7 +123,8 @@ def cut_power(office: Office, random: Random) -> None:
     _start(office, random)
 
 
-EVENTS: dict[str, Callable[[Office, Random], None]] = {
+Event = Callable[[Office, Random], None]
+EVENTS: dict[str, Event] = {
     "add": add_node,
     "grow": grow_volume,
     "shrink": shrink_volume,
@@ -145,12 +145,12 @@ def is_possible(event: str, past_events: Sequence[str]) -> bool:
     return event not in PREREQUISITES or past_events.count(PREREQUISITES[event]) > past_events.count(event)
 
 
-def draw_events(seed: int, count: int) -> list[str]:
+def draw_events(seed: int, count: int, events: Collection[str] = EVENTS) -> list[str]:
     """Return events in random order. None is repeated before all have happened."""
     random = Random(seed)
     drawn: list[str] = []
     for position in range(count):
-        due = [event for event in EVENTS if drawn.count(event) == position // len(EVENTS)]
+        due = [event for event in events if drawn.count(event) == position // len(events)]
         drawn.append(random.choice([event for event in due if is_possible(event, drawn)]))
     return drawn
 
@@ -173,15 +173,16 @@ def _delete_snapshots(office: Office) -> None:
     office.change(f"gluster snapshot delete volume {VOLUME} --confirm={VOLUME} --ensure")
 
 
-def _wait_until_missed(office: Office, lost: Member) -> None:
+def wait_until_missed(office: Office, lost: Member) -> None:
     others = [machine for machine in office.machines if machine != lost.machine]
+    query = "timeout 20 ctdb status" if office.storage.is_failover else "gluster pool list"
 
     def is_missed() -> bool:
-        return all("Disconnected" in office.lab.exec(machine, "gluster", "pool", "list").stdout for machine in others)
+        return all("disconnected" in office.lab.sh(machine, query, check=False).stdout.lower() for machine in others)
 
-    _wait_for(is_missed, f"the pool misses {lost.name}")
+    wait_for(is_missed, f"the other nodes miss {lost.name}")
 
 
-def _wait_for(condition: Callable[[], bool], description: str) -> None:
+def wait_for(condition: Callable[[], bool], description: str) -> None:
     if not wait_until(condition, WAIT_SECONDS, pause=3):
         raise LabError(f"waited in vain until {description}")

@@ -13,7 +13,7 @@ from tests.lab.inside import start_on_hub
 from tests.lab.new_cluster import MANAGERS
 from tests.lab.paths import HUB_ADDRESS
 from tests.lab.restic import debian13_program
-from tests.lab.services.shares import SMB_PASSWORD, SMB_USER, VOLUME
+from tests.lab.services.shares import SMB_PASSWORD, SMB_USER
 from tests.lab.shell import run
 
 WEBHOOK_PORT = 9999
@@ -52,12 +52,19 @@ def add_accounts(office: Office) -> None:
     office.change(f"share group create sales --member={SMB_USER}")
 
 
+def _flush_option(office: Office) -> str:
+    """smbclient does not flush, and a failover volume promises only flushed files after a power cut."""
+    return "--flush-writes" if office.storage.is_failover else ""
+
+
 def add_team_share(office: Office) -> None:
-    office.change(f"share create {TEAM_SHARE} {VOLUME} --user=@sales --size-limit={SIZE_LIMIT_MIB}MiB")
+    options = f"--user=@sales --size-limit={SIZE_LIMIT_MIB}MiB {_flush_option(office)}"
+    office.change(f"share create {TEAM_SHARE} {office.storage.volume} {options}")
 
 
 def add_windows_share(office: Office) -> None:
-    office.change(f"share create {WINDOWS_SHARE} {VOLUME} --purpose=windows --admin={SHARE_ADMIN}")
+    options = f"--purpose=windows --admin={SHARE_ADMIN} {_flush_option(office)}"
+    office.change(f"share create {WINDOWS_SHARE} {office.storage.volume} {options}")
 
 
 def set_windows_acl(office: Office) -> None:
@@ -66,21 +73,29 @@ def set_windows_acl(office: Office) -> None:
 
 
 def add_watched_share(office: Office) -> None:
-    office.change(f"share create {WATCHED_SHARE} {VOLUME}")
+    office.change(f"share create {WATCHED_SHARE} {office.storage.volume}")
 
 
 def add_nfs_export(office: Office) -> None:
     office.change("share nfs setup --ensure")
-    office.change(f"share nfs create {EXPORT} --volume={VOLUME} --directory=/{EXPORT} --rw={HUB_ADDRESS}")
+    office.change(
+        f"share nfs create {EXPORT} --volume={office.storage.volume} --directory=/{EXPORT} --rw={HUB_ADDRESS}"
+    )
 
 
 def schedule_snapshots(office: Office) -> None:
-    office.change(f"gluster snapshot schedule {VOLUME} weekly --keep=1")
+    if office.storage.is_failover:
+        office.change(f"share set {TEAM_SHARE} --previous-versions --ensure")
+        office.change(f"share snapshot schedule {TEAM_SHARE} weekly --keep=1")
+    else:
+        office.change(f"gluster snapshot schedule {office.storage.volume} weekly --keep=1")
 
 
 def add_backup_job(office: Office) -> None:
     target = f"--target=rest:http://{VAULT_ADDRESS}/{BACKUP_JOB} --password-file={office.secret_file(PASSWORD)}"
-    office.change(f"backup create {BACKUP_JOB} --volume={VOLUME} {target} {distant_schedules()}")
+    office.change(f"backup create {BACKUP_JOB} --volume={office.storage.volume} {target} {distant_schedules()}")
+    if office.storage.is_failover:  # The status warns until it has a backup.
+        office.change(f"backup run {BACKUP_JOB}")
 
 
 def add_second_administrator(office: Office) -> None:

@@ -32,7 +32,7 @@ from tests.faults.life.office import BACKUP_JOB, REPLICAS, SIZE_LIMIT_MIB, Offic
 from tests.lab.backup_commands import PASSWORD
 from tests.lab.nfs_client import NfsClient, after_grace
 from tests.lab.procs import wait_until
-from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, VOLUME
+from tests.lab.services.shares import VOLUME
 from tests.lab.shell import run
 from tests.lab.test_setup_snapshots import RUN_SCHEDULE
 
@@ -42,10 +42,10 @@ JOB_SECONDS = 900
 
 
 def judge_smb_contents(office: Office, documents: Documents) -> None:
-    for address, share in product(FLOATING_ADDRESSES, SMB_SHARES):
+    for address, share in product(office.storage.addresses, SMB_SHARES):
         with TemporaryDirectory() as folder:
             smbclient(address, share, f"lcd {folder}; prompt; recurse; mget *")
-            _require_none(documents.wrong_files(share, Path(folder)), f"wrong files in //{address}/{share}")
+            require_none(documents.wrong_files(share, Path(folder)), f"wrong files in //{address}/{share}")
 
 
 def judge_smb_writes(office: Office, documents: Documents) -> None:
@@ -54,9 +54,9 @@ def judge_smb_writes(office: Office, documents: Documents) -> None:
 
 def judge_smb_permissions(office: Office, documents: Documents) -> None:
     acls = documents.expected_acls()
-    for address in FLOATING_ADDRESSES:
+    for address in office.storage.addresses:
         changed = [folder for folder, acl in acls.items() if read_windows_acl(address, folder) != acl]
-        _require_none(changed, f"changed Windows ACLs at {address}")
+        require_none(changed, f"changed Windows ACLs at {address}")
         for share in SMB_SHARES:
             try:
                 smbclient(address, share, "ls", user=OUTSIDER)
@@ -68,7 +68,7 @@ def judge_smb_permissions(office: Office, documents: Documents) -> None:
 
 
 def judge_size_limit(office: Office, documents: Documents) -> None:
-    for address in FLOATING_ADDRESSES:
+    for address in office.storage.addresses:
         blocks = re.findall(r"(\d+) blocks of size (\d+)", smbclient(address, TEAM_SHARE, "du"))
         size = sum(int(count) * int(block_size) for count, block_size in blocks)
         if size != SIZE_LIMIT_MIB << 20:
@@ -78,10 +78,10 @@ def judge_size_limit(office: Office, documents: Documents) -> None:
 def judge_nfs(office: Office, documents: Documents) -> None:
     after_grace(documents.write_over_nfs)
     expected = documents.expected(EXPORT)
-    for address in FLOATING_ADDRESSES:
+    for address in office.storage.addresses:
         with closing(NfsClient(address, f"/{EXPORT}", uid=NFS_UID)) as owner:
             wrong = [name for name, content in expected.items() if owner.read(f"/{name}") != content]
-            _require_none(wrong, f"wrong files in {address}:/{EXPORT}")
+            require_none(wrong, f"wrong files in {address}:/{EXPORT}")
         with closing(NfsClient(address, f"/{EXPORT}", uid=0)) as squashed_root:
             try:
                 squashed_root.lock(f"/{min(expected)}")
@@ -105,7 +105,7 @@ def judge_replicas(office: Office, documents: Documents) -> None:
         for name, content in documents.expected(share).items()
     )
     wrong = [f"{line.split()[1]} ({copies[line]})" for line in expected if copies[line] != REPLICAS]
-    _require_none(wrong, f"files that are not on {REPLICAS} bricks")
+    require_none(wrong, f"files that are not on {REPLICAS} bricks")
 
 
 def judge_snapshots(office: Office, documents: Documents) -> None:
@@ -113,7 +113,7 @@ def judge_snapshots(office: Office, documents: Documents) -> None:
     scheduled = office.members_running(f"nasclustergui-snapshot-{VOLUME}-weekly.timer")
     for member in scheduled:
         office.lab.sh(member.machine, RUN_SCHEDULE, timeout=JOB_SECONDS)
-    _require_none([member.name for member in office.members if member not in scheduled], "no snapshot timer")
+    require_none([member.name for member in office.members if member not in scheduled], "no snapshot timer")
     if f"auto-{VOLUME}" not in office.lab.exec(office.machines[0], "gluster", "snapshot", "list").stdout:
         raise ClientFailure("the schedule has taken no snapshot")
 
@@ -124,14 +124,17 @@ def judge_backup(office: Office, documents: Documents) -> None:
     if not runners:
         raise ClientFailure("no node has the backup timer")
     runner = runners[len(office.state.past_events) % len(runners)]
+    if office.storage.is_failover:  # Any node may be the next holder.
+        require_none([member.name for member in office.members if member not in runners], "no backup timer")
+        runner = office.file_server()
     unit = f"nascluster-backup-now@{BACKUP_JOB}.service"
     office.lab.exec(runner.machine, "systemctl", "start", "--wait", unit, timeout=JOB_SECONDS)
     with TemporaryDirectory() as folder:
         restic = ("restic", f"--repo={office.repository}", "--no-cache", "--no-lock")
         run(*restic, "restore", "latest", "--tag=good", f"--target={folder}", text=PASSWORD, timeout=JOB_SECONDS)
         for share in (*SMB_SHARES, EXPORT):
-            wrong = documents.wrong_files(share, Path(folder, "volumes", VOLUME, share))
-            _require_none(wrong, f"wrong files of {share} in the backup by {runner.name}")
+            wrong = documents.wrong_files(share, Path(folder, "volumes", office.storage.volume, share))
+            require_none(wrong, f"wrong files of {share} in the backup by {runner.name}")
 
 
 def judge_logs(office: Office, documents: Documents) -> None:
@@ -149,16 +152,17 @@ def judge_logs(office: Office, documents: Documents) -> None:
         return min(missing_by_collector, key=len)
 
     if not wait_until(lambda: not missing_nodes(), LOG_SECONDS, pause=5):
-        _require_none(missing_nodes(), "no collected logs")
+        require_none(missing_nodes(), "no collected logs")
 
 
 def judge_probes(office: Office, documents: Documents) -> None:
     """The alert must not depend on which node survives."""
     probing = office.members_running("nascluster-probes.timer")
-    _require_none([member.name for member in office.members if member not in probing], "no probes")
+    require_none([member.name for member in office.members if member not in probing], "no probes")
 
 
-JUDGES: dict[str, Callable[[Office, Documents], None]] = {
+Judge = Callable[[Office, Documents], None]
+JUDGES: dict[str, Judge] = {
     "replicas": judge_replicas,  # comes first, because reading through a client heals
     "smb-contents": judge_smb_contents,
     "smb-writes": judge_smb_writes,
@@ -175,7 +179,7 @@ JUDGES: dict[str, Callable[[Office, Documents], None]] = {
 @contextmanager
 def expecting_alert(office: Office) -> Iterator[None]:
     """Take a share's directory away during the block, and then until the webhook has received an alert about that."""
-    directory = f"{MOUNT_POINT}/{WATCHED_SHARE}"
+    directory = f"{office.storage.mount_point}/{WATCHED_SHARE}"
     broken_at = time.time()
 
     def has_arrived() -> bool:
@@ -187,15 +191,15 @@ def expecting_alert(office: Office) -> Iterator[None]:
             for alert in map(json.loads, complete_lines)
         )
 
-    office.lab.exec(office.machines[0], "mv", "-T", directory, f"{directory}.away")
+    office.lab.exec(office.file_server().machine, "mv", "-T", directory, f"{directory}.away")
     try:
         yield
         if not wait_until(has_arrived, broken_at + ALERT_SECONDS - time.time(), pause=2):
             raise ClientFailure(f"no alert about the share {WATCHED_SHARE} within {ALERT_SECONDS} s")
     finally:
-        office.lab.exec(office.machines[0], "mv", "-T", f"{directory}.away", directory)
+        office.lab.exec(office.file_server().machine, "mv", "-T", f"{directory}.away", directory)
 
 
-def _require_none(names: list[str], description: str) -> None:
+def require_none(names: list[str], description: str) -> None:
     if names:
         raise ClientFailure(f"{description}: {', '.join(names[:10])}")

@@ -10,23 +10,27 @@ import time
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
 import tomlkit
 
+from tests.faults.life.documents import Documents
+from tests.faults.life.storage import Storage
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
 from tests.lab.new_cluster import Workstation
-from tests.lab.paths import HUB_ADDRESS, LabError
+from tests.lab.paths import LabError
+from tests.lab.procs import wait_until
 from tests.lab.rebuilding import trust
 from tests.lab.restic import RESTIC_SOURCE
-from tests.lab.services.shares import FLOATING_ADDRESSES, VOLUME
+from tests.lab.services.shares import VOLUME
 from tests.lab.test_lifecycle import finish_installation
 from tests.lab.test_setup_snapshots import install_lvm
 
-LAB = {"nodes": 9, "bare": True, "blank_disks": 1, "snap": True, "authorized_key": False, "shell": "/bin/sh"}
 REPLICAS = 3
 COMMAND_SECONDS = 3600
+WAIT_SECONDS = 300
 BACKUP_JOB = "nightly"
 SIZE_LIMIT_MIB = 100
 
@@ -63,12 +67,15 @@ class OfficeState:
     used_machines: int = 0
     finished_features: list[str] = field(default_factory=list)
     past_events: list[str] = field(default_factory=list)
+    grown_size: str = ""  # of the failover volume
 
 
 class Office:
-    def __init__(self, lab: Lab, *, log: Path, program: Sequence[str]) -> None:
+    def __init__(self, lab: Lab, storage: Storage, *, log: Path, program: Sequence[str]) -> None:
         self.lab = lab
+        self.storage = storage
         self.folder = lab.paths.root / "office"
+        self.documents = Documents(self.folder, storage.addresses)
         self.notifications = self.folder / "notifications.jsonl"
         self.repository = self.folder / "vault" / BACKUP_JOB
         self.first_workstation = Workstation(lab, self.folder / "first")
@@ -145,14 +152,17 @@ class Office:
             "name": "office",
             "environment": "lab",
             "ssh": {"user": "root", "config": ""},
-            "storage": {"client_networks": [HUB_ADDRESS]},
-            "services": {"volume": VOLUME, "smb_addresses": FLOATING_ADDRESSES, "prometheus": True, "logs": True},
+            **self.storage.description,
             "nodes": machines,
         }
+        if self.state.grown_size:
+            description["failover_volume"] = {**description["failover_volume"], "size": self.state.grown_size}
         self.first_workstation.file.write_text(tomlkit.dumps(description))
         self.change(f"setup {self.first_workstation.file} {self.first_login(*new_members)}")
 
     def _prepared_disks(self, member: Member) -> list[str]:
+        if self.storage.is_failover:
+            return list(self.osd_disks(member).values())
         return self.lab.exec(member.machine, "awk", '$2 ~ "^/bricks/" { print $1 }', "/proc/mounts").stdout.split()
 
     def add_machine(self, role: str) -> Member:
@@ -170,13 +180,41 @@ class Office:
     def prepare_system(self, machine: int) -> None:
         """Give a freshly installed machine its firewall, package sources and the stand-in for LVM."""
         finish_installation(self.lab, machine)
-        install_lvm(self.lab, machine)
+        if not self.storage.is_failover:
+            install_lvm(self.lab, machine)
         add_backports(self.lab, machine)
         RESTIC_SOURCE.add_to(self.lab, machine)
 
     def members_running(self, unit: str) -> list[Member]:
         query = ("systemctl", "is-active", unit)
         return [member for member in self.members if self.lab.exec(member.machine, *query, check=False).returncode == 0]
+
+    def file_server(self) -> Member:
+        """Return a member that has the volume mounted. For a failover volume, wait until there is exactly one."""
+        if not self.storage.is_failover:
+            return self.members[0]
+        query = ("grep", f" {self.storage.mount_point} btrfs rw", "/proc/mounts")
+        holders: list[Member] = []
+
+        def has_one_holder() -> bool:
+            holders[:] = (each for each in self.members if self.lab.exec(each.machine, *query, check=False).stdout)
+            return len(holders) == 1
+
+        if not wait_until(has_one_holder, WAIT_SECONDS, pause=2):
+            raise LabError(f"the volume is mounted on {[member.name for member in holders]}")
+        return holders[0]
+
+    def ask_ceph(self, *words: str) -> Any:
+        return json.loads(self.lab.exec(self.machines[0], "ceph", "--format=json", *words, timeout=WAIT_SECONDS).stdout)
+
+    def osd_disks(self, member: Member) -> dict[str, str]:
+        """Return the disk of each of the member's OSDs, by its number."""
+        script = f"""for osd in {" ".join(map(str, self.ask_ceph("osd", "ls")))}; do
+            for disk in /dev/sd?; do
+                [ ! "$disk" -ef /var/lib/ceph/osd/ceph-$osd/block ] || echo $osd $disk
+            done
+        done"""
+        return dict(map(str.split, self.lab.sh(member.machine, script).stdout.splitlines()))
 
     def brick_sets(self) -> list[list[Brick]]:
         """Ask GlusterFS for the volume's replica sets."""

@@ -4,9 +4,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from tests.faults.clients import ClientFailure
-from tests.faults.life.campaign import EVENTS_PER_SEED, EventResult
+from tests.faults.life.campaign import EventResult
 from tests.faults.life.documents import Documents
 from tests.faults.life.events import EVENTS, draw_events
+from tests.faults.life.storage import GLUSTER
 
 
 def test_events_come_once_and_after_their_prerequisites() -> None:
@@ -19,11 +20,11 @@ def test_events_come_once_and_after_their_prerequisites() -> None:
 
 
 def test_first_three_seeds_draw_every_event() -> None:
-    assert {event for seed in (1, 2, 3) for event in draw_events(seed, EVENTS_PER_SEED)} == set(EVENTS)
+    assert {event for seed in (1, 2, 3) for event in draw_events(seed, GLUSTER.events_per_seed)} == set(EVENTS)
 
 
 def test_only_unacknowledged_changes_are_excused(tmp_path: Path) -> None:
-    documents = Documents(tmp_path)
+    documents = Documents(tmp_path, addresses=())
     for name, content in {"intact": b"1", "changed": b"2", "lost": b"3", "deleted": None}.items():
         with documents.changing("team", name, content):
             pass

@@ -19,7 +19,7 @@ class UsageDialog(DialogFrame):
     """A scan goes on when the dialog is closed. `scans` is that of `UsageBrowser`."""
 
     def __init__(self, context: ShareDialogContext, volume: str, directory: str, scans: dict[str, Job]) -> None:
-        title = _("What fills {volume}").format(volume=volume)
+        title = _("What fills volume {volume}").format(volume=volume)
         description = _("The largest folders, owners and files. Nothing is changed.")
         super().__init__(title, description, context.profile, QSize(1000, 600), parent=context.parent)
         self.browser = UsageBrowser(context.reader, scans)
