@@ -12,7 +12,9 @@ from nasclustergui.core.internal_names import SNAPSHOTS
 from tests.faults.clients import ClientFailure
 from tests.faults.life import events, judges
 from tests.faults.life.documents import TEAM_SHARE, Documents, smbclient
+from tests.faults.life.features import hand_over_profile
 from tests.faults.life.office import REPLICAS, WAIT_SECONDS, Office
+from tests.lab.backups import PASSPHRASE
 from tests.lab.failover_cluster import file_system_errors
 from tests.lab.procs import wait_until
 
@@ -73,6 +75,21 @@ def remove_node(office: Office, random: Random) -> None:
     office.lab.poweroff(leaving.machine)
 
 
+def restore_cluster(office: Office, random: Random) -> None:
+    """Every system is lost. The data disks and a cluster backup remain."""
+    passphrase = office.folder / "passphrase"
+    passphrase.write_text(PASSPHRASE)
+    backup = f"{office.folder}/{len(office.state.past_events)}.nasbackup --passphrase-file={passphrase}"
+    office.change(f"cluster backup {backup}")
+    for machine in office.machines:
+        office.lab.poweroff(machine)
+    for machine in office.machines:
+        office.lab.reinstall(machine)
+        office.prepare_system(machine)
+    office.change(f"cluster restore {backup} --nodes {office.first_login(*office.members)}")
+    hand_over_profile(office)
+
+
 EVENTS: dict[str, events.Event] = {
     "add": events.add_node,
     "grow": grow_volume,
@@ -82,6 +99,7 @@ EVENTS: dict[str, events.Event] = {
     "rebuild": events.rebuild_node,
     "replace": replace_node,
     "remove": remove_node,
+    "restore": restore_cluster,
     "replace-credentials": events.replace_credentials,
     "maintain": events.maintain_node,
     "shut-down": events.shut_down,
