@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from nasclustergui.core.masking import SECRET_MASK
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.profile_toml import format_profile, parse_profile
+from nasclustergui.machines.usage.recording import SOURCE as USAGE_SCAN
 from nasclustergui.recording.anonymize import word_replacer
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, TimeSpan
 from nasclustergui.recording.recorder import LINK_STATE_REQUEST, NODE_FACTS_REQUEST
@@ -141,7 +142,7 @@ def _supplement_answers(subsystem: str, raw: Path, start: float, end: float) -> 
 
 def _belongs_to(subsystem: str, answer: RecordedAnswer) -> bool:
     is_command = answer.source.startswith("node") and answer.request not in (NODE_FACTS_REQUEST, LINK_STATE_REQUEST)
-    return is_command or answer.source.partition(" ")[0] == subsystem
+    return is_command or answer.source == USAGE_SCAN or answer.source.partition(" ")[0] == subsystem
 
 
 def _with_office_names(answer: RecordedAnswer, seconds: int) -> RecordedAnswer:

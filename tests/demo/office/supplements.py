@@ -13,6 +13,7 @@ from unittest.mock import patch
 from nasclustergui.core.job import Job
 from nasclustergui.local.authority import PASSPHRASE_VARIABLE
 from nasclustergui.local.profiles import load_profile
+from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.session.probes.prober import PROBES_ID
@@ -28,21 +29,26 @@ from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, record_de
 from nasclustergui.subsystems.k3s.redaction import redact
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.k3s.workloads.read import read_history
+from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.subsystem import SHARE
+from nasclustergui.subsystems.share.usage.read import scan_on_holder
 from tests.demo.cluster import isolated_home, without_agent
 from tests.demo.office.commands import VISIT_ENVIRONMENT, visit_command
-from tests.demo.office.names import PROJECTS
+from tests.demo.office.names import FAST, FAST_SHARE, PROJECTS
 from tests.demo.office.queries import recording_queries
 from tests.demo.office.visit_files import visit_file
+from tests.lab.backports import add_backports
 from tests.lab.ceph_reading import read_json, run_cli
 from tests.lab.cluster import Lab
 from tests.lab.drbd_pair import WAIT_SECONDS, create_pair
+from tests.lab.failover_cluster import CEPH_LAB, holder
 from tests.lab.inside import start_on_hub
 from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until
 from tests.lab.s3_admin import md5_argument, s3_client
 from tests.lab.services.ceph import add_sample_data, wait_until_clean
 from tests.lab.services.consul import add_sample_services
+from tests.lab.services.failover_volume import ADDRESS as FAILOVER_ADDRESS
 from tests.lab.services.k3s import create_sample_workloads, kubectl
 from tests.lab.services.shares import FLOATING_ADDRESSES, SMB_PASSWORD, VOLUME
 from tests.lab.smb_cluster import run_app
@@ -50,19 +56,22 @@ from tests.tools.stale_labs import process_lab_name
 
 NO_OTHER_SERVICES: dict[str, Any] = {"disks": 0, "etcd": False, "agent": False, "peer": False}
 CONNECT_TIMEOUT = 120.0
+DRAWINGS = {"floor-plan.dwg": 86_000_000, "facade.dwg": 41_000_000, "site-survey.pdf": 17_000_000}  # in bytes
 CEPH_STATISTICS_DELAY = 12.0  # seconds until the OSDs have reported the sample data
 
 
 class Supplement(NamedTuple):
     """The arguments of a subsystem's lab, and the functions that fill it and read what its page shows.
 
-    `more_actions` is a pattern for the IDs of actions to visit besides the subsystem's own.
+    `more_actions` is a pattern for the IDs of actions to visit besides the subsystem's own. `browses` has the volumes
+    whose snapshots the restore browser shows.
     """
 
     lab_options: dict[str, Any]
     fill: Callable[[Lab], None]
     read: Callable[[Session, Job], None]
     more_actions: str = ""
+    browses: tuple[str, ...] = ()
 
 
 def _fill_ceph(lab: Lab) -> None:
@@ -153,7 +162,8 @@ def _read_k3s(session: Session, job: Job) -> None:
 
 
 def _fill_shares(lab: Lab) -> None:
-    """Share directories of a volume that has the name of the office's."""
+    """Share directories of a volume that has the name of the office's, and one of a failover volume."""
+    add_backports(lab)
     bricks = [f"node{n}:/bricks/d1/{PROJECTS}" for n in lab.spec.numbers]
     lab.exec(1, "gluster", "volume", "create", PROJECTS, "replica", "3", *bricks)
     lab.exec(1, "gluster", "volume", "set", PROJECTS, "auth.allow", ",".join(map(lab.address, lab.spec.numbers)))
@@ -173,8 +183,22 @@ def _fill_shares(lab: Lab) -> None:
         f"nfs create website --volume {PROJECTS} --directory bakery-website --rw 10.77.0.40 --ro 10.77.0.0/24",
     ):
         run_app(lab, "share", *line.split(), "--yes")
+    _fill_failover_volume(lab)
     for user, address in zip(("anna", "ben"), FLOATING_ADDRESSES, strict=False):
         _stay_connected(lab, user, address)
+
+
+def _fill_failover_volume(lab: Lab) -> None:
+    run_app(lab, "failover-volume", "create", FAST, "--size=8GB", f"--address={FAILOVER_ADDRESS}", "--yes")
+    run_app(
+        lab, "share", "create", FAST_SHARE, FAST, "--user=@planners", "--recycle-bin", "--previous-versions", "--yes"
+    )
+    folder = f"{failover_mount_point(FAST)}/{FAST_SHARE}"
+    writes = (f"head -c {size} /dev/urandom > {name}" for name, size in DRAWINGS.items())
+    script = f"cd {folder} && {' && '.join(writes)} && chown anna:users * && chmod 664 * && sync -f ."
+    lab.sh(holder(lab, FAST), script)
+    run_app(lab, "share", "snapshot", "schedule", FAST_SHARE, "daily", "--keep=7", "--yes")
+    lab.exec(holder(lab, FAST), "systemctl", "start", "nascluster-subvolumes")
 
 
 def _stay_connected(lab: Lab, user: str, address: str) -> None:
@@ -187,7 +211,11 @@ def _stay_connected(lab: Lab, user: str, address: str) -> None:
 
 
 def _read_shares(session: Session, job: Job) -> None:
-    assert session.require_manager(SHARE).read(job).sessions
+    manager = session.require_manager(SHARE)
+    assert session.recorder is not None
+    for directory in ("/", f"/{FAST_SHARE}"):
+        record_usage(session.recorder, scan_on_holder(manager, FAST, directory, job))
+    assert manager.read(job).sessions
 
 
 # None of them runs on the fourth node, which the office scenario powers off. K3s's commands look for it there too.
@@ -203,7 +231,7 @@ SUPPLEMENTS = {
         {"nodes": 4, "k3s": 3}, fill=_fill_k3s, read=_read_k3s, more_actions=r"node\.(reboot|upgrade|maintain|drain)"
     ),
     "share": Supplement(
-        {"nodes": 3, "disks": 1, "peer": True, "shares_installed": True}, fill=_fill_shares, read=_read_shares
+        CEPH_LAB | {"disks": 1, "gluster": True, "peer": True}, fill=_fill_shares, read=_read_shares, browses=(FAST,)
     ),
 }
 
@@ -236,5 +264,6 @@ def _record_state(lab: Lab, subsystem: str, target: Path) -> None:
 def _visit(lab: Lab, subsystem: str, target: Path) -> None:
     actions = "|".join(filter(None, (f"{subsystem}[.]", SUPPLEMENTS[subsystem].more_actions)))
     places = (f"--pages={subsystem}$", f"--actions={actions}", f"--commands={subsystem} ")
+    browsed = ("--browse", *(f"{volume}:" for volume in SUPPLEMENTS[subsystem].browses))
     environment = {**without_agent(), **isolated_home(lab.paths.root), **VISIT_ENVIRONMENT}
-    subprocess.run(visit_command(lab.profile_path, target, *places), env=environment, check=True)
+    subprocess.run(visit_command(lab.profile_path, target, *places, *browsed), env=environment, check=True)
