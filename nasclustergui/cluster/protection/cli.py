@@ -49,10 +49,9 @@ def save_job(session: Session, options: Namespace) -> Exit:
         shares = run_query(session, _("Read the shares"), session.require_manager(SHARE).read)
         sources += (require_share_source(shares, name) for name in options.share)
     build = creation_plan if options.kind == "create" else edit_plan
-    plan, job = build(session, options, sources)
-    plan = with_target_warnings(
-        with_snapshot_safety(plan, job, read_state(session)), _read_target_warnings(session, job)
-    )
+    state = read_state(session)
+    plan, job = build(session, state, options, sources)
+    plan = with_target_warnings(with_snapshot_safety(plan, job, state), _read_target_warnings(session, job))
     return run_plan_command(session, run_query(session, plan.title, partial(session.replan, plan)), options)
 
 

@@ -42,9 +42,10 @@ def read_folders(
     nodes: Nodes,
     volume: str,
     copies: Sequence[VolumeCopy],
+    job: Job,
+    *,
     paths: Sequence[str],
     exclusions: Sequence[Sequence[str]],
-    job: Job,
 ) -> dict[str, FolderFacts]:
     """Return the facts by location, or none if no copy responds. `exclusions` has the patterns of each backup."""
     online = nodes.online_names()
@@ -56,7 +57,7 @@ def read_folders(
     if not ages:
         return {}
     responding = [copy for copy in copies if copy.node in online]
-    files = {} if is_playback() else _read_files(nodes, volume, responding, paths, exclusions, job)
+    files = {} if is_playback() else _read_files(nodes, volume, responding, job, paths=paths, exclusions=exclusions)
     return {
         BackupSource(volume, path).location: FolderFacts(
             since=combined_age(answer.get(path) for answer in ages), files=files.get(path, ())
@@ -80,9 +81,10 @@ def _read_files(
     nodes: Nodes,
     volume: str,
     copies: Sequence[VolumeCopy],
+    job: Job,
+    *,
     paths: Sequence[str],
     exclusions: Sequence[Sequence[str]],
-    job: Job,
 ) -> dict[str, tuple[str, ...]]:
     """List a few files of each folder, and many of those in which most of these are excluded."""
 

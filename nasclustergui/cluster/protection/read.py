@@ -77,7 +77,7 @@ def read_protection_facts(session: Session, state: ClusterState, job: Job) -> Pr
     for name, volume in shares.failover_volumes.items() if shares else ():
         copies[name] = [VolumeCopy(volume.holder, failover_mount_point(name))]
     tasks = {
-        name: partial(read_folders, session.nodes, name, copies[name], query.paths, query.exclusions)
+        name: partial(read_folders, session.nodes, name, copies[name], paths=query.paths, exclusions=query.exclusions)
         for name, query in queries.items()
     }
     folders = {location: facts for found in gather_or_raise(tasks, job).values() for location, facts in found.items()}

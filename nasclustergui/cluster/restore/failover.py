@@ -13,10 +13,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.backup.model import is_future
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
+from nasclustergui.subsystems.share.guards import require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.storage.failover import FailoverStorage
-from nasclustergui.subsystems.share.subvolumes.steps import require_mounted_volume
 
 
 def on_target_holder(

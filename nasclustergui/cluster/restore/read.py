@@ -74,6 +74,7 @@ from nasclustergui.subsystems.share.subsystem import SHARE
 
 T = TypeVar("T")
 ConfigurationReader = Callable[[], dict[str, str]]
+ShareReader = Callable[[], ShareState]
 
 
 def share_locations(state: ShareState) -> list[RestoreLocation]:
@@ -89,6 +90,20 @@ def share_locations(state: ShareState) -> list[RestoreLocation]:
     return [location for location in shares + exports if location.volume]
 
 
+def _gain_consequences(spec: FileRestoreSpec, preview: RestorePreview, read_shares: ShareReader) -> list[Consequence]:
+    """Name who gains access when folders get their earlier permissions."""
+    if not preview.changed_folders:
+        return []
+    try:
+        state = read_shares()
+    except NasError as error:
+        return [Consequence(Severity.WARN, _("It is not checked who gains access"), str(error))]
+    gains = []
+    for path, before, after in preview.changed_folders:
+        gains += directory_gains(state, spec.target_volume, path, before=before, after=after)
+    return list(gain_consequences(gains))
+
+
 class RestoreReader:
     """The queries of the browser and the command line. They block, and raise NasError."""
 
@@ -96,7 +111,7 @@ class RestoreReader:
         self._session = session
 
     def snapshots(self, location: RestoreLocation, job: Job) -> list[RestorePoint]:
-        state = self._failover_state(job)
+        state = self._failover_state(partial(self.share_state, job))
         if location.volume in state.failover_volumes:
             return snapshot_points(state, location)
         if not self._session.has_subsystem(GLUSTER):  # The volume may only exist in a backup.
@@ -181,17 +196,18 @@ class RestoreReader:
 
     def plan(self, spec: FileRestoreSpec, job: Job) -> Plan:
         """Compare the chosen files with the volume, and return the plan. It needs `register_restore_driver` to run."""
-        state = self._failover_state(job)
+        read_shares = cache(partial(self.share_state, job))
+        state = self._failover_state(read_shares)
         if spec.target_volume in state.failover_volumes:
             spec = self.on_holder(spec, state, (*state.shares, *state.nfs.exports), job)
         preview = self.preview(spec, job)
         read_files = cache(
             partial(read_saved_files, self._session.nodes, spec.point, (*ACCOUNT_FILES, QUOTAS_FILE), job)
         )
-        owners = self._owner_steps(spec, preview, read_files, job)
+        owners = self._owner_steps(spec, preview, read_shares, read_files, job)
         limits = self._limits(spec, preview, state, read_files, job)
         plan = plan_restore_files(spec, preview, self._session.profile.name, owners, limits)
-        return replace(plan, consequences=(*self._gain_consequences(spec, preview, job), *plan.consequences))
+        return replace(plan, consequences=(*_gain_consequences(spec, preview, read_shares), *plan.consequences))
 
     def on_holder(
         self, spec: FileRestoreSpec, state: ShareState, shares: Iterable[SmbShare | NfsExport], job: Job
@@ -205,31 +221,23 @@ class RestoreReader:
             readers = [node.name for node in state.clustered_nodes]
         return on_target_holder(spec, state, readers, shares)
 
-    def _failover_state(self, job: Job) -> ShareState:
+    def _failover_state(self, read_shares: ShareReader) -> ShareState:
         """Return an empty state if the cluster can have no failover volumes."""
-        return self.share_state(job) if self._session.has_subsystem(CEPH) else ShareState()
-
-    def _gain_consequences(self, spec: FileRestoreSpec, preview: RestorePreview, job: Job) -> list[Consequence]:
-        """Name who gains access when folders get their earlier permissions."""
-        if not preview.changed_folders:
-            return []
-        try:
-            state = self.share_state(job)
-        except NasError as error:
-            return [Consequence(Severity.WARN, _("It is not checked who gains access"), str(error))]
-        gains = []
-        for path, before, after in preview.changed_folders:
-            gains += directory_gains(state, spec.target_volume, path, before=before, after=after)
-        return list(gain_consequences(gains))
+        return read_shares() if self._session.has_subsystem(CEPH) else ShareState()
 
     def _owner_steps(
-        self, spec: FileRestoreSpec, preview: RestorePreview, read_files: ConfigurationReader, job: Job
+        self,
+        spec: FileRestoreSpec,
+        preview: RestorePreview,
+        read_shares: ShareReader,
+        read_files: ConfigurationReader,
+        job: Job,
     ) -> LifecycleSteps:
         """A failure must not keep anyone from their files."""
         if not spec.point.job or self._session.playback:
             return LifecycleSteps()
         try:
-            return read_owner_steps(self._session.nodes, self.share_state(job), spec.point, read_files(), preview, job)
+            return read_owner_steps(self._session.nodes, read_shares(), spec.point, read_files(), preview, job)
         except NasError as error:
             warning = Consequence(Severity.WARN, _("The files' owners could not be checked"), str(error))
             return LifecycleSteps(consequences=(warning,))
@@ -248,9 +256,8 @@ class RestoreReader:
         try:
             if spec.point.job:
                 saved = require_backup_limits(read_files())
-            elif (
-                spec.point.volume in state.failover_volumes
-            ):  # Its snapshots have no limits, so the present ones count.
+            elif spec.point.volume in state.failover_volumes:
+                # Its snapshots have no limits, so the present ones count.
                 saved = tuple(subvolume_limits(state.failover_volumes[spec.point.volume]))
             else:
                 saved = read_brick_limits(self._session.nodes, spec.point.volume, job, snapshot=spec.point.id)

@@ -23,7 +23,10 @@ _CAUSES = {
         N_("The path of a source leads through a symbolic link"),
         N_("Links are not followed. Back up the volume that holds the files instead."),
     ),
-    "source-empty": (N_("A source is empty"), N_("Restore its files, or remove it from the job.")),
+    "source-empty": (
+        N_("A source is empty"),
+        N_("If it is new, back up once it has files. Otherwise restore them, or remove it from the job."),
+    ),
     "source-incomplete": (
         N_("Files were missing because a brick was offline"),
         N_("Bring all bricks online, and run the job again."),

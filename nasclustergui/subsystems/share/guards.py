@@ -6,6 +6,8 @@ from collections.abc import Sequence
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.subsystems.share.failover.faults import outage_reason
+from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 
 
@@ -33,6 +35,20 @@ def require_all_members(state: ShareState) -> tuple[ShareNode, ...]:
         hint = _("They must be online, and listed as share nodes in the cluster settings.")
         raise InvalidInput(unreadable_members_text(missing), hint=hint)
     return tuple(node for node in state.clustered_nodes if not node.error)
+
+
+def require_mounted_volume(state: ShareState, name: str) -> FailoverVolume:
+    volume = state.require_failover_volume(name)
+    if not volume.holder:
+        text = _("Failover volume {volume} is not mounted.").format(volume=name)
+        raise InvalidInput(text, field="volume", hint=outage_reason(volume))
+    return volume
+
+
+def require_holder(state: ShareState, volume: str) -> ShareNode:
+    """A former holder may still list the mount, but its files are outdated."""
+    holder = require_mounted_volume(state, volume).holder
+    return next(node for node in state.nodes if node.name == holder)
 
 
 def config_read_error(state: ShareState) -> NasError | None:

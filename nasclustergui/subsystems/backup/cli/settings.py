@@ -29,8 +29,9 @@ from nasclustergui.subsystems.backup.validation import cluster_time_zone, defaul
 T = TypeVar("T")
 
 
-def creation_plan(session: Session, options: Namespace, sources: Sequence[BackupSource]) -> tuple[Plan, BackupJob]:
-    state = read_state(session)
+def creation_plan(
+    session: Session, state: BackupState, options: Namespace, sources: Sequence[BackupSource]
+) -> tuple[Plan, BackupJob]:
     job = _with_settings(state, _new_job(state, options), options, sources)
     credentials = _credentials(options, needs_password=True)
     return plan_create_job(state, job, credentials, session.profile.name, sample=_sample(session, job)), job
@@ -43,8 +44,9 @@ def attach(session: Session, options: Namespace) -> Exit:
     return run_plan_command(session, plan, options)
 
 
-def edit_plan(session: Session, options: Namespace, sources: Sequence[BackupSource]) -> tuple[Plan, BackupJob]:
-    state = read_state(session)
+def edit_plan(
+    session: Session, state: BackupState, options: Namespace, sources: Sequence[BackupSource]
+) -> tuple[Plan, BackupJob]:
     status = state.require_job(options.job)
     job = with_nodes(status.job, options.node or status.job.node_names)
     target = parse_target(

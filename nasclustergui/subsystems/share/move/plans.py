@@ -14,7 +14,7 @@ from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
-from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.guards import require_admin_node, require_holder
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.move import steps
 from nasclustergui.subsystems.share.move.consequences import copy_consequences, switch_consequences
@@ -200,10 +200,8 @@ def _part(move: ShareMove, cluster: str, own_steps: Sequence[Step], *, then: Pla
 
 def _find_mounts(state: ShareState, move: ShareMove, target_path: str) -> _Mounts:
     """`target_path` is where a plan that comes before mounts the new volume, or ""."""
-    volume = state.failover_volumes.get(move.target.volume) or state.require_failover_volume(move.source.volume)
-    holder = state.node(volume.holder)
-    if holder is None:
-        raise InvalidInput(_("Failover volume {volume} is not mounted.").format(volume=volume.name))
+    is_target_failover = move.target.volume in state.failover_volumes
+    holder = require_holder(state, move.target.volume if is_target_failover else move.source.volume)
     source = MountedLocation(move.source, mount_path(holder, move.source.volume))
     target = MountedLocation(move.target, target_path or mount_path(holder, move.target.volume))
     for place in (source, target):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.objects import failover_volume_path
 from nasclustergui.core.plan import Step
@@ -11,8 +10,8 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem.quotas import VolumeQuotas
 from nasclustergui.subsystems.share.domain.settings import volume_dns_name
-from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
+from nasclustergui.subsystems.share.guards import require_holder
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, SmbShare
 from nasclustergui.subsystems.share.storage.interface import ShareMount, ShareStorage, SizeLimitChange, StorageFeature
 
@@ -38,13 +37,7 @@ class FailoverStorage(ShareStorage):
         return volume_dns_name(self.state, self.volume)
 
     def working_nodes(self) -> tuple[ShareNode]:
-        """A former holder may still list the mount, but its files are outdated."""
-        volume = self.state.require_failover_volume(self.volume)
-        holder = self.state.node(volume.holder)
-        if holder is None:
-            text = _("Failover volume {volume} is not mounted.").format(volume=volume.name)
-            raise InvalidInput(text, field="volume", hint=outage_reason(volume))
-        return (holder,)
+        return (require_holder(self.state, self.volume),)
 
     def recycle_bin_obstacle(self, share_directory: str) -> str:
         """Samba deletes a file for good if it cannot rename it, and btrfs renames none into another subvolume."""

@@ -9,9 +9,10 @@ from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.units import format_size
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, failover_mount_point
+from nasclustergui.subsystems.share.guards import require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.storage.interface import SizeLimitChange
-from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, require_mounted_volume, subvolume_command
+from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, subvolume_command
 
 
 def size_limit_change(state: ShareState, volume_name: str, directory: str, size: int) -> SizeLimitChange:

@@ -14,7 +14,7 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.core.snapshot_schedules import SCHEDULED_PREFIX, SchedulePeriod, SnapshotSchedule, describe_schedule
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, Subvolume, failover_mount_point
-from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.plans import require_registry_share
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
@@ -28,7 +28,7 @@ from nasclustergui.subsystems.share.subvolumes.parameters import (
     share_schedules,
     subvolume_name,
 )
-from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, require_mounted_volume, subvolume_command
+from nasclustergui.subsystems.share.subvolumes.steps import preparation_steps, subvolume_command
 
 DEFAULT_LABEL = "manual"
 _LABEL = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}")

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.internal_names import SNAPSHOTS
 from nasclustergui.core.plan import Step, in_parallel
@@ -14,9 +13,8 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.programs.catalog import SUBVOLUME_MAINTENANCE
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.share.failover.faults import outage_reason
 from nasclustergui.subsystems.share.failover.model import FailoverVolume, snapshot_directory
-from nasclustergui.subsystems.share.guards import require_admin_node
+from nasclustergui.subsystems.share.guards import require_admin_node, require_mounted_volume
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.steps import share_parameter_step
 from nasclustergui.subsystems.share.subvolumes.parameters import FREE_SPACE_PROGRAM, subvolume_name
@@ -27,14 +25,6 @@ TIMER = "nascluster-subvolumes.timer"
 def subvolume_command(operation: str, volume: str, subvolume: str, *arguments: str) -> Command:
     program = ("/usr/bin/python3", "-IBXutf8", SUBVOLUME_MAINTENANCE.main_file)
     return Command((*program, operation, "--", volume, subvolume, *arguments), timeout=600.0)
-
-
-def require_mounted_volume(state: ShareState, name: str) -> FailoverVolume:
-    volume = state.require_failover_volume(name)
-    if not volume.holder:
-        text = _("Failover volume {volume} is not mounted.").format(volume=name)
-        raise InvalidInput(text, field="volume", hint=outage_reason(volume))
-    return volume
 
 
 def installation_steps(node: str) -> Iterator[Step]:
