@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from nasclustergui.console.exit_codes import Exit
 from tests.lab.backup_commands import distant_schedules, password_option, run_json
 from tests.lab.backup_runner import WAIT_SECONDS, disk_target, install_restic, start_rest_server
 from tests.lab.cluster import Lab
@@ -133,30 +134,33 @@ def test_scheduled_backup_starts_again_on_the_next_holder(office: Lab) -> None:
 
 def test_holder_is_cut_off_during_a_backup_and_a_restore(office: Lab) -> None:
     start_slow_backup(office)
-    on_holder(office, "rm -r docs")
-    words = ("restore", "files", f"--share={FAST_SHARE}", f"--from={JOB}", "docs", "--yes")
+    on_holder(office, "rm -rf docs")
+    point = run_json(office, f"restore points --share={FAST_SHARE}")["points"][0]["name"]
+    words = ("restore", "files", f"--share={FAST_SHARE}", f"--from={point}", "docs", "--yes")
     pause_restore = "until pkill -STOP -f '^[^ ]*restic .* restore .*--target=/proc/'; do sleep 0.05; done"
     with Writer(office, FAST_SHARE, flushes=True) as writer, ThreadPoolExecutor() as executor:
-        restore = executor.submit(run_app, office, *words, status=1)
+        restore = executor.submit(run_app, office, *words, status=Exit.UNKNOWN)
         office.sh(1, pause_restore, timeout=WAIT_SECONDS)
         office.unplug(1)
+        cut_off_at = time.time()
         try:
             writer.wait_for_writes()
             (successor,) = set(mounting_nodes(office, VOLUME)) - {1}  # Node 1 keeps its mount until it is back.
+            office.exec(successor, "nascluster-backup", "unlock", JOB, "--all")  # instead of waiting 30 minutes
+            result = wait_for_result(office, successor)
+            assert result["outcome"] == "succeeded"
+            assert result["finished"] > cut_off_at
         finally:
             office.plug(1)
         assert wait_for_result(office, 1)["outcome"] == "failed"
-        assert "Restored" not in restore.result()
+        assert "before you try again" in restore.result()
     assert writer.lost_files() == []
     wait_until_recovered(office)
 
-    office.exec(successor, "nascluster-backup", "unlock", JOB, "--all")  # instead of waiting 30 minutes
-    results = [wait_for_result(office, n) for n in {successor, holder(office, VOLUME)}]
-    assert any(
-        result and result["outcome"] == "succeeded" and result["finished"] > time.time() - 120 for result in results
-    )
     for n in office.spec.numbers:
         office.exec(n, "systemctl", "stop", f"nascluster-backup@{JOB}")
+    run_app(office, *words)
+    assert "text 7" in smbclient(office, ADDRESS, "get docs/deep/7.txt -", share=FAST_SHARE).stdout
 
 
 def test_job_with_a_disk_fetches_the_volume(office: Lab) -> None:

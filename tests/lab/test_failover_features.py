@@ -13,7 +13,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.internal_names import SNAPSHOTS
 from nasclustergui.subsystems.share.benchmark.model import ShareWorkload
 from tests.lab.cluster import Lab
-from tests.lab.failover_cluster import holder
+from tests.lab.failover_cluster import holder, move_volume
 from tests.lab.procs import wait_until
 from tests.lab.services.failover_volume import ADDRESS, MOUNT_POINT, VOLUME
 from tests.lab.services.shares import SMB_PASSWORD, SMB_USER
@@ -50,8 +50,8 @@ def stored_files(lab: Lab) -> list[str]:
     return sorted(on_holder(lab, f"find {FOLDER} -type f -printf '%P\\n'").split())
 
 
-def move_volume(lab: Lab, n: int) -> None:
-    run(lab, f"failover-volume move {VOLUME} node{n} --yes")
+def move_and_wait_for_share(lab: Lab, n: int) -> None:
+    move_volume(lab, n)
     assert wait_until(lambda: not smb_errors(lab, "ls"), 120, pause=1)
 
 
@@ -70,7 +70,7 @@ def test_holder_cleans_the_bins_also_if_it_is_not_the_leader(office: Lab) -> Non
     between = float(on_holder(office, "sleep 2; date +%s.%N; sleep 2"))
     assert not smb_errors(office, "del d/late")
     if holder(office, VOLUME) == leader(office):
-        move_volume(office, leader(office) % 3 + 1)
+        move_and_wait_for_share(office, leader(office) % 3 + 1)
     week_later = f"import recycle_bins; exit(recycle_bins.main({between} + 7 * 86400))"
     for n in office.spec.numbers:
         office.sh(n, f"cd /usr/local/lib/nascluster-recycle && python3 -Bc '{week_later}'", timeout=120)
@@ -109,7 +109,7 @@ def test_scan_does_not_hold_the_volume_and_is_not_taken_for_complete(office: Lab
     with ThreadPoolExecutor(1) as pool:
         scan = pool.submit(run, office, f"usage {SHARE}", Exit.FAILED)
         office.sh(n, stop_scan, timeout=120)
-        move_volume(office, n % 3 + 1)
+        move_and_wait_for_share(office, n % 3 + 1)
         scan.result()
     assert read_json(office, f"usage {SHARE} --last")["scanned_at"] == before
     assert read_json(office, f"usage {SHARE}")["total"]["file_count"] == 40_003

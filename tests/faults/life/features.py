@@ -10,6 +10,7 @@ from tests.faults.life.documents import EXPORT, OUTSIDER, SHARE_ADMIN, TEAM_SHAR
 from tests.faults.life.office import BACKUP_JOB, SIZE_LIMIT_MIB, Office
 from tests.lab.backup_commands import PASSWORD, distant_schedules
 from tests.lab.inside import start_on_hub
+from tests.lab.netns import on_hub
 from tests.lab.new_cluster import MANAGERS
 from tests.lab.paths import HUB_ADDRESS
 from tests.lab.restic import debian13_program
@@ -94,7 +95,13 @@ def schedule_snapshots(office: Office) -> None:
 def add_backup_job(office: Office) -> None:
     target = f"--target=rest:http://{VAULT_ADDRESS}/{BACKUP_JOB} --password-file={office.secret_file(PASSWORD)}"
     office.change(f"backup create {BACKUP_JOB} --volume={office.storage.volume} {target} {distant_schedules()}")
-    if office.storage.is_failover:  # The status warns until it has a backup.
+
+
+def make_first_backup(office: Office) -> None:
+    """The status warns until a failover volume has a backup, which needs some files."""
+    if office.storage.is_failover:
+        with on_hub(office.lab.name):
+            office.documents.edit()
         office.change(f"backup run {BACKUP_JOB}")
 
 
@@ -129,6 +136,7 @@ FEATURES = (
     add_nfs_export,
     schedule_snapshots,
     add_backup_job,
+    make_first_backup,
     add_second_administrator,
 )
 
