@@ -220,6 +220,15 @@ def in_parallel(group: str, steps: Iterable[Step]) -> tuple[Step, ...]:
     return tuple(replace(step, parallel_group=group) for step in steps)
 
 
+def without_repeats(steps: Iterable[Step]) -> list[Step]:
+    """Keep the first of equal steps, for parts of a plan that each bring the same preparation."""
+    kept: list[Step] = []
+    for step in steps:
+        if step not in kept:
+            kept.append(step)
+    return kept
+
+
 def location_label(node: str) -> str:
     """Return the node's name, or "this workstation" if it is empty."""
     return node or _("this workstation")

@@ -53,7 +53,7 @@ def read_node_changes(session: Session, names: Sequence[str], job: Job) -> tuple
     """Compare the stored profile with the list that these nodes agree on. Raises NasError if none can be read."""
     copies = read_copies(session.nodes, names, job)
     if not copies:
-        hint = _("At least one node must be reachable, with a host key that this workstation trusts.")
+        hint = _("At least one node must be reachable, have a trusted host key, and accept your login.")
         raise NasError(_("The node list cannot be read on any node."), hint=hint)
     node_list = agreed_list([copy.node_list for copy in copies.values()])
     return find_changes(session.nodes, session.read_stored_profile(), node_list)

@@ -98,12 +98,12 @@ class ProtectionPage(ServicePage):
             return False
         self._show_state()
         self.page_layout.tabs.show_tab("data" if action_id == SHOW_DATA_ACTION else "jobs")
-        if name and not self.jobs.tree.select_key(name):
+        if action_id == CREATE_ACTION:
+            self.jobs.create_job_for(name)
+        elif name and not self.jobs.tree.select_key(name):
             return False
-        if action_id == SHEET_ACTION:
+        elif action_id == SHEET_ACTION:
             self.jobs.trigger_action("sheet")
-        elif action_id == CREATE_ACTION:
-            self.create_new()
         elif action_id == INSTALL_ACTION:
             self.jobs.start_action(plan_install_runner)
         return True

@@ -161,7 +161,9 @@ def _block_storage(state: ClusterState) -> Iterator[Protection]:
     if ceph := state.state_of(CEPH):
         stale = CEPH.id in state.read_errors
         layouts = {pool.name: redundancy_text(pool) for pool in ceph.pools}
-        for image in ceph.images:
+        shares = state.state_of(SHARE)
+        volume_images = {f"{FAILOVER_POOL}/{name}" for name in (shares.failover_volumes if shares else ())}
+        for image in (image for image in ceph.images if image.spec not in volume_images):
             layout = layouts.get(image.effective_data_pool, "")
             count = len(image.snapshots)
             yield Protection(DataKind.CEPH_IMAGE, image.spec, redundancy=layout, snapshots=count, stale=stale)

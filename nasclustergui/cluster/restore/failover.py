@@ -11,6 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import without_repeats
 from nasclustergui.subsystems.backup.model import is_future
 from nasclustergui.subsystems.share.failover.model import FailoverVolume
 from nasclustergui.subsystems.share.guards import require_mounted_volume
@@ -76,8 +77,6 @@ def plan_subvolume_limits(
     changes = [storage.size_limit_change(limit.path.strip("/"), limit.hard) for limit in missing]
     reason = _("On a failover volume, only a folder at the top of the volume can have a size limit.")
     lost = lost_limits([limit for limit in limits if limit not in possible], reason)
-    steps = {(step.node, step.command.argv): step for change in changes for step in change.steps}
+    steps = without_repeats(step for change in changes for step in change.steps)
     warnings = (each for change in changes for each in change.consequences if each.severity is not Severity.INFO)
-    return replace(
-        lost, steps=tuple(steps.values()), consequences=(*lost.consequences, *warnings, *regained_limits(missing))
-    )
+    return replace(lost, steps=tuple(steps), consequences=(*lost.consequences, *warnings, *regained_limits(missing)))

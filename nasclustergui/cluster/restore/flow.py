@@ -9,7 +9,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.restore.driver import register_restore_driver
 from nasclustergui.cluster.restore.model import BrowserPosition, LocationKind, RestoreLocation
-from nasclustergui.cluster.restore.read import RestoreReader, share_locations
+from nasclustergui.cluster.restore.read import RestoreReader, former_share_locations, share_locations
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
@@ -29,7 +29,7 @@ RESTORE_ACTION = "restore.files"
 class FileRestoreFlow(Flow):
     """Handles "restore.files", whose optional subject is VOLUME, VOLUME@SNAPSHOT, share/NAME or export/NAME.
 
-    The subject may also be VOLUME//FOLDER.
+    The subject may also be VOLUME//FOLDER or VOLUME@SNAPSHOT//FOLDER.
     The browser closes for a plan. It comes back if the plan is discarded, or has activated a snapshot for it.
     Also handles "restore.all", whose subject is a backup job.
     """
@@ -70,14 +70,15 @@ class FileRestoreFlow(Flow):
 
     def _position_in_volume(self, subject: str) -> BrowserPosition | None:
         """Open VOLUME//FOLDER in the innermost share that has it, since snapshots and backups may cover only that."""
-        volume, separator, folder = subject.partition("//")
+        source, separator, folder = subject.partition("//")
+        volume, _at, point_id = source.partition("@")
         candidates = [
             location
             for location in self._locations()
             if separator and location.volume == volume and PurePosixPath(folder).is_relative_to(location.directory)
         ]
         location = max(candidates, key=lambda location: len(location.directory), default=None)
-        return BrowserPosition(location, folder=folder) if location else None
+        return BrowserPosition(location, point_id, folder) if location else None
 
     def on_plan_discarded(self, plan: Plan) -> None:
         if position := self._positions_by_plan_title.pop(plan.title, None):
@@ -93,7 +94,8 @@ class FileRestoreFlow(Flow):
         pool = self._state.state_of(GLUSTER)
         volumes = [volume.name for volume in pool.volumes] if pool else []
         volumes += shares.failover_volumes if shares else ()
-        return [*(share_locations(shares) if shares else ()), *map(RestoreLocation.of_volume, volumes)]
+        of_shares = [*share_locations(shares), *former_share_locations(shares)] if shares else []
+        return [*of_shares, *map(RestoreLocation.of_volume, volumes)]
 
     def _open(self, position: BrowserPosition) -> None:
         from nasclustergui.cluster.restore.dialogs.browser import RestoreBrowser

@@ -46,12 +46,13 @@ def is_within(path: str, folder: str) -> bool:
 
 @dataclass(frozen=True)
 class RestoreLocation:
-    """A volume, or the directory of a share or export."""
+    """A volume, or the directory of a share or export. A share that has `moved_to` another gets its files there."""
 
     kind: LocationKind
     name: str
     volume: str
     directory: str = ""
+    moved_to: str = ""
 
     @classmethod
     def of_volume(cls, volume: str) -> RestoreLocation:
@@ -171,7 +172,7 @@ class FileRestoreSpec:
 
     @property
     def target_volume(self) -> str:
-        return self.other_volume or self.location.volume
+        return self.other_volume or self.location.moved_to or self.location.volume
 
     @property
     def paths(self) -> list[str]:

@@ -67,6 +67,7 @@ from nasclustergui.subsystems.gluster.snapshots.plans import plan_activate
 from nasclustergui.subsystems.gluster.snapshots.read import read_inventory
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.move.model import former_location
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.parse.permissions import parse_folder_acl
 from nasclustergui.subsystems.share.permissions.gains import directory_gains
@@ -88,6 +89,16 @@ def share_locations(state: ShareState) -> list[RestoreLocation]:
         for export in state.nfs.exports
     ]
     return [location for location in shares + exports if location.volume]
+
+
+def former_share_locations(state: ShareState) -> list[RestoreLocation]:
+    """Return where shares were before a move. A restore keeps paths, so the directory must have stayed the same."""
+    formers = ((share, former_location(share)) for share in state.shares)
+    return [
+        RestoreLocation(LocationKind.SHARE, share.name, former.volume, fixed_directory(former.directory), share.volume)
+        for share, former in formers
+        if former and share.volume and former.directory == share.directory
+    ]
 
 
 def _gain_consequences(spec: FileRestoreSpec, preview: RestorePreview, read_shares: ShareReader) -> list[Consequence]:

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystem.backup import BackupService
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystem.backup import BackupService, RestoreSteps, RestoreTarget
 from nasclustergui.subsystem.rebuild import RebuildStage
 from nasclustergui.subsystems.backup import commands
 from nasclustergui.subsystems.backup.model import BackupState
@@ -26,6 +30,18 @@ def backup_services() -> Iterator[BackupService]:
         packages=("restic", "python3", "openssh-client"),
         facts_script=_LIST_JOBS,
         presence_test=f"ls {commands.job_file('*')} || ls {commands.note_file('*')}",
+        read_steps=_read_restore_steps,
+    )
+
+
+def _read_restore_steps(_cluster: Cluster, target: RestoreTarget, _job: Job) -> RestoreSteps:
+    """Otherwise, the nodes would know of no backup for up to an hour."""
+    title = _("List the backups in the repositories")
+    command = Command(("systemctl", "start", "--no-block", commands.REFRESH_SERVICE))
+    reason = _("The restore does not wait for targets that may be unreachable.")
+    nodes = (node for node, saved in target.saved.items() if commands.REFRESH_TIMER in saved.enabled_units)
+    return RestoreSteps(
+        after_start=tuple(Step(title, node, command, driver="nodes", unverified_reason=reason) for node in nodes)
     )
 
 

@@ -20,6 +20,7 @@ JOBS_DIR = "/etc/nasclustergui/backup"
 NOTES_DIR = "/etc/nasclustergui/backup-notes"
 UNITS_DIR = "/etc/systemd/system"
 REFRESH_TIMER = "nascluster-backup-refresh.timer"
+REFRESH_SERVICE = "nascluster-backup-refresh.service"
 TIMER_PATTERNS = ("nascluster-backup*.timer", "nascluster-drill@*.timer")
 SERVICE_PATTERNS = ("nascluster-backup*.service", "nascluster-drill*@*.service")
 READ_TIMEOUT = 15.0

@@ -41,7 +41,10 @@ def _unsaved_volume_problems(state: BackupState) -> Iterator[Problem]:
         saved = (source.volume for status in statuses for source in status.repository.sources)
         if volume in saved or not all(status.ready_nodes for status in statuses):
             continue
-        action = Action(CREATE_ACTION, "", _("Create backup job…"))
+        title = _("Failover volume {volume} has no backup")
+        if not all(status.repository.time for status in statuses):
+            title = _("No backup of failover volume {volume} is known")
+        action = Action(CREATE_ACTION, volume, _("Create backup job…"))
         advice = _("Create a backup job with a target outside the cluster.")
         if statuses:
             action = Action(SHOW_JOB_ACTION, statuses[0].name, _("Show job"))
@@ -49,7 +52,7 @@ def _unsaved_volume_problems(state: BackupState) -> Iterator[Problem]:
         yield Problem(
             key=f"backup/volume:{volume}",
             severity=Severity.WARN,
-            title=_("Failover volume {volume} has no backup").format(volume=volume),
+            title=title.format(volume=volume),
             text=_("Damage to its file system would reach all three copies, and its snapshots too."),
             advice=(advice,),
             action=action,

@@ -91,13 +91,14 @@ class ContentStack(QWidget):
         self.show_loading()
 
     def show_empty(self, icon: str, title: str, text: str, buttons: Sequence[QWidget] = ()) -> None:
-        """Show the empty state. The buttons are taken from the first call; later calls only change the texts."""
+        """Show the empty state. Its `buttons` live as long as the stack, so do not create new ones for each call."""
         self._has_content = False
         self._set_error(None)
         if self._empty_placeholder is None:
             self._empty_placeholder = EmptyPlaceholder(icon, title, text, buttons)
             self._pages.addWidget(self._empty_placeholder)
         self._empty_placeholder.set_message(icon, "text_muted", title, text)
+        self._empty_placeholder.set_buttons(buttons)
         self._show(self._empty_placeholder)
 
     def show_failed(self, error: BaseException, read_at: float | None = None) -> None:

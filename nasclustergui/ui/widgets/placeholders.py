@@ -40,12 +40,13 @@ class MessagePlaceholder(QWidget):
             text_label.setAlignment(_ALIGN_HCENTER)
             text_label.set_line_length(_LINE_LENGTH)
         self.below = col(gap=8)
+        self._button_row = row(FLEXIBLE_SPACE, *buttons, FLEXIBLE_SPACE)
         parts = (
             row(FLEXIBLE_SPACE, self._icon, FLEXIBLE_SPACE),
             self.title,
             self._text,
             6,
-            row(FLEXIBLE_SPACE, *buttons, FLEXIBLE_SPACE),
+            self._button_row,
             self.below,
         )
         self.setLayout(col(FLEXIBLE_SPACE, *parts, FLEXIBLE_SPACE, gap=6, margins=(24, 16, 24, 16)))
@@ -63,6 +64,18 @@ class EmptyPlaceholder(MessagePlaceholder):
 
     def __init__(self, icon: str, title: str, text: str, buttons: Sequence[QWidget] = ()) -> None:
         super().__init__(icon=icon, role="text_muted", title=title, text=text, buttons=buttons)
+        self._buttons = list(buttons)
+        self._former_buttons = QWidget(self)  # Their owners may still show them, which must have no effect.
+        self._former_buttons.hide()
+
+    def set_buttons(self, buttons: Sequence[QWidget]) -> None:
+        if list(buttons) == self._buttons:
+            return
+        for former in self._buttons:
+            former.setParent(self._former_buttons)
+        self._buttons = list(buttons)
+        for index, new in enumerate(buttons, start=1):
+            self._button_row.insertWidget(index, new)
 
 
 class ErrorPlaceholder(MessagePlaceholder):

@@ -12,7 +12,7 @@ from nasclustergui.core.internal_names import SNAPSHOTS
 from tests.faults.clients import ClientFailure
 from tests.faults.life import events, judges
 from tests.faults.life.documents import TEAM_SHARE, Documents, smbclient
-from tests.faults.life.features import hand_over_profile
+from tests.faults.life.features import add_second_administrator
 from tests.faults.life.office import REPLICAS, WAIT_SECONDS, Office
 from tests.lab.backups import PASSPHRASE
 from tests.lab.failover_cluster import file_system_errors
@@ -87,7 +87,7 @@ def restore_cluster(office: Office, random: Random) -> None:
         office.lab.reinstall(machine)
         office.prepare_system(machine)
     office.change(f"cluster restore {backup} --nodes {office.first_login(*office.members)}")
-    hand_over_profile(office)
+    add_second_administrator(office)
 
 
 EVENTS: dict[str, events.Event] = {

@@ -64,6 +64,15 @@ def test_a_disk_job_runs_on_the_node_of_its_disk(page):
     dialog.reject()
 
 
+def test_the_button_of_a_volume_without_backup_selects_it(page):
+    show(page, backup_jobs.with_failover_volume(backup_jobs.NO_JOBS))
+    assert page.run_action("backup.create:fast")
+    assert [source for source, box in page.jobs.dialog.sources.boxes.items() if box.isChecked()] == [
+        BackupSource("fast")
+    ]
+    page.jobs.dialog.reject()
+
+
 @pytest.mark.parametrize("address", ["disk:ab-12/a", "rest:https://vault.test/a"])
 def test_the_form_keeps_all_settings(page, address):
     job = replace(backup_jobs.JOB, target=parse_target(address), nodes=backup_jobs.JOB.nodes[1:], excludes=("*.tmp",))

@@ -1,5 +1,6 @@
 """The browser for snapshots and backups."""
 
+from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
@@ -22,8 +23,8 @@ def reader():
 def open_browser(qtbot, reader):
     jobs = JobRunner()
 
-    def open_browser(view="content", point_id=""):
-        browser = restore_browser(jobs, reader, point_id=point_id)
+    def open_browser(view="content", **options):
+        browser = restore_browser(jobs, reader, **options)
         qtbot.addWidget(browser)
         browser.show()
         wait_for_view(qtbot, browser, view)
@@ -43,6 +44,18 @@ def test_newest_point_is_shown_and_the_selection_is_restored(qtbot, open_browser
     with qtbot.waitSignal(browser.plan_ready):
         browser.overwrite_button.click()
     assert reader.specs == [FileRestoreSpec(SHARE, SNAPSHOT, (FOLDER.path,), overwrite=True)]
+
+
+def test_files_from_before_a_move_are_restored_into_the_new_place(qtbot, open_browser, reader):
+    browser = open_browser(more_locations=[replace(SHARE, volume="old", moved_to=SHARE.volume)])
+    former = f"{SHARE.name} (before its move)"
+    qtbot.waitUntil(lambda: former in browser.remark_label.text())
+    browser.location_box.setCurrentText(former)
+    wait_for_view(qtbot, browser)
+    assert not browser.overwrite_button.isEnabled()
+    with qtbot.waitSignal(browser.plan_ready):
+        browser.restore_button.click()
+    assert (reader.specs[0].location.volume, reader.specs[0].target_volume) == ("old", SHARE.volume)
 
 
 def test_folder_is_kept_for_another_time_and_the_share_is_not_left(qtbot, open_browser, reader):

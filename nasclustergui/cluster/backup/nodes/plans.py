@@ -149,5 +149,7 @@ def _general_consequences(facts: RestoreFacts) -> Iterator[Consequence]:
             yield Consequence(
                 Severity.WARN, title, _("If you enable one first, the plan opens the cluster's ports in it.")
             )
+    text = _("Allow the keys of other administrators again afterwards, with “cluster authorize-key”.")
+    yield Consequence(Severity.INFO, _("Only your own SSH key is installed"), text)
     text = _("Software, accounts and settings that the application does not manage are not restored.")
     yield Consequence(Severity.INFO, _("Metrics and logs on the system disks are lost"), text)

@@ -91,13 +91,13 @@ class RestoreBrowser(DialogFrame):
         self.reload()
 
     def _lay_out(self) -> None:
-        self._loading_label = ElidedLabel(_("Looking for more…"), "caption", "text_muted")
+        self.remark_label = ElidedLabel("", "caption", "text_muted")
         self._banner_bar = as_widget(col(col(self.banner, margins=(24, 10, 24, 10)), Separator(), gap=0))
         left = col(
             row(stretched(self.location_box), margins=(24, 10, 12, 10)),
             Separator(),
             stretched(self.points_tree),
-            row(self._loading_label, FLEXIBLE_SPACE, margins=(24, 4, 12, 4)),
+            row(self.remark_label, FLEXIBLE_SPACE, margins=(24, 4, 12, 4)),
             gap=0,
         )
         self._panes = as_widget(row(stretched(left, 3), Separator(vertical=True), stretched(self.files, 7), gap=0))
@@ -137,7 +137,9 @@ class RestoreBrowser(DialogFrame):
         points = newest_first(loader.points.values())
         self.files.all_points = points
         self.points_tree.update_rows([point_row(point) for point in points])
-        self._loading_label.setVisible(loader.is_busy and bool(points))
+        remark = _("Looking for more…") if loader.is_busy else self._earlier_points_text()
+        self.remark_label.set_text(remark)
+        self.remark_label.setVisible(bool(remark and points))
         reasons = join_sentences(*(f"{title}: {error.message_with_hint}" for title, error in loader.errors.items()))
         self.banner.set_message(DisplayState.WARNING, _("Some restore points cannot be listed"), reasons)
         self._banner_bar.setVisible(bool(points and reasons))
@@ -148,8 +150,15 @@ class RestoreBrowser(DialogFrame):
         elif loader.errors:
             self.files.stack.show_failed(next(iter(loader.errors.values())))
         else:
-            text = _("Schedule snapshots, or create a backup job.")
+            text = self._earlier_points_text() or _("Schedule snapshots, or create a backup job.")
             self.files.show_message("history", _("No snapshots or backups"), text)
+
+    def _earlier_points_text(self) -> str:
+        shown = self.files.location
+        for former in self._locations:
+            if (former.kind, former.name, former.moved_to) == (shown.kind, shown.name, shown.volume):
+                return _("For earlier times, choose “{location}” above.").format(location=_location_text(former))
+        return ""
 
     def _update_footer(self) -> None:
         choice = self.files.choice()
@@ -165,6 +174,9 @@ class RestoreBrowser(DialogFrame):
         self._panes.setEnabled(not self._planning.is_busy)
         for button in (self.overwrite_button, self.restore_button):
             button.set_enabled(choice is not None and not self._planning.is_busy, text or _("Select a row first."))
+        if self.files.location.moved_to:
+            reason = _("Later restore points of the former volume have the old, closed copy. Restore beside instead.")
+            self.overwrite_button.set_enabled(False, reason)
 
     def _restore(self, *, overwrite: bool) -> None:
         if choice := self.files.choice():
@@ -189,5 +201,7 @@ class RestoreBrowser(DialogFrame):
 
 
 def _location_text(location: RestoreLocation) -> str:
+    if location.moved_to:
+        return _("{name} (before its move)").format(name=printable(location.name))
     kinds = {LocationKind.SHARE: _("SMB share"), LocationKind.EXPORT: _("NFS export"), LocationKind.VOLUME: _("Volume")}
     return f"{printable(location.name)} ({kinds[location.kind]})"

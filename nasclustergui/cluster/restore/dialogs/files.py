@@ -12,7 +12,14 @@ from PySide6.QtWidgets import QStackedWidget, QWidget
 
 from nasclustergui.cluster.restore.dialogs import rows
 from nasclustergui.cluster.restore.dialogs.points import QueryGroup
-from nasclustergui.cluster.restore.model import EntryKind, FileVersion, RestoreLocation, RestorePoint, VersionHistory
+from nasclustergui.cluster.restore.model import (
+    CurrentState,
+    EntryKind,
+    FileVersion,
+    RestoreLocation,
+    RestorePoint,
+    VersionHistory,
+)
 from nasclustergui.cluster.restore.read import RestoreReader
 from nasclustergui.cluster.restore.texts import unread_points_text
 from nasclustergui.core.clock import is_playback
@@ -171,8 +178,12 @@ class FilesPane(QWidget):
             self.show_message("camera-off", _("The snapshot is not active"), text, offers_activation=True)
 
     def _load_folder(self, point: RestorePoint, folder: str, search: str) -> None:
+        has_moved = bool(self.location.moved_to)
+
         def read(reader: RestoreReader, job: Job) -> tuple[list[Row], str]:
             entries, total = reader.listing(point, folder, job, search=search, limit=MAX_ROWS)
+            if has_moved:  # The node has compared them with the old copy.
+                entries = tuple(entry._replace(current=CurrentState.UNKNOWN) for entry in entries)
             note = _cut_off_text(total, is_search=bool(search)) if total > len(entries) else ""
             return [rows.file_row(entry, point, folder) for entry in entries], note
 

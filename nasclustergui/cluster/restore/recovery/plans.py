@@ -13,7 +13,7 @@ from nasclustergui.cluster.restore.plans import plan_restore_files
 from nasclustergui.cluster.restore.recovery.model import RecoveryFacts, VolumeRecovery
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.core.plan import Consequence, Plan, without_repeats
 from nasclustergui.subsystems.gluster.model import is_quota_enabled
 from nasclustergui.subsystems.gluster.quota.plans import QuotaTarget, plan_enable
 from nasclustergui.subsystems.share.domain.model import DomainJoinSpec
@@ -43,6 +43,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         gids={gid for preview in previews for gid in preview.gids},
     )
     limits = [_limit_restoration(part, _limits(facts, restored), state) for part in facts.volumes]
+    limit_steps = (step for restoration in limits for step in restoration.steps)
     steps = (
         *accounts.account_steps(state, saved),
         *nameless.steps,
@@ -50,8 +51,7 @@ def plan_recovery(facts: RecoveryFacts, join: DomainJoinSpec | None, cluster: st
         *server.steps,
         *shares.volume_steps(state, saved),
         *(replace(step, title=plan.title) for plan in file_plans for step in plan.steps),
-        *shares.missing_directory_steps(state, saved),
-        *(step for restoration in limits for step in restoration.steps),
+        *without_repeats((*shares.missing_directory_steps(state, saved), *limit_steps)),
         *shares.serving_steps(state, saved, facts.nfs),
     )
     consequences = (

@@ -72,6 +72,7 @@ class KeysSection(KeyValueSection):
         self.left_pane = QStackedWidget()
         self.left_pane.addWidget(self.table)
         self.left_pane.addWidget(self.search)
+        self._first_key_button = button(_("New key…"), icon="plus", on_click=self.create_new)
         self.stack = ContentStack(
             build_splitter({self.left_pane: 6, self.panel: 5}, horizontal=True), _("Reading the keys…")
         )
@@ -199,15 +200,14 @@ class KeysSection(KeyValueSection):
 
     def _show_empty(self) -> None:
         readable = self.loader.readable_ranges
-        new = button(_("New key…"), icon="plus", on_click=self.create_new)
         if readable is not None and not readable.unrestricted:
-            self.stack.show_empty("lock", _("No readable keys"), readable.restriction_text(), [new])
+            self.stack.show_empty("lock", _("No readable keys"), readable.restriction_text(), [self._first_key_button])
             return
         title = _("{store} contains no keys yet").format(store=self.location.label)
         explanation = _(
             "Nodes and their services store shared configuration here. Each node writes its own keys when it joins."
         )
-        self.stack.show_empty("key-round", title, explanation, [new])
+        self.stack.show_empty("key-round", title, explanation, [self._first_key_button])
 
     def _on_page_failed(self) -> None:
         """If the path to the target key failed to load, show the key in the panel, which reports the error."""

@@ -94,7 +94,7 @@ class AttachRepositoryDialog(_RepositoryForm):
 
 
 class BackupJobDialog(_RepositoryForm):
-    """Creates a job, or edits the job `name`, which has the `stored` credentials."""
+    """Creates a job, or edits the job `name`, which has the `stored` credentials. A new job has `selected` sources."""
 
     def __init__(
         self,
@@ -104,6 +104,7 @@ class BackupJobDialog(_RepositoryForm):
         name: str = "",
         stored: JobCredentials | None = None,
         buckets: Sequence[OfferedBucket] = (),
+        selected: Sequence[BackupSource] = (),
     ) -> None:
         title = _("Edit backup job {name}").format(name=name) if name else _("Create backup job")
         description = _("The nodes back up with restic, encrypted, even while this application is closed.")
@@ -113,8 +114,8 @@ class BackupJobDialog(_RepositoryForm):
         self._stored = stored or {}
         job = self._job
         zone = cluster_time_zone(context.state)
-        labels = {source: _source_label(source) for source in (*job.sources, *choices)}
-        self.sources = CheckList(labels, job.sources, self.refresh, rows=4)
+        labels = {source: _source_label(source) for source in (*job.sources, *selected, *choices)}
+        self.sources = CheckList(labels, job.sources or selected, self.refresh, rows=4)
         self.excludes = LinesEdit(2)
         self.excludes.set_lines(job.excludes)
         self.schedule = ScheduleFields(self, "schedule", _("Schedule"), job.schedule, zone)

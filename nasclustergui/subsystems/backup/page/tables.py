@@ -74,10 +74,14 @@ class JobsTable(ActionTable):
         text = _("A job copies volumes or shares to a disk or server outside the cluster, and tests the restore.")
         return "shield", _("No backup jobs yet"), text, self._empty_buttons
 
-    def _open_job_dialog(self, name: str = "", stored: JobCredentials | None = None) -> None:
-        self.start_action(
-            BackupJobDialog, self.source_choices, self._extend_plan, name, stored, tuple(self.list_buckets())
-        )
+    def create_job_for(self, volume: str) -> None:
+        self._open_job_dialog(selected=(BackupSource(volume),) if volume else ())
+
+    def _open_job_dialog(
+        self, name: str = "", stored: JobCredentials | None = None, selected: Sequence[BackupSource] = ()
+    ) -> None:
+        buckets = tuple(self.list_buckets())
+        self.start_action(BackupJobDialog, self.source_choices, self._extend_plan, name, stored, buckets, selected)
 
     def _repair(self, status: JobStatus) -> None:
         self._with_credentials(status, partial(self.start_action, plan_repair_job, status.job))

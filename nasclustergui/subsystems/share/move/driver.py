@@ -41,9 +41,10 @@ class MoveRun:
 def wait_for_move(node: Node, step: Step, job: Job) -> None:
     """Raises NasError unless the run succeeds. One that cannot be asked counts as failed, so that the share opens."""
     action = step.driver_args["action"]
+    share = step.driver_args["share"]
 
     def find_pending() -> str:
-        run = _read_run(node, step.driver_args["share"], job)
+        run = _read_run(node, share, job)
         if run.state is ImportRunState.RUNNING:
             text = _("{done} files and folders, {size} copied")
             copying = text.format(done=format_count(run.done_entries), size=format_size(run.size))
@@ -51,7 +52,7 @@ def wait_for_move(node: Node, step: Step, job: Job) -> None:
         if run.state is not ImportRunState.ENDED:
             raise _failure_error(run)
         if action != "delete":
-            job.set_result_summary(_result_text(run, is_last=action == "last-pass"), to_json_data(run))
+            job.set_result_summary(_result_text(run, share, is_last=action == "last-pass"), to_json_data(run))
         return ""
 
     try:
@@ -69,10 +70,11 @@ def _read_run(node: Node, share: str, job: Job) -> MoveRun:
     return run
 
 
-def _result_text(run: MoveRun, *, is_last: bool) -> str:
+def _result_text(run: MoveRun, share: str, *, is_last: bool) -> str:
     duration = format_duration(max(1, round(run.pass_seconds)))
     if is_last:
-        return _("The last pass took {duration}.").format(duration=duration)
+        text = _("All files of share {name} are on the new volume. The last pass took {duration}.")
+        return text.format(name=share, duration=duration)
     copied = _("Files copied: {files} ({size}).").format(files=format_count(run.files), size=format_size(run.size))
     estimate = _("The latest pass took {duration}. Expect the share to be closed for about as long.")
     return join_sentences(copied, estimate.format(duration=duration))

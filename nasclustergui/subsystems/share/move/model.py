@@ -13,6 +13,7 @@ from nasclustergui.subsystems.share.nfs.model import NfsExport
 
 _COPY_PARAMETER = "nascluster:copy"
 _EXPORT_PARAMETER = "nascluster:moveexport"
+FORMER_PARAMETER = "nascluster:former"  # The location before the last move. It outlasts the record.
 
 
 class MoveStage(StrEnum):
@@ -78,6 +79,11 @@ def move_record(share: SmbShare) -> MoveRecord | None:
     except (ValueError, LookupError, TypeError, AttributeError):
         export = None
     return MoveRecord(MoveStage(stage), ShareLocation(volume, directory), export)
+
+
+def former_location(share: SmbShare) -> ShareLocation | None:
+    volume, _slash, directory = share.parameters.get(FORMER_PARAMETER, "").partition("/")
+    return ShareLocation(volume, directory) if volume else None
 
 
 def with_record(parameters: Mapping[str, str], record: MoveRecord | None) -> dict[str, str]:

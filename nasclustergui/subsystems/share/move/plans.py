@@ -12,7 +12,7 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, without_repeats
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystems.share.guards import require_admin_node, require_holder
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
@@ -20,6 +20,7 @@ from nasclustergui.subsystems.share.move import steps
 from nasclustergui.subsystems.share.move.consequences import copy_consequences, switch_consequences
 from nasclustergui.subsystems.share.move.exports import create_export_steps, delete_export_steps, moved_export
 from nasclustergui.subsystems.share.move.model import (
+    FORMER_PARAMETER,
     MoveRecord,
     MoveStage,
     ShareMove,
@@ -81,6 +82,7 @@ def plan_move_share(
     has_snapshots = share_spec(moved).previous_versions or share_schedules(moved)
     copying = with_record(share.parameters, MoveRecord(MoveStage.COPYING, move.target))
     title = _("Record the move in Samba's registry")
+    previous_versions = storage.previous_versions_steps(moved, admin_node) if has_snapshots else ()
     preparation = (
         *(create_export_steps(state, share.name, record.export) if record else ()),
         steps.install_step(mounts.node),
@@ -88,8 +90,7 @@ def plan_move_share(
         *(() if record else (_require_empty_step(mounts, share.name),)),
         steps.store_step(admin_node.name, title, share.name, old=share.parameters, new=copying),
         _directory_step(mounts, share.name),
-        *limit.steps,
-        *(storage.previous_versions_steps(moved, admin_node) if has_snapshots else ()),
+        *without_repeats((*limit.steps, *previous_versions)),
     )
     consequences = [*copy_consequences(share, move), *limit.consequences]
     if not storage.is_failover:  # Those of a failover volume are about a new share's address.
@@ -128,7 +129,8 @@ def _plan_switch(state: ShareState, facts: MoveFacts, move: ShareMove, target_pa
     copying = with_record(share.parameters, MoveRecord(MoveStage.COPYING, current.target))
     closed = with_record(copying, MoveRecord(MoveStage.CLOSED, current.target, current.export))
     moved = _converted(state, share, mounts.target)
-    switched = with_record(moved.parameters, MoveRecord(MoveStage.SWITCHED, current.source, current.export))
+    with_former = {**moved.parameters, FORMER_PARAMETER: str(current.source)}
+    switched = with_record(with_former, MoveRecord(MoveStage.SWITCHED, current.source, current.export))
     close = steps.store_step(node, _("Close the share"), share.name, old=copying, new=closed, can_undo=True)
     title = _("Disconnect the clients, and copy the last changes")
     switch = (

@@ -16,6 +16,7 @@ READ_ACCOUNTS = shell(
     "sed 's/^/@user /' /etc/passwd && sed 's/^/@group /' /etc/group && echo @end"
 ).as_side_effect_free()
 _REGULAR_IDS = range(1000, 65534)
+_PACKAGE_IDS = range(63000, 65000)  # Debian's packages create these accounts themselves, such as ceph.
 
 
 @dataclass(frozen=True)
@@ -67,11 +68,9 @@ def parse_accounts(node: str, passwd: Iterable[str], group: Iterable[str]) -> Sh
 def parse_former_accounts(passwd: Sequence[str], group: Sequence[str], smb_users: Collection[str]) -> FormerAccounts:
     former = parse_accounts("", passwd, group)
     without_login = {line.partition(":")[0] for line in passwd if line.endswith(("/nologin", "/false"))}
-    users = {
-        user.name: user
-        for user in former.users
-        if user.name in smb_users or (user.name in without_login and user.uid in _REGULAR_IDS)
-    }
+    regular = {user.name for user in former.users if user.uid in _REGULAR_IDS and user.uid not in _PACKAGE_IDS}
+    wanted = {*smb_users, *(without_login & regular)}
+    users = {user.name: user for user in former.users if user.name in wanted}
     primary_ids = {user.gid for user in users.values()}
     groups = []
     system_groups = []

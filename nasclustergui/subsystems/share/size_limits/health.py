@@ -60,6 +60,8 @@ def size_limit_problems(state: ShareState) -> Iterator[Problem]:
             )
         elif _is_running_out(share, usage) and "recycle" not in share.vfs_modules:
             title = _("Share {name} has used {percent} % or more of its size limit")
+            if is_share_full(state, share):
+                title = _("Share {name} is full")
             yield Problem(
                 key=f"{key}/used",
                 severity=Severity.WARN,

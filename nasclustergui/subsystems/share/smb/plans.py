@@ -11,7 +11,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity, sort_by_severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.internal_names import PROBES
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, without_repeats
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import rebuildable_from_fresh_state
 from nasclustergui.subsystem.quotas import VolumeQuotas
@@ -130,12 +130,12 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str, quotas: 
     if state.uses_round_trips and not (node.has_probe_account or login_obstacle(node)):
         consequences.append(account_consequence())
     consequences += mount.consequences
+    macos = _macos_steps(state, node) if spec.macos else ()
+    previous_versions = storage.previous_versions_steps(created, node) if spec.previous_versions else ()
     steps = (
         *mount.steps,
         _with_name_check(directory_step(mount.node.name, mount.path, created.path, spec), node, created),
-        *limit.steps,
-        *(_macos_steps(state, node) if spec.macos else ()),
-        *(storage.previous_versions_steps(created, node) if spec.previous_versions else ()),
+        *without_repeats((*limit.steps, *macos, *previous_versions)),
         *_recycle_steps(state, None, created, sets_age=bool(spec.recycle_days)),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
         *new_share_steps(state, spec.name, spec.volume, VolumeRoot(mount.node.name, mount.path)),
@@ -214,10 +214,10 @@ def plan_edit_share(
     sets_age = spec.recycle_days not in (0, current.recycle_days)
     risk = Risk.CAUTION if sets_age or spec.macos != current.macos or (spec.guest and not current.guest) else Risk.SAFE
     store = registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk)
+    macos = _macos_steps(state, node) if "fruit" in added_modules else ()
+    previous_versions = storage.previous_versions_steps(share, node) if "shadow_copy2" in added_modules else ()
     steps = (
-        *limit.steps,
-        *(_macos_steps(state, node) if "fruit" in added_modules else ()),
-        *(storage.previous_versions_steps(share, node) if "shadow_copy2" in added_modules else ()),
+        *without_repeats((*limit.steps, *macos, *previous_versions)),
         *_recycle_steps(state, share, edited, sets_age=sets_age),
         _with_name_check(store, node, edited, known=domain_entries(node, share)),
         *revocation.steps,

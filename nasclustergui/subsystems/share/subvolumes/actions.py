@@ -59,6 +59,7 @@ def copy_on_write_actions() -> list[RowAction]:
 def snapshot_actions() -> list[RowAction]:
     """A row's arguments are its owner and its name."""
     return [
+        RowAction("restore-files", _("Restore files…"), "history", has_button=True, works_when_blocked=True),
         RowAction("remove", _("Delete…"), "trash-2", _plan_delete_one, button_kind="danger"),
         RowAction(
             "remove-all",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
@@ -139,6 +139,11 @@ def plan_delete_snapshots(state: ShareState, owner: str, names: Sequence[str], c
     )
 
 
+def _store_schedules_step(state: ShareState, share: SmbShare, schedules: Iterable[SnapshotSchedule]) -> Step:
+    step = share_parameter_step(require_admin_node(state).name, share, SCHEDULES, format_schedules(schedules) or None)
+    return replace(step, title=_("Store the snapshot schedules in Samba's registry"))
+
+
 @rebuildable_from_fresh_state
 def plan_schedule_snapshots(state: ShareState, name: str, schedule: SnapshotSchedule, cluster: str) -> Plan:
     share = require_registry_share(state, name)
@@ -169,8 +174,7 @@ def plan_schedule_snapshots(state: ShareState, name: str, schedule: SnapshotSche
     if "shadow_copy2" not in share.vfs_modules and not share.has_user_directories:
         title = _("Clients see the snapshots only if the share has previous versions turned on")
         consequences.append(Consequence(Severity.INFO, title))
-    value = format_schedules((schedules | {schedule.period: schedule}).values())
-    store = share_parameter_step(require_admin_node(state).name, share, SCHEDULES, value)
+    store = _store_schedules_step(state, share, (schedules | {schedule.period: schedule}).values())
     command = subvolume_command("run-schedules", volume.name, subvolume.name)
     first_run = Step(_("Take the snapshot that is due"), volume.holder, command, driver="nodes")
     exists = command_succeeds(
@@ -202,12 +206,12 @@ def plan_unschedule_snapshots(state: ShareState, name: str, period: SchedulePeri
     schedules = share_schedules(share)
     if period not in schedules:
         raise AlreadyInEffect(_("{volume} has no {period} schedule.").format(volume=share.name, period=period.value))
-    value = format_schedules(schedule for schedule in schedules.values() if schedule.period != period)
+    remaining = (schedule for schedule in schedules.values() if schedule.period != period)
     title = _("Remove a snapshot schedule of {name}: {schedule}")
     return Plan(
         title=title.format(name=share.name, schedule=describe_schedule(schedules[period])),
         cluster=cluster,
-        steps=(share_parameter_step(require_admin_node(state).name, share, SCHEDULES, value or None),),
+        steps=(_store_schedules_step(state, share, remaining),),
         consequences=(Consequence(Severity.INFO, _("Its snapshots are kept until you delete them")),),
         undo_text=_("Schedule the snapshots again."),
         confirmation_name=share.name,

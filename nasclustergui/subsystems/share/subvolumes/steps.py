@@ -27,8 +27,12 @@ def subvolume_command(operation: str, volume: str, subvolume: str, *arguments: s
     return Command((*program, operation, "--", volume, subvolume, *arguments), timeout=600.0)
 
 
+def _installation_title() -> str:
+    return _("Install the program for snapshots and size limits")
+
+
 def installation_steps(node: str) -> Iterator[Step]:
-    yield program_step(SUBVOLUME_MAINTENANCE, node)
+    yield program_step(SUBVOLUME_MAINTENANCE, node, _installation_title())
     command = shell(load_script("subvolumes", "enable.sh"), FREE_SPACE_PROGRAM, TIMER, timeout=120.0)
     is_active = command_succeeds(_("{unit} is running").format(unit=TIMER), Command(("systemctl", "is-active", TIMER)))
     step = Step(_("Start and enable {unit}").format(unit=TIMER), node, command, driver="nodes")
@@ -42,7 +46,7 @@ def missing_installation_steps(state: ShareState, volume: FailoverVolume) -> tup
         report = volume.agents[node].subvolume_report
         if report is None or report.program_version < SUBVOLUME_MAINTENANCE.version:
             steps += installation_steps(node)
-    return in_parallel(_("Install {programs}").format(programs=SUBVOLUME_MAINTENANCE.label), steps)
+    return in_parallel(_installation_title(), steps)
 
 
 def preparation_steps(state: ShareState, volume: FailoverVolume) -> tuple[Step, ...]:

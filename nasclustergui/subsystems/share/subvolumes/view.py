@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.subvolumes.columns import (
     SnapshotRow,
@@ -13,6 +15,7 @@ from nasclustergui.subsystems.share.subvolumes.columns import (
     snapshots_read_error,
 )
 from nasclustergui.subsystems.share.table import ShareStateTable
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.parts import Button
 
 
@@ -21,6 +24,13 @@ class SnapshotsTable(ShareStateTable[SnapshotRow]):
     title = N_("Snapshots")
     columns = staticmethod(snapshot_columns)
     read_error = staticmethod(snapshots_read_error)
+
+    def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
+        super().__init__(reader, profile)
+        self.action_set.handlers["restore-files"] = self._restore_files
+
+    def _restore_files(self, row: SnapshotRow) -> None:
+        self.command_requested.emit(f"restore.files:{row.volume}@{row.snapshot.name}//{row.subvolume}")
 
     def items(self, state: ShareState) -> Sequence[SnapshotRow]:
         return snapshot_rows(state)

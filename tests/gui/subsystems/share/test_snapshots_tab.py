@@ -38,6 +38,12 @@ def test_selected_snapshot_or_all_are_deleted(page: SharesPage, output: Path) ->
     save_screenshot(page.window(), output / "share-snapshots.png")
 
 
+def test_files_are_restored_from_the_selected_snapshot(page: SharesPage, qtbot: QtBot) -> None:
+    with qtbot.waitSignal(page.command_requested) as request:
+        assert page.run_action(f"share.snapshots.restore-files:fast/projects/{SNAPSHOTS[1].name}")
+    assert request.args == [f"restore.files:fast@{SNAPSHOTS[1].name}//projects"]
+
+
 def test_dialogs_plan_from_their_fields(page: SharesPage, output: Path) -> None:
     context = DialogContext(HEALTHY, PROFILE, page, BackgroundReader())
     create = dialogs.CreateShareSnapshotDialog(context, "projects")

@@ -229,16 +229,24 @@ def test_error_placeholder_is_shown_without_content(qtbot: QtBot) -> None:
         buttons(failed)["Try again"].click()
 
 
-def test_empty_placeholder_updates_texts_and_keeps_buttons(qtbot: QtBot) -> None:
+def test_empty_placeholder_follows_the_texts_and_buttons_of_each_call(qtbot: QtBot) -> None:
     stack = ContentStack(Label("content"), "Reading volumes…")
     qtbot.addWidget(stack)
-    stack.show_empty("database", "No volumes yet", "9 disks are free.", [button("Create volume…", "primary")])
-    stack.show_empty("database", "No volumes yet", "8 disks are free.")
+    stack.show()
+    set_up = button("Set up…")
+    create = button("Create volume…", "primary")
+    stack.show_empty("database", "Not set up", "9 disks are free.", [set_up])
+    stack.show_empty("database", "No volumes yet", "8 disks are free.", [create])
     assert stack.current_view_name() == "empty"
     empty = stack.findChild(EmptyPlaceholder)
     assert empty is not None
     assert [w.text() for w in empty.findChildren(Label)] == ["No volumes yet", "8 disks are free."]
-    assert list(buttons(empty)) == ["Create volume…"]
+    qtbot.waitUntil(create.isVisible)
+    set_up.show()
+    assert not set_up.isVisible()
+    stack.show_empty("database", "Not set up", "9 disks are free.", [set_up])
+    qtbot.waitUntil(set_up.isVisible)
+    assert not create.isVisible()
 
 
 def test_nas_error_is_described_with_hint_and_details() -> None:

@@ -127,8 +127,8 @@ def test_files_are_hidden_and_are_restored_only_once():
 def test_accounts_keep_their_ids():
     admin = {"user": ["admin:x:1000:1000::/:/bin/bash"], "group": ["admin:x:1000:"]}
     saved = {
-        "user": [*admin["user"], "anna:x:2001:2001::/:/bin/sh"],
-        "group": [*admin["group"], "anna:x:2001:", "sales:x:2002:anna,admin"],
+        "user": [*admin["user"], "anna:x:2001:2001::/:/bin/sh", "ceph:x:64045:64045::/var/lib/ceph:/usr/sbin/nologin"],
+        "group": [*admin["group"], "anna:x:2001:", "sales:x:2002:anna,admin", "ceph:x:64045:"],
         "account": ["anna"],
     }
     assert [" ".join(step.command.argv[:3]) for step in account_steps("a", saved, admin)] == [

@@ -33,6 +33,11 @@ def test_volume_is_a_problem_until_a_repository_has_it(backups: BackupState, act
     assert found.get("backup/volume:fast") == action
 
 
+def test_repository_that_no_node_has_listed_is_not_called_empty() -> None:
+    unlisted = with_failover_volume(state(FAILOVER_JOB, repository=RepositorySummary(), results=()))
+    assert "No backup of failover volume fast is known" in titles(problems(unlisted, ()))
+
+
 def test_job_without_glusterfs_knows_its_nodes_by_their_numbers_in_ctdb() -> None:
     without_pool = replace(FRESH, nodes=tuple(replace(node, uuid="", volumes=("fast",)) for node in FRESH.nodes))
     job = replace(default_job(without_pool, "nightly", JOB.target), sources=FAILOVER_JOB.sources)

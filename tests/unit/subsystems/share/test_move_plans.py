@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from nasclustergui.cluster.restore.read import former_share_locations
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.recipe import with_steps_of_chained_plans
@@ -46,6 +47,15 @@ def test_move_goes_through_its_stages_on_the_holder() -> None:
     notes = [consequence.title for consequence in plan.consequences]
     assert f"Afterwards, clients reach the share at {ADDRESS}" in notes
     assert "Older snapshots stay on volume files" in notes
+
+
+def test_moved_share_can_be_restored_from_its_former_volume() -> None:
+    switch = next(step for step in move(HEALTHY).steps if step.title == "Open the share on volume fast")
+    assert "nascluster:former = files/sales" in switch.command.argv
+    sales = HEALTHY.require_share("sales")
+    moved = replace(sales, volume="fast", parameters={"nascluster:former": "files/sales"})
+    (former,) = former_share_locations(replace(HEALTHY, shares=(moved, replace(moved, directory="other"), sales)))
+    assert (former.volume, former.directory, former.moved_to) == ("files", "sales", "fast")
 
 
 def test_copy_only_never_closes_the_share() -> None:

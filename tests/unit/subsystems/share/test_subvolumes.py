@@ -18,6 +18,7 @@ from nasclustergui.subsystems.share.availability import is_share_full
 from nasclustergui.subsystems.share.failover.model import SubvolumeQuota
 from nasclustergui.subsystems.share.health import problems
 from nasclustergui.subsystems.share.model import ShareUsage
+from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_edit_share
 from nasclustergui.subsystems.share.subvolumes import plans
 from nasclustergui.subsystems.share.subvolumes.desired import maintenance_needs
@@ -91,6 +92,13 @@ def test_share_of_the_whole_volume_hides_the_snapshots_first() -> None:
     whole = replace(failover_states.PROJECTS, name="all", directory="", parameters={"veto files": "/.ctdb/"})
     plan = plans.plan_create_snapshot(replace(HEALTHY, shares=(*HEALTHY.shares, whole)), "projects", "manual", "office")
     assert plan.steps[0].command.argv[-3:] == ("all", "veto files", "/.snaps/.ctdb/")
+
+
+def test_limit_and_previous_versions_install_the_program_once() -> None:
+    spec = ShareSpec("scans", "fast", directory="scans", size_limit=2**30, previous_versions=True)
+    steps = plan_create_share(failover_states.HEALTHY, spec, "lab").steps
+    installing = [step.node for step in steps if step.title == "Install the program for snapshots and size limits"]
+    assert installing == ["node1", "node2", "node3"]
 
 
 def test_setting_the_limit_again_restores_what_clients_see() -> None:

@@ -92,6 +92,7 @@ class SplitBrainSection(GlusterSection):
         texts = (stretched(self.summary, factor=2), stretched(self.status_label))
         head = row(*texts, self.refresh_button, gap=10, margins=(12, 8, 12, 4))
         content = as_widget(col(head, self.policy_bar, Separator(), stretched(self.split), gap=0))
+        self._empty_refresh_button = button(_("Refresh"), icon="refresh-cw", on_click=self.read)
         self.stack = ContentStack(content, _("Checking for split-brain…"), self._stop_reading_list)
         self.setLayout(col(self.stack, gap=0))
         self.tree.current_row_changed.connect(lambda _key: self._show_copies())
@@ -192,8 +193,7 @@ class SplitBrainSection(GlusterSection):
     # ---- Display
 
     def _show_placeholder(self, volume: Volume) -> None:
-        refresh_button = button(_("Refresh"), icon="refresh-cw", on_click=self.read)
-        self.stack.show_empty(*_placeholder(volume, self.split_brains), [refresh_button])
+        self.stack.show_empty(*_placeholder(volume, self.split_brains), [self._empty_refresh_button])
 
     def _update_decisions(self) -> None:
         if self.split_brains is None:
