@@ -151,3 +151,13 @@ def test_import_continues_after_its_node_was_cut_off(cluster: Lab) -> None:
     assert cluster.sh(n, f"diff -r /var/old {path}", check=False).stdout == f"Only in {path}: {writer.folder}\n"
     run_app(cluster, "share", "import", "verify", share, "--yes")
     run_app(cluster, "share", "import", "finish", share, "--yes")
+
+
+def test_size_limit_follows_there_and_back_after_the_old_copy_is_deleted(cluster: Lab) -> None:
+    share = "limited"
+    run_app(cluster, "share", "create", share, "files", "--size-limit=50MiB", "--yes")
+    run_app(cluster, "share", "move", share, VOLUME, "--yes")
+    assert "51200 blocks" in smbclient(cluster, ADDRESS, "put /etc/os-release kept; ls", share=share).stdout
+    run_app(cluster, "share", "move-delete-copy", share, "--yes", f"--confirm={share}")
+    run_app(cluster, "share", "move", share, "files", "--yes")
+    assert "51200 blocks" in smbclient(cluster, wait_for_floating_address(cluster, 1), "ls kept", share=share).stdout

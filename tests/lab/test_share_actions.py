@@ -76,7 +76,7 @@ def test_older_share_is_corrected(share: Share) -> None:
 def test_share_from_smb_conf_is_adopted(share: Share) -> None:
     name = f"{share.name}-old"
     for n in share.lab.spec.numbers:
-        section = f"[{name}]\n  path = {share.path}\n  writeable = yes\n"
+        section = f"[{name}]\n  path = {share.path}\n  writeable = yes\n  force group = users\n"
         share.lab.exec(n, "tee", "-a", "/etc/samba/smb.conf", text=section)
     share.run(f"share adopt {name} --yes")
     assert name in share.sh("net conf listshares")

@@ -38,6 +38,14 @@ def read_quota_enforcement(pool: Pool, volumes: Sequence[Volume], job: Job) -> d
     return {volume.uuid: quota_enforcement(volume, outputs) for volume in volumes}
 
 
+def read_stored_usage(pool: Pool, volume: Volume, job: Job) -> list[DirectoryUsage] | None:
+    """Return what the online bricks store about all limited directories, or None if one of them cannot be read."""
+    outputs = run_for_bricks(pool, "quota_usage.sh", [volume], job)
+    if outputs.errors_by_node or not outputs.text_by_brick:
+        return None
+    return [usage for text in outputs.text_by_brick.values() for usage in parse_usage(text).values()]
+
+
 def quota_enforcement(volume: Volume, outputs: BrickOutputs) -> QuotaEnforcement:
     texts = {brick: text for brick in volume.bricks if (text := outputs.text_by_brick.get((volume.name, brick.name)))}
     usage = {brick.name: parse_usage(text) for brick, text in texts.items()}

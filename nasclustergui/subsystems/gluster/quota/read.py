@@ -28,6 +28,7 @@ from nasclustergui.subsystems.gluster.commands.response import (
     xml_or_raise,
 )
 from nasclustergui.subsystems.gluster.commands.values import required_integer, required_text
+from nasclustergui.subsystems.gluster.inspection.quotas import read_stored_usage
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, is_quota_enabled
 from nasclustergui.subsystems.gluster.pool import Pool, query_in_parallel
 from nasclustergui.subsystems.gluster.quota.model import (
@@ -222,13 +223,13 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
     if not is_quota_enabled(options) or volume.status is not VolumeStatus.STARTED:
         return VolumeQuota(is_quota_enabled(options), (), settings, read_at=oldest_response_timestamp())
     sizes = with_stored_limits(
-        pool, volume, limits=read_limits(pool, volume.name, is_object_limit=False, job=job), objects=False, job=job
+        pool, volume, limits=_read_all_limits(pool, volume, job, objects=False), objects=False, job=job
     )
     has_inode_quota = options.get("features.inode-quota", "off") == "on"
     objects = with_stored_limits(
         pool,
         volume,
-        limits=read_limits(pool, volume.name, is_object_limit=True, job=job) if has_inode_quota else {},
+        limits=_read_all_limits(pool, volume, job, objects=True) if has_inode_quota else {},
         objects=True,
         job=job,
     )
@@ -246,6 +247,17 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
         daemons=read_daemons(pool, volume, job),
         read_at=oldest_response_timestamp(),
     )
+
+
+def _read_all_limits(pool: Pool, volume: Volume, job: Job, *, objects: bool) -> Mapping[str, QuotaLimit]:
+    """glusterd keeps the entries of deleted directories, and its listing fails if it has no others."""
+    try:
+        return read_limits(pool, volume.name, is_object_limit=objects, job=job)
+    except QuotaListFailed:
+        stored = read_stored_usage(pool, volume, job)
+        if stored is None or any(usage.object_limit if objects else usage.size_limit for usage in stored):
+            raise
+        return {}
 
 
 def omits_shards(volume: Volume, path: str) -> bool:

@@ -44,7 +44,9 @@ def usage_text(volume: FailoverVolume) -> str | None:
 
 
 def _pool_text(state: ShareState) -> str | None:
-    """The volumes share one pool, but their agents read it at different times."""
+    """The agents read the one pool at different times. While a node is off, Ceph overstates its free space."""
+    if any(node.error for node in state.clustered_nodes):
+        return None
     figures = [volume.pool.available for volume in state.failover_volumes.values() if volume.pool]
     return format_size(min(figures)) if figures else None
 

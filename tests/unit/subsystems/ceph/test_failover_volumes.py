@@ -9,6 +9,8 @@ from functools import partial
 
 import pytest
 
+from nasclustergui.cluster.protection.model import DataKind, ProtectionFacts
+from nasclustergui.cluster.protection.report import protection_report
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, PlanOutdated
 from nasclustergui.core.failover_volumes import FAILOVER_POOL
@@ -26,6 +28,8 @@ from nasclustergui.subsystems.ceph.pools import plans as pools
 from nasclustergui.subsystems.ceph.pools.model import PoolChanges, PoolSpec
 from nasclustergui.subsystems.share.setup import config as share_config
 from tests.recorded.ceph_states import GIB, NODES, healthy
+from tests.recorded.states import having
+from tests.support import cluster_scenes, failover_states
 from tests.support.platforms import needs_linux
 from tests.unit.subsystems.ceph.test_preconditions import manager_with, run_check
 
@@ -144,3 +148,10 @@ def test_shutdown_leaves_the_mount_to_the_agent():
     mounts = "btrfs /dev/rbd0 /srv/failover/fast\nbtrfs /dev/rbd1 /srv/own\nceph 10.0.0.1:/ /mnt/fs\next4 /dev/sda /\n"
     script = f"findmnt() {{ cat; }}\n{load_compact_script('ceph', 'power_mounts.sh')}mount_points"
     assert subprocess.check_output(("sh", "-c", script), input=mounts, text=True) == "/srv/own\n/mnt/fs\n"
+
+
+def test_protection_does_not_list_the_image_beside_its_volume() -> None:
+    ceph = replace(STATE, images=(IMAGE, replace(IMAGE, name="left-over")))
+    state = having(cluster_scenes.healthy(), ceph=ceph, share=failover_states.HEALTHY)
+    images = [item.name for item in protection_report(state, ProtectionFacts()) if item.kind is DataKind.CEPH_IMAGE]
+    assert images == [f"{FAILOVER_POOL}/left-over"]

@@ -14,6 +14,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.plan_json import from_json
+from nasclustergui.subsystems.gluster.inspection.quotas import DirectoryUsage
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import QuotaEnforcement, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.quota import read
@@ -247,6 +248,15 @@ def test_error_explains_how_to_start_the_quota_daemons() -> None:
     with pytest.raises(CommandFailed, match="node1: gluster failed to list the limits") as raised:
         read_quota(pool_of(Result(1, "")).pool, quota_volume(), Job("read"))
     assert raised.value.hint.endswith(f"gluster volume start {quota_volume().name} force")
+
+
+def test_listing_of_only_deleted_directories_is_empty(monkeypatch: pytest.MonkeyPatch) -> None:
+    pool = pool_of(Result(1, "")).pool
+    monkeypatch.setattr(read, "read_stored_usage", lambda *_arguments: [DirectoryUsage(object_limit=5)])
+    assert not any(directory.size_limit for directory in read_quota(pool, quota_volume(), Job("read")).limits)
+    monkeypatch.setattr(read, "read_stored_usage", lambda *_arguments: [DirectoryUsage(size_limit=5)])
+    with pytest.raises(read.QuotaListFailed):
+        read_quota(pool, quota_volume(), Job("read"))
 
 
 def test_disabled_or_stopped_volume_is_not_queried() -> None:
