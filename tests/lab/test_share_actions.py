@@ -98,7 +98,7 @@ def test_cancelled_move_leaves_the_share_where_it_is(share: Share) -> None:
 
 def test_export_gets_an_owner(share: Share) -> None:
     add_backports(share.lab, *share.lab.spec.numbers)
-    share.run("share nfs setup --yes")
+    share.run("share nfs setup --ensure --yes")
     name = f"{share.name}-nfs"
     share.run(f"share nfs create {name} --volume={share.volume} --directory={name} --rw=10.77.0.0/24 --yes")
     share.run(f"share nfs set-owner {name} 1500:1600 --yes")

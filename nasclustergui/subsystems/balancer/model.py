@@ -18,6 +18,8 @@ from nasclustergui.subsystems.balancer.following.model import (
     ServiceFollowerSettings,
 )
 
+DRIVER = "balancer"
+
 
 class AdminState(StrEnum):
     """The states that HAProxy's `set server … state` accepts."""

@@ -11,8 +11,7 @@ from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.files import replace_file_step
 from nasclustergui.subsystems.balancer.document import HaproxyConfig, expand_variables
 from nasclustergui.subsystems.balancer.listeners import canonical_ip, parse_listener
-from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
-from nasclustergui.subsystems.balancer.postconditions import DRIVER
+from nasclustergui.subsystems.balancer.model import DRIVER, BalancerState, HaproxyNode
 
 # As at boot, the files are read in name order and the last assignment wins.
 _SET_AT_BOOT = """\

@@ -27,6 +27,7 @@ from nasclustergui.subsystems.balancer.certificates import expiry_warnings
 from nasclustergui.subsystems.balancer.checks import ADMIN_STATES, STATUSES_HIDING_DRAIN
 from nasclustergui.subsystems.balancer.document import MAX_CONFIG_BYTES, additional_files
 from nasclustergui.subsystems.balancer.model import (
+    DRIVER,
     AdminState,
     BackendServer,
     Balancer,
@@ -42,7 +43,6 @@ from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec
 CONFIRM_SECONDS = 180  # time allowed for confirming a new configuration
 MAX_WEIGHT = 256
 ICON = "scale"
-DRIVER = "balancer"
 CONFIG = resource_path(DRIVER, "config")
 INFO = Severity.INFO
 WARN = Severity.WARN

@@ -22,9 +22,9 @@ from nasclustergui.subsystems.balancer.checks import (
     WeightIs,
 )
 from nasclustergui.subsystems.balancer.commands import checksum
+from nasclustergui.subsystems.balancer.model import DRIVER
 from nasclustergui.subsystems.balancer.vrrp_nodes import text_checksum
 
-DRIVER = "balancer"
 HEALTH_CHECK_TIMEOUT = 60.0  # Seconds
 FOLLOWER_TIMEOUT = 30.0  # Seconds; reading the store and the first health checks may take 10 each.
 

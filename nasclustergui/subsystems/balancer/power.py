@@ -14,7 +14,7 @@ from nasclustergui.machines.shutdown_hooks import shutdown_hook_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystem.power import PowerOffSteps, PowerStage, PowerTask
 from nasclustergui.subsystems.balancer import commands, plans, postconditions
-from nasclustergui.subsystems.balancer.model import AdminState, BackendServer, BalancerState, ServerStatus
+from nasclustergui.subsystems.balancer.model import DRIVER, AdminState, BackendServer, BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.remaining_clients import wait_for_sessions_steps
 
 
@@ -71,7 +71,7 @@ def _end_drain_step(host: str, node: str, servers: plans.BalancerServers) -> Ste
         title=_("Let health checks decide when {node} gets clients again").format(node=node),
         node=host,
         command=commands.send_to_socket(*lines),
-        driver=plans.DRIVER,
+        driver=DRIVER,
         postconditions=(postconditions.server_states_are(host, dict.fromkeys(names, AdminState.READY)),),
     )
 

@@ -10,8 +10,7 @@ from nasclustergui.core.impact import FailureEffect, Harm
 from nasclustergui.core.plan import Step, in_parallel
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.document import ConfigSection, HaproxyConfig
-from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus
-from nasclustergui.subsystems.balancer.postconditions import DRIVER
+from nasclustergui.subsystems.balancer.model import DRIVER, BalancerState, ServerStatus
 
 WAIT_SECONDS = 60
 _FILE_SERVICE_PORTS = (":445", ":2049")  # Their clients stay connected, so waiting would not help.

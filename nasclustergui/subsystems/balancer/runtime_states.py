@@ -12,8 +12,7 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.subsystems.balancer import commands, postconditions
 from nasclustergui.subsystems.balancer.checks import ADMIN_STATES
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
-from nasclustergui.subsystems.balancer.model import AdminState, BalancerState, HaproxyNode
-from nasclustergui.subsystems.balancer.plans import DRIVER
+from nasclustergui.subsystems.balancer.model import DRIVER, AdminState, BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.proxies import configured_servers
 
 

@@ -18,7 +18,7 @@ from nasclustergui.machines.files import files_deleted_postcondition
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.balancer import commands, plans, postconditions
-from nasclustergui.subsystems.balancer.model import AdminState, BackendServer, BalancerState, ServerStatus
+from nasclustergui.subsystems.balancer.model import DRIVER, AdminState, BackendServer, BalancerState, ServerStatus
 
 # Bits of the column srv_admin_state
 _FORCED_MAINT = 1
@@ -126,7 +126,7 @@ def _restore_step(node: str, states: Mapping[str, AdminState], weights: Mapping[
         title=_("Restore the states and weights of HAProxy's servers on {node}").format(node=node),
         node=node,
         command=commands.send_to_socket(*lines),
-        driver=plans.DRIVER,
+        driver=DRIVER,
         risk=Risk.CAUTION,
         driver_args={_RESTORED_MAINT: " ".join(name for name in states if states[name] is AdminState.MAINT)},
         postconditions=tuple(conditions),

@@ -15,8 +15,8 @@ from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.checks import ADMIN_STATES
 from nasclustergui.subsystems.balancer.health import nodes_holding_vip, successor_if_haproxy_fails
 from nasclustergui.subsystems.balancer.listeners import haproxy_listens_on_vip
-from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
-from nasclustergui.subsystems.balancer.postconditions import DRIVER, haproxy_state_is
+from nasclustergui.subsystems.balancer.model import DRIVER, BalancerState, HaproxyNode
+from nasclustergui.subsystems.balancer.postconditions import haproxy_state_is
 
 LOCKED_RESOURCES = (
     resource_path(DRIVER),

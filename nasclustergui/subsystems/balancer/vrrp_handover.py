@@ -18,8 +18,7 @@ from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.balancer import postconditions, vrrp
-from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp, VrrpRouter
-from nasclustergui.subsystems.balancer.plans import DRIVER
+from nasclustergui.subsystems.balancer.model import DRIVER, BalancerState, VirtualIp, VrrpRouter
 from nasclustergui.subsystems.balancer.raised_priorities import (
     find_raised_priorities,
     with_raised_priority,

@@ -12,6 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.core.resources import load_compact_script, resource_text
 
+STEP_TIMEOUT = 120.0
 JSON_FORMAT = ("--format", "json")
 # The options of ceph, sudo and kubectl whose value is often the word "ceph"
 _OPTIONS_WITH_VALUE = frozenset({"--cluster", "--id", "--name", "--namespace", "--user", "-c", "-n", "-u"})

@@ -9,9 +9,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.commands import STEP_TIMEOUT
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState
-
-STEP_TIMEOUT = 120.0
 
 
 def restart_command(unit: str, *, timeout: float) -> Command:

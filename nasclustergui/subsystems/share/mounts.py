@@ -16,6 +16,7 @@ from nasclustergui.core.resources import load_script
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
+from nasclustergui.subsystems.share.model import ShareNode
 
 
 class CacheOption(NamedTuple):
@@ -119,3 +120,13 @@ def mount_steps(name: str, nodes: Iterable[str]) -> tuple[Step, ...]:
 def unmount_command(*names: str) -> Command:
     """Return the command that reverses `mount_steps` on a node."""
     return unit_command(UnitVerb.DISABLE_NOW, *map(mount_unit, names))
+
+
+def volume_root(node: ShareNode, volume: str) -> str:
+    """Return where the node has mounted the whole volume, or ""."""
+    paths = [
+        mount.path
+        for mount in node.mounts
+        if mount.volume == volume and mount.is_mounted and not mount.directory and not mount.path.endswith(".snapshots")
+    ]
+    return mount_point(volume) if mount_point(volume) in paths else min(paths, default="")

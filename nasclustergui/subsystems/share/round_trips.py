@@ -15,11 +15,13 @@ from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.mounts import volume_root
 from nasclustergui.subsystems.share.nfs.round_trips import with_probe_exports
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
 from nasclustergui.subsystems.share.nfs.steps import config_step
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
 from nasclustergui.subsystems.share.smb import round_trips as smb
+from nasclustergui.subsystems.share.smb.endpoints import login_obstacle
 
 _PREPARED_ROOTS = 'directory=$1; shift; for root; do [ ! -d "$root/$directory" ] || echo "$root"; done'
 
@@ -67,7 +69,7 @@ def enable_steps(state: ShareState, prepared_roots: Collection[str], locked_shar
     node = require_admin_node(state)
     account_id = smb.probe_account_id(state.nodes)
     roots = {volume: root for volume, root in _volume_roots(state).items() if smb.can_prepare(state, volume)}
-    obstacle = smb.login_obstacle(node)
+    obstacle = login_obstacle(node)
     smb_volumes = set() if obstacle else {share.volume for share in state.shares} & roots.keys()
     nfs_volumes = {export.volume for export in state.nfs.node_exports} & roots.keys()
     steps: list[Step] = []
@@ -116,7 +118,7 @@ def new_share_steps(state: ShareState, name: str, volume: str, root: VolumeRoot)
     """Return the steps that follow the creation of a share, so that round trips cover it and stay out of it."""
     node = require_admin_node(state)
     account_id = smb.probe_account_id(state.nodes)
-    if not state.uses_round_trips or smb.login_obstacle(node) or not smb.can_prepare(state, volume):
+    if not state.uses_round_trips or login_obstacle(node) or not smb.can_prepare(state, volume):
         return [smb.lockout_step(node.name, account_id, [name], enable=True)] if node.has_probe_account else []
     steps = list(smb.unix_account_steps((other for other in state.clustered_nodes if not other.error), account_id))
     if not node.has_probe_account:
@@ -135,7 +137,7 @@ def _volume_roots(state: ShareState) -> dict[str, VolumeRoot]:
     return {
         volume: VolumeRoot(node.name, path)
         for volume, node in (holders | nodes).items()
-        if node and (path := smb.volume_root(node, volume))
+        if node and (path := volume_root(node, volume))
     }
 
 

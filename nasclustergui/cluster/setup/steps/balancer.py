@@ -16,7 +16,7 @@ from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.balancer import edits, plans, postconditions
-from nasclustergui.subsystems.balancer.model import BalancerState
+from nasclustergui.subsystems.balancer.model import DRIVER, BalancerState
 from nasclustergui.subsystems.balancer.presets import PRESETS, free_router_id
 from nasclustergui.subsystems.balancer.proxies import parse_balancers
 from nasclustergui.subsystems.balancer.specs import ServerSpec, VirtualIpSpec
@@ -86,7 +86,7 @@ def _config_steps(
         yield from (plans.confirm_step(confirm_title, host.node, config) for host in outdated)
     for node in blank:
         command = shell(_WRITE_FIRST_CONFIG, str(len(config)), stdin=config, timeout=60.0)
-        step = Step(_("Configure the load balancers"), node, command, plans.DRIVER, driver_args=SHOW_STDIN)
+        step = Step(_("Configure the load balancers"), node, command, DRIVER, driver_args=SHOW_STDIN)
         yield step.with_postconditions(postconditions.config_is_confirmed(node, config), unit_is_enabled("haproxy"))
 
 

@@ -17,12 +17,13 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.service_catalog import ServiceDefinition
 from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.commands import STEP_TIMEOUT
 from nasclustergui.subsystems.ceph.gateways.checks import EndpointAnswers, GatewayAnswers, GatewaysListed
 from nasclustergui.subsystems.ceph.gateways.model import GATEWAY_GROUP, PACKAGE, Gateway, S3Settings
 from nasclustergui.subsystems.ceph.gateways.record import CHAIN_KEY, PRIVATE_KEY, SETTINGS_KEY, format_settings
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState
 from nasclustergui.subsystems.ceph.setup.steps import daemon_step
-from nasclustergui.subsystems.ceph.steps import STEP_TIMEOUT, ceph_step
+from nasclustergui.subsystems.ceph.steps import ceph_step
 
 CONFIG_SECTION = f"client.rgw.{GATEWAY_GROUP}"  # Ceph applies it to all names that continue with a dot.
 STAGED_CERTIFICATE = "/run/nascluster-s3.pem"  # In memory, and only until `store_certificate_step` has run

@@ -21,6 +21,7 @@ from nasclustergui.core.resources import load_compact_script
 from nasclustergui.machines.files import with_replace_file
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_step
+from nasclustergui.subsystems.ceph.commands import STEP_TIMEOUT
 from nasclustergui.subsystems.ceph.failover_volumes import check_not_failover_image
 from nasclustergui.subsystems.ceph.images.checks import (
     CanMap,
@@ -32,7 +33,6 @@ from nasclustergui.subsystems.ceph.images.checks import (
 from nasclustergui.subsystems.ceph.images.steps import single_image_plan
 from nasclustergui.subsystems.ceph.images.validation import check_not_mapped, require_image
 from nasclustergui.subsystems.ceph.model import DRIVER, CephHost, CephState, ImageMapping
-from nasclustergui.subsystems.ceph.steps import STEP_TIMEOUT
 
 _RBDMAP = "/etc/ceph/rbdmap"
 _RBDMAP_SPEC = re.compile(r"[\w.:+=-]+/[\w.:+=-]+")  # The rbdmap script does not quote its entries.

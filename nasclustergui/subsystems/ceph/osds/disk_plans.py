@@ -22,6 +22,7 @@ from nasclustergui.machines.block_devices.steps import check_preparable
 from nasclustergui.machines.block_devices.text import describe_device
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.units import UnitVerb, unit_command
+from nasclustergui.subsystems.ceph.commands import STEP_TIMEOUT
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, Osd
 from nasclustergui.subsystems.ceph.osds.checks import OsdAbsent, OsdOnNode, OsdSafeToDestroy, OsdUpOnDisk
 from nasclustergui.subsystems.ceph.osds.plans import (
@@ -36,7 +37,7 @@ from nasclustergui.subsystems.ceph.osds.safety import (
     require_osd,
     require_osd_node,
 )
-from nasclustergui.subsystems.ceph.steps import STEP_TIMEOUT, ceph_step
+from nasclustergui.subsystems.ceph.steps import ceph_step
 
 MIN_OSD_BYTES = 5 << 30  # ceph-volume's limit
 

@@ -9,8 +9,8 @@ from dataclasses import replace
 from nasclustergui.core.command import Command
 from nasclustergui.core.profile import CephProfile
 from nasclustergui.subsystems.ceph import commands
+from nasclustergui.subsystems.ceph.commands import STEP_TIMEOUT
 from nasclustergui.subsystems.ceph.s3.model import PROBE_NAME, Zone
-from nasclustergui.subsystems.ceph.steps import STEP_TIMEOUT
 
 # Every change to a user prints all of its secret keys.
 _DISCARD_OUTPUT = '"$@" >/dev/null'

@@ -14,7 +14,6 @@ from nasclustergui.machines.units import UnitVerb, unit_step
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.guards import require_all_members
 from nasclustergui.subsystems.share.model import LOCAL_LOCKS_PARAMETER, ShareState
-from nasclustergui.subsystems.share.smb.steps import global_parameter_step
 
 _TABLES = ("locking.tdb", "brlock.tdb", "leases.tdb", "smbxsrv_open_global.tdb")
 LOCAL_LOCK_PARAMETERS = {**{f"ctdb:{table}": "no" for table in _TABLES}, LOCAL_LOCKS_PARAMETER: "yes"}
@@ -22,6 +21,8 @@ LOCAL_LOCK_PARAMETERS = {**{f"ctdb:{table}": "no" for table in _TABLES}, LOCAL_L
 
 def clustered_lock_steps(state: ShareState, admin_node: str) -> LifecycleSteps:
     """Return what must precede a share that several nodes serve. The registry overrides smb.conf."""
+    from nasclustergui.subsystems.share.smb.steps import global_parameter_step
+
     if not state.has_local_locks:
         return LifecycleSteps()
     steps: list[Step] = [global_parameter_step(admin_node, f"ctdb:{table}", old="no", new="yes") for table in _TABLES]

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.share.domain.endpoints import (
 )
 from nasclustergui.subsystems.share.failover.model import failover_mount_point
 from nasclustergui.subsystems.share.model import BIN_PREPARER, ShareNode, ShareState, SmbShare, parse_smb_bool
-from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name
+from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount_name, volume_root
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
@@ -43,7 +43,6 @@ from nasclustergui.subsystems.share.smb.bin_parameters import prepares_bins
 from nasclustergui.subsystems.share.smb.domain_names import domain_name_probes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.parameters import has_standard_recycle_bin, parse_list, preset_modules
-from nasclustergui.subsystems.share.smb.round_trips import login_obstacle, volume_root
 from nasclustergui.subsystems.share.storage.failover import FILE_ID_MODULE
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 
@@ -356,3 +355,17 @@ def _round_trip_probes(
         explained_by=(*node_causes(node.name), *_fault_causes(node, share), *storage_of(state, share).problem_causes()),
         advice=_("Check smbd and its log on the node, and the volume's mount."),
     )
+
+
+def login_obstacle(node: ShareNode) -> str:
+    """Return the setting that rules out the probe's login, which uses a local account, NTLMv2 and SMB 2.1, or ""."""
+    obstacles = {
+        "passdb backend": ("ldapsam", "samba_dsdb", "ipasam"),
+        "ntlm auth": ("disabled",),
+        "server min protocol": ("smb3",),
+        "server smb encrypt": ("required",),
+    }
+    for name, prefixes in obstacles.items():
+        if (value := node.global_parameters.get(name, "")).lower().startswith(prefixes):
+            return f"{name} = {value}"
+    return ""

@@ -39,6 +39,7 @@ from nasclustergui.subsystems.share.smb.consequences import (
 from nasclustergui.subsystems.share.smb.domain_names import domain_entries, lookup_probe
 from nasclustergui.subsystems.share.smb.endpoints import (
     directory_user_probes,
+    login_obstacle,
     previous_versions_probes,
     recycle_bin_probes,
 )
@@ -53,7 +54,6 @@ from nasclustergui.subsystems.share.smb.parameters import (
 )
 from nasclustergui.subsystems.share.smb.prerequisites import require_prerequisites
 from nasclustergui.subsystems.share.smb.recycle_bins import cleaner_steps, program_steps
-from nasclustergui.subsystems.share.smb.round_trips import login_obstacle
 from nasclustergui.subsystems.share.smb.share_acl import DEFAULT_SHARE_ACL
 from nasclustergui.subsystems.share.smb.steps import (
     directory_step,

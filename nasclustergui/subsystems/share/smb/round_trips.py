@@ -12,7 +12,6 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.resources import load_compact_script, load_script
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
-from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.reserved import PROBE_ACCOUNT, PROBE_DIRECTORY, probe_share_name
 from nasclustergui.subsystems.share.smb.steps import store_share_command
 from nasclustergui.subsystems.share.users.steps import ensure_accounts_steps
@@ -33,36 +32,12 @@ _REMOVE_UNIX_ACCOUNT = """! getent passwd "$1" >/dev/null || userdel --force "$1
 _HAS_NO_UNIX_ACCOUNT = '! getent passwd "$1" && ! getent group "$1"'
 
 
-def login_obstacle(node: ShareNode) -> str:
-    """Return the setting that rules out the probe's login, which uses a local account, NTLMv2 and SMB 2.1, or ""."""
-    obstacles = {
-        "passdb backend": ("ldapsam", "samba_dsdb", "ipasam"),
-        "ntlm auth": ("disabled",),
-        "server min protocol": ("smb3",),
-        "server smb encrypt": ("required",),
-    }
-    for name, prefixes in obstacles.items():
-        if (value := node.global_parameters.get(name, "")).lower().startswith(prefixes):
-            return f"{name} = {value}"
-    return ""
-
-
 def can_prepare(state: ShareState, volume: str) -> bool:
     """Return whether the volume is suitable for round trips, and root can create their directory in it."""
     known = state.volumes.get(volume)
     if known is None:
         return volume in state.failover_volumes
     return not known.write_restrictions and state.allows_round_trips(volume)
-
-
-def volume_root(node: ShareNode, volume: str) -> str:
-    """Return where the node has mounted the whole volume, or ""."""
-    paths = [
-        mount.path
-        for mount in node.mounts
-        if mount.volume == volume and mount.is_mounted and not mount.directory and not mount.path.endswith(".snapshots")
-    ]
-    return mount_point(volume) if mount_point(volume) in paths else min(paths, default="")
 
 
 def probe_account_id(nodes: Sequence[ShareNode]) -> int:

@@ -8,8 +8,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.smb.access import refused_users
-from nasclustergui.subsystems.share.users.model import groups_in_use, smb_users
-from nasclustergui.subsystems.share.users.steps import align_ids_advice
+from nasclustergui.subsystems.share.users.model import align_ids_advice, groups_in_use, smb_users
 
 
 def account_problems(state: ShareState) -> Iterator[Problem]:

@@ -147,3 +147,7 @@ class AccountState(StrEnum):
             AccountState.ABSENT: _("SMB user {name} does not exist"),
         }
         return texts[self].format(name=name)
+
+
+def align_ids_advice() -> str:
+    return _("Align the IDs with usermod or groupmod, and correct the owners of the affected files.")

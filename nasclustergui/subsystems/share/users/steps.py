@@ -18,6 +18,7 @@ from nasclustergui.subsystems.share.users.model import (
     NON_SYSTEM_ID_RANGE,
     AccountState,
     account_nodes,
+    align_ids_advice,
     groups_in_use,
     id_reservation,
     is_id_reservation,
@@ -155,10 +156,6 @@ def _is_missing(node: str, name: str, number: int, *, existing: dict[str, int]) 
             message = text.format(name=name, id=number, node=node, other=other, other_id=other_number)
             raise InvalidInput(message, hint=align_ids_advice())
     return True
-
-
-def align_ids_advice() -> str:
-    return _("Align the IDs with usermod or groupmod, and correct the owners of the affected files.")
 
 
 def find_unix_user(nodes: Iterable[ShareNode], name: str) -> tuple[LocalUser, LocalGroup] | None:
