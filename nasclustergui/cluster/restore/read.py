@@ -97,7 +97,7 @@ def former_share_locations(state: ShareState) -> list[RestoreLocation]:
     return [
         RestoreLocation(LocationKind.SHARE, share.name, former.volume, fixed_directory(former.directory), share.volume)
         for share, former in formers
-        if former and share.volume and former.directory == share.directory
+        if former and share.volume not in ("", former.volume) and former.directory == share.directory
     ]
 
 
