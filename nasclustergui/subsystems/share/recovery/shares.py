@@ -30,7 +30,12 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import require_modules, require_registry_node
 from nasclustergui.subsystems.share.smb.recycle_bins import bin_steps_for
 from nasclustergui.subsystems.share.smb.round_trips import can_prepare
-from nasclustergui.subsystems.share.smb.steps import directory_step, disconnect_steps, registry_step
+from nasclustergui.subsystems.share.smb.steps import (
+    directory_step,
+    disconnect_steps,
+    registry_step,
+    store_share_command,
+)
 from nasclustergui.subsystems.share.storage.lookup import storage_of
 from nasclustergui.subsystems.share.volume_options import serve_snapshots_step, volume_options_step
 
@@ -106,7 +111,7 @@ def serving_steps(state: ShareState, saved: SavedServer, nfs: NfsSetupFacts) -> 
 
 
 def _share_steps(state: ShareState, share: SmbShare, permissions: tuple[str, ...]) -> Iterator[Step]:
-    """The permissions come first, so that the share never exists without them."""
+    """The permissions come first, so that the share is never open without them."""
     node = require_registry_node(state).name
     require_modules(state, share.vfs_modules)
     existing = state.find_share(share.name)
@@ -120,7 +125,9 @@ def _share_steps(state: ShareState, share: SmbShare, permissions: tuple[str, ...
         risk=Risk.CAUTION if is_replaced or share_spec(share).guest else Risk.SAFE,
     )
     if permissions:
-        command = Command(("sharesec", "--force", f"--replace={','.join(permissions)}", "--", name), timeout=90.0)
+        if existing is None:
+            yield _closed_share_step(node, share)
+        command = Command(("sharesec", f"--replace={','.join(permissions)}", "--", name), timeout=90.0)
         yield Step(_("Restore the share permissions of {name}").format(name=name), node, command, DRIVER)
         expected = _("The shares have their former share permissions")
         store = store.with_postconditions(
@@ -129,6 +136,13 @@ def _share_steps(state: ShareState, share: SmbShare, permissions: tuple[str, ...
     yield store
     if is_replaced:
         yield from disconnect_steps(state, name)
+
+
+def _closed_share_step(node: str, share: SmbShare) -> Step:
+    """Samba 4.22 refuses permissions for a share that does not exist, even with `sharesec --force`."""
+    command = store_share_command(share.name, {"path": share.path, "available": "no"})
+    title = _("Create {name}, closed to clients").format(name=share.name)
+    return Step(title, node, command, DRIVER, undo_command=store_share_command(share.name, None))
 
 
 def _merged_exports(state: ShareState, saved: SavedServer) -> NfsConfig | None:

@@ -42,8 +42,10 @@ def notes(recovery) -> str:
 
 def test_owners_come_first_and_clients_last():
     text = commands(facts())
-    order = ("useradd --uid 2001", '"alice": 1004', '"overwrite": true', "limit-usage /sales", "sharesec --force")
-    positions = [text.index(part) for part in (*order, "valid users = @sales", 'Path = "/builds"')]
+    order = ("useradd --uid 2001", '"alice": 1004', '"overwrite": true', "limit-usage /sales", "available = no")
+    positions = [
+        text.index(part) for part in (*order, "sharesec --replace", "valid users = @sales", 'Path = "/builds"')
+    ]
     assert positions == sorted(positions)
 
 
