@@ -11,7 +11,7 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.backup import steps
 from nasclustergui.subsystems.backup.manager import BackupManager
-from nasclustergui.subsystems.backup.model import BackupNode, BackupState
+from nasclustergui.subsystems.backup.model import BackupJob, BackupNode, BackupState
 from nasclustergui.subsystems.backup.texts import new_nodes_text
 
 
@@ -28,14 +28,18 @@ def join_steps(state: BackupState, joining: str) -> LifecycleSteps:
     if state.node(joining) is None:  # It is checked before it is in the profile.
         state = replace(state, nodes=(*state.nodes, BackupNode(joining)))
     notes = (step for status in state.jobs for step in steps.note_steps(state, status.job))
-    title = _("{node} does not run backup job {name}")
-    advice = _("To let it take over from the other nodes, edit the job and select it.")
-    consequences = (
-        Consequence(Severity.INFO, title.format(node=joining, name=status.name), advice)
-        for status in state.jobs
-        if joining not in status.job.node_names
-    )
+    other_jobs = (status.job for status in state.jobs if joining not in status.job.node_names)
+    consequences = (_not_in_job(state, job, joining) for job in other_jobs)
     return LifecycleSteps(tuple(step for step in notes if step.node == joining), tuple(consequences))
+
+
+def _not_in_job(state: BackupState, job: BackupJob, joining: str) -> Consequence:
+    title = _("{node} does not run backup job {name}").format(node=joining, name=job.name)
+    advice = _("To let it take over from the other nodes, edit the job and select it.")
+    if not state.failover_volumes(job):
+        return Consequence(Severity.INFO, title, advice)
+    price = _("While it holds a failover volume, each backup moves that away first and disconnects the clients.")
+    return Consequence(Severity.WARN, title, f"{price} {advice}")
 
 
 def leave_steps(state: BackupState, leaving: str) -> LifecycleSteps:

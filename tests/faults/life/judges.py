@@ -124,9 +124,8 @@ def judge_backup(office: Office, documents: Documents) -> None:
     if not runners:
         raise ClientFailure("no node has the backup timer")
     runner = runners[len(office.state.past_events) % len(runners)]
-    if office.storage.is_failover:  # Any node may be the next holder.
-        require_none([member.name for member in office.members if member not in runners], "no backup timer")
-        runner = office.file_server()
+    if office.storage.is_failover and (holder := office.file_server()) in runners:
+        runner = holder  # The others leave the run to it. From an added node, they fetch the volume.
     unit = f"nascluster-backup-now@{BACKUP_JOB}.service"
     office.lab.exec(runner.machine, "systemctl", "start", "--wait", unit, timeout=JOB_SECONDS)
     with TemporaryDirectory() as folder:

@@ -6,6 +6,7 @@ import pytest
 
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.subsystems.backup.health import problems
+from nasclustergui.subsystems.backup.lifecycle import join_steps
 from nasclustergui.subsystems.backup.model import BackupState, JobNode, RepositorySummary
 from nasclustergui.subsystems.backup.plans.jobs import plan_create_job
 from nasclustergui.subsystems.backup.plans.runs import plan_run_backup
@@ -61,3 +62,9 @@ def test_manual_backup_runs_on_the_holder_if_it_can(holder: str, node: str, move
     plan = plan_run_backup(with_failover_volume(state(FAILOVER_JOB), holder), "nightly", "lab")
     assert plan.steps[0].node == node
     assert ("The backup moves failover volume fast to node1" in titles(plan.consequences)) is moves
+
+
+@pytest.mark.parametrize(("job", "warns"), [(FAILOVER_JOB, True), (JOB, False)])
+def test_added_node_is_told_that_backups_would_move_the_volume(job, warns: bool) -> None:
+    (consequence,) = join_steps(with_failover_volume(state(job)), "node9").consequences
+    assert ("disconnects the clients" in consequence.text) is warns
