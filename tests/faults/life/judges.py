@@ -196,7 +196,9 @@ def expecting_alert(office: Office) -> Iterator[None]:
         if not wait_until(has_arrived, broken_at + ALERT_SECONDS - time.time(), pause=2):
             raise ClientFailure(f"no alert about the share {WATCHED_SHARE} within {ALERT_SECONDS} s")
     finally:
-        office.lab.exec(office.file_server().machine, "mv", "-T", f"{directory}.away", directory)
+        machine = office.file_server().machine
+        office.lab.exec(machine, "mv", "-T", f"{directory}.away", directory)
+        office.lab.exec(machine, "sync", "--file-system", directory)  # The next event may be a power cut.
 
 
 def require_none(names: list[str], description: str) -> None:
