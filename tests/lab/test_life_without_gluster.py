@@ -10,10 +10,10 @@ from tests.lab.requirements import lab_name, require_lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 PART_TIME_LIMIT = 5400  # A seed cannot be split.
-SUBPARTS = ("seed2",)
+SUBPARTS = ("seed4",)
 
 
-@pytest.mark.parametrize("seed", [1, 2], ids=("seed1", *SUBPARTS))
+@pytest.mark.parametrize("seed", [1, 4], ids=("seed1", *SUBPARTS))
 def test_features_survive_the_events(seed: int, output: Path) -> None:
     require_lab()
     campaign = LifeCampaign(seed, lab_name("life"), output / f"life-without-gluster-{seed}.jsonl", storage=FAILOVER)
