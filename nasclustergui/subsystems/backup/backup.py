@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.machines.units import UnitVerb, unit_command
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystem.backup import BackupService, RestoreSteps, RestoreTarget
 from nasclustergui.subsystem.rebuild import RebuildStage
@@ -37,7 +37,7 @@ def backup_services() -> Iterator[BackupService]:
 def _read_restore_steps(_cluster: Cluster, target: RestoreTarget, _job: Job) -> RestoreSteps:
     """Otherwise, the nodes would know of no backup for up to an hour."""
     title = _("List the backups in the repositories")
-    command = Command(("systemctl", "start", "--no-block", commands.REFRESH_SERVICE))
+    command = unit_command(UnitVerb.START, commands.REFRESH_SERVICE, wait=False)
     reason = _("The restore does not wait for targets that may be unreachable.")
     nodes = (node for node, saved in target.saved.items() if commands.REFRESH_TIMER in saved.enabled_units)
     return RestoreSteps(
