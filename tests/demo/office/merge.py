@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import math
+import platform
 import re
 from collections.abc import Mapping
 from contextlib import closing
@@ -25,7 +26,7 @@ from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.recording.text_transform import transform_values
 from nasclustergui.session.probes.prober import PROBES_ID
 from tests.demo.office import hardware, names
-from tests.demo.office.postprocess import replacing
+from tests.demo.office.postprocess import replacing, without_lab
 from tests.demo.office.visit_files import visit_files
 
 MERGED_QUERIES = "merged"  # In the metadata: what each supplement has added, so that it can be renewed on its own
@@ -134,7 +135,7 @@ def _supplement_answers(subsystem: str, raw: Path, start: float, end: float) -> 
         with closing(RecordingFile(path)) as supplement:
             recorded_at = supplement.time_span().until
             for answer in supplement.answers_between(recorded_at, recorded_at):
-                if _belongs_to(subsystem, answer):
+                if _belongs_to(subsystem, answer) and not _is_about_hardware(answer):
                     renamed = _with_office_names(answer, seconds=math.floor(start - recorded_at))
                     answers[_digest(renamed)] = renamed._replace(since=start, until=end)
     return answers
@@ -143,6 +144,11 @@ def _supplement_answers(subsystem: str, raw: Path, start: float, end: float) -> 
 def _belongs_to(subsystem: str, answer: RecordedAnswer) -> bool:
     is_command = answer.source.startswith("node") and answer.request not in (NODE_FACTS_REQUEST, LINK_STATE_REQUEST)
     return is_command or answer.source == USAGE_SCAN or answer.source.partition(" ")[0] == subsystem
+
+
+def _is_about_hardware(answer: RecordedAnswer) -> bool:
+    """The scenario has invented that, perhaps for an earlier version of the script."""
+    return any(rb'"stdout":"\n@@%s\n' % section in answer.body for section in (b"dmi", b"not-installed"))
 
 
 def _with_office_names(answer: RecordedAnswer, seconds: int) -> RecordedAnswer:
@@ -157,7 +163,7 @@ def _rename_encoded(match: re.Match[str]) -> str:
 
 
 def _scrub(text: str) -> str:
-    text = _ENCODED_FILE.sub(_rename_encoded, text)
+    text = without_lab(_ENCODED_FILE.sub(_rename_encoded, text)).replace(platform.release(), names.KERNEL)
     return _rename(_CERTIFICATE_BODY.sub(f"{SECRET_MASK}\n", _LAB_NAME.sub(names.CLUSTER, text)))
 
 

@@ -28,7 +28,7 @@ from tests.lab.paths import node_name
 FIRST_CHAPTER = "failed_disk"  # the recording starts shortly before this chapter
 LEAD_IN = 60.0  # seconds recorded before that chapter
 
-_LAB = re.compile(r"/var/tmp/nasclustergui-lab/[\w-]+(?:/n\d)?")
+_LAB = re.compile(r"/var/(?:tmp|cache)/nasclustergui-lab/[\w-]+(?:/n\d)?")
 _LAB_NAME = re.compile(r"\bt\d+-office\b")
 _LAB_NOISE = re.compile(rb"failed to retrieve XFS stats|session_signal_req|/dev/kmsg")  # in the logs
 _AUTHORITY = re.compile(r"\bNAS lab [\w-]+ CA\b")
@@ -84,7 +84,7 @@ class RewrittenSource:
     def _scrub(self, text: str, own: dict[str, str]) -> str:
         """Remove the details of the host machine and of other labs on it."""
         disks = own if "blockdevices" in text else self._all_disks
-        text = _without_lab(text).replace("/.lab", "/srv")
+        text = without_lab(text).replace("/.lab", "/srv")
         if "loop" in text:
             text = re.sub(r"\bloop\d+\b", lambda match: disks.get(match[0], match[0]), text)
         if disks is self._all_disks:
@@ -117,7 +117,7 @@ def _on_any_node(answer: RecordedAnswer) -> list[RecordedAnswer]:
     return [answer._replace(source=node_name(n)) for n in range(1, names.NODES + 1)]
 
 
-def _without_lab(text: str) -> str:
+def without_lab(text: str) -> str:
     """Replace the lab's folder and name."""
     text = _AUTHORITY.sub(f"{names.CLUSTER} CA", _LAB.sub("/run/live", text))
     return _LAB_NAME.sub("office", text)
@@ -144,7 +144,7 @@ def postprocess(raw: Path, target: Path) -> None:
         kernel = {parse_facts(facts.body).kernel: names.KERNEL}
         rename = word_replacer(names.table() | kernel)
         write_extract(
-            ExtractSpec(first, last, cache(lambda text: rename(_without_lab(text)))),
+            ExtractSpec(first, last, cache(lambda text: rename(without_lab(text)))),
             [RewrittenSource(source, first)],
             new,
             _demo_metadata(source.metadata),
