@@ -34,6 +34,7 @@ _ISO_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 _CERTIFICATE_BODY = re.compile(r"(?<=-----BEGIN CERTIFICATE-----\n)[^-]+")
 _ENCODED_FILE = re.compile(r"^(@\S+ )((?:[A-Za-z0-9+/=]{4}){4,})$", re.MULTILINE)  # A script's tag, and Base64
 _LAB_NAME = re.compile(r"\bt\d+-(?:ceph|consul|drbd|k3s|share)\b")  # Such as in the name of the S3 setup's CA
+_HARDWARE_OR_BRICK_DISK = re.compile(rb'"stdout":"(\\n@@(dmi|not-installed)\\n|present\\t)')
 _rename = word_replacer(names.table() | hardware.supplement_disk_names(range(1, names.NODES + 1)))
 
 
@@ -135,7 +136,7 @@ def _supplement_answers(subsystem: str, raw: Path, start: float, end: float) -> 
         with closing(RecordingFile(path)) as supplement:
             recorded_at = supplement.time_span().until
             for answer in supplement.answers_between(recorded_at, recorded_at):
-                if _belongs_to(subsystem, answer) and not _is_about_hardware(answer):
+                if _belongs_to(subsystem, answer) and not _is_told_by_scenario(answer):
                     renamed = _with_office_names(answer, seconds=math.floor(start - recorded_at))
                     answers[_digest(renamed)] = renamed._replace(since=start, until=end)
     return answers
@@ -146,9 +147,9 @@ def _belongs_to(subsystem: str, answer: RecordedAnswer) -> bool:
     return is_command or answer.source == USAGE_SCAN or answer.source.partition(" ")[0] == subsystem
 
 
-def _is_about_hardware(answer: RecordedAnswer) -> bool:
-    """The scenario has invented that, perhaps for an earlier version of the script."""
-    return any(rb'"stdout":"\n@@%s\n' % section in answer.body for section in (b"dmi", b"not-installed"))
+def _is_told_by_scenario(answer: RecordedAnswer) -> bool:
+    """The scenario may have these for an earlier version of the script, which this answer would hide."""
+    return _HARDWARE_OR_BRICK_DISK.search(answer.body) is not None
 
 
 def _with_office_names(answer: RecordedAnswer, seconds: int) -> RecordedAnswer:
