@@ -13,6 +13,7 @@ from contextlib import closing, suppress
 from pathlib import Path
 
 import paramiko
+import psutil
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.profile import NodeProfile, Profile, SshDefaults
@@ -31,6 +32,13 @@ def wait_for(condition: Callable[[], object]) -> None:
     while not condition():
         assert time.monotonic() < end, "it did not happen"
         time.sleep(0.005)
+
+
+def has_exited(pid: int) -> bool:
+    try:
+        return psutil.Process(pid).status() == psutil.STATUS_ZOMBIE
+    except psutil.NoSuchProcess:
+        return True
 
 
 class FakeSshd:

@@ -10,7 +10,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-import psutil
 import pytest
 
 from nasclustergui.core.command import Command
@@ -24,7 +23,7 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.persistent_shell import COMMAND_TEMPLATE
 from tests.bench.local_sshd import SSHD, LocalSshd, local_sshd
 from tests.support.platforms import needs_login_shell
-from tests.support.ssh_server import wait_for
+from tests.support.ssh_server import has_exited, wait_for
 
 pytestmark = [pytest.mark.skipif(SSHD is None, reason="needs OpenSSH"), needs_login_shell()]
 
@@ -54,13 +53,6 @@ def node(sshd: LocalSshd) -> Iterator[SshNode]:
 def shell_pid(node: SshNode) -> int:
     """Return the PID of the shell that runs the node's queries."""
     return int(node.run(query("sh", "-c", "echo $PPID")).stdout)
-
-
-def has_exited(pid: int) -> bool:
-    try:
-        return psutil.Process(pid).status() == psutil.STATUS_ZOMBIE
-    except psutil.NoSuchProcess:
-        return True
 
 
 def test_results_match_separate_session(node: SshNode) -> None:

@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from unittest.mock import Mock
 
-import psutil
 import pytest
 
 from nasclustergui.core.command import Command, Secret
@@ -24,7 +23,7 @@ from nasclustergui.remote.ssh.sessions import MAX_SESSIONS
 from nasclustergui.remote.ssh.tunnel import PollingTunnel, request_deadline
 from tests.bench.local_sshd import SSHD, LocalSshd, local_sshd
 from tests.support.platforms import needs_login_shell
-from tests.support.ssh_server import wait_for
+from tests.support.ssh_server import has_exited, wait_for
 
 pytestmark = [pytest.mark.skipif(SSHD is None, reason="needs OpenSSH"), needs_login_shell()]
 
@@ -178,7 +177,7 @@ def test_cancelled_script_is_killed(admin: SudoNode, tmp_path: Path, read_only: 
     with pytest.raises(Cancelled):
         admin.node.run(Command(("sh", "-c", script, str(pid_file)), read_only=read_only), job)
     pid = int(pid_file.read_text())
-    wait_for(lambda: not psutil.pid_exists(pid) or psutil.Process(pid).status() == psutil.STATUS_ZOMBIE)
+    wait_for(lambda: has_exited(pid))
     assert admin.calls[-1].startswith("-n -- kill ")
     assert admin.node.run(query("echo", "well")).stdout == "well\n"
 
