@@ -181,8 +181,8 @@ def test_removed_copies_are_listed_and_restored(cluster: Lab, volume: LabVolume)
     before = cluster.sh(3, f"cd {volume.brick}; touch -d 2019-01-01 d3/f3; {attributes}").stdout
     mark = json.dumps({"version": 1, "brick": volume.brick, "reason": "unclean-boot", "since": time.time() - 600})
     cluster.exec(3, "sh", "-c", f"mkdir -p {MARKS}; cat >{MARKS}/{quote(volume.brick, safe='')}.json", text=mark)
-    cluster.sh(3, "systemctl start nascluster-verify")
-    volume.wait_for(3, f"[ ! -e {volume.brick}/d2 ]")
+    # If another node still compares what the repair has changed, the unit leaves the mark to its timer.
+    volume.wait_for(3, f"systemctl reset-failed; systemctl start nascluster-verify; [ ! -e {volume.brick}/d2 ]")
     status = volume.status("--watch")
     assert [(item["path"], item["verdict"]) for item in status["differences"]] == [("/d3/f3", {"name": []})]
     assert "a repair has removed 6 entries" in run_app(cluster, "status")

@@ -494,6 +494,15 @@ def test_share_settings_survive_a_restart_of_samba_and_can_still_be_lifted(clust
 
 
 @pytest.mark.long
+def test_new_share_that_denies_access_is_no_success(cluster: Lab, run: CommandLine) -> None:
+    cluster.sh(1, f"mkdir -m 700 {MOUNT_POINT}/closed && touch {MOUNT_POINT}/closed/file")
+    assert "Failed check: " in run("share create closed files --yes", Exit.NOT_IN_EFFECT)
+    run("share create open files --yes")  # The other share's problem is not its own.
+    run("share delete closed --yes")
+    run("share delete open --yes")
+
+
+@pytest.mark.long
 def test_addresses_reboot_check_and_failing_check(cluster: Lab, run: CommandLine) -> None:
     wait_for_ctdb(cluster.spec)
     address = FLOATING_ADDRESSES[0]
@@ -530,12 +539,3 @@ def test_samba_without_ctdb_on_one_volume_is_reported(cluster: Lab, run: Command
     with exclusive_open(cluster, 1, "Old Team") as first, exclusive_open(cluster, 2, "Old Team") as second:
         assert (first, second) == ("open", "open")
         assert [file["node"] for file in run.data("share files")] == ["node1", "node2"]
-
-
-@pytest.mark.long
-def test_new_share_that_denies_access_is_no_success(cluster: Lab, run: CommandLine) -> None:
-    cluster.sh(1, f"mkdir -m 700 {MOUNT_POINT}/closed && touch {MOUNT_POINT}/closed/file")
-    assert "Failed check: " in run("share create closed files --yes", Exit.NOT_IN_EFFECT)
-    run("share create open files --yes")  # The other share's problem is not its own.
-    run("share delete closed --yes")
-    run("share delete open --yes")

@@ -38,6 +38,7 @@ VOLUME = "gluster.open:projects"
 EMPTY_VIEWS = {
     # Nothing is wrong or under way.
     f"{VOLUME} › Rebalance",
+    f"{VOLUME} › Replaced copies",
     f"{VOLUME} › Split-brain",
     f"{VOLUME} › Verification",
     "page:ceph › Health",
