@@ -23,6 +23,7 @@ from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.lab import share_permissions as scene
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
+from tests.lab.procs import wait_until
 from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -43,6 +44,7 @@ RULES = (
     "comment = share permissions",
 )
 SHARE_ACL = "S-1-22-2-3001:ALLOWED/0/READ,S-1-22-1-2002:ALLOWED/0/CHANGE"
+MODULES = ("tree_job", "acl")
 # Unlike the application, this also sets the ACLs of single files.
 CREATE_FILES = """
 import json, os, sys
@@ -129,6 +131,25 @@ def test_links_are_not_followed(cluster: Lab, run: CommandLine, share: str) -> N
     assert cluster.exec(1, "ls", "-ld", outside, f"{outside}/a", f"{outside}/b").stdout == before
 
 
+def test_replacing_outlives_the_connection_and_continues_after_the_job_has_died(cluster: Lab, run: CommandLine) -> None:
+    def finished_files() -> int:
+        return int(cluster.sh(1, "cat /var/lib/nascluster-permissions/* | wc -c").stdout) // 8
+
+    cluster.sh(1, f"cd {MOUNT_POINT}/office && mkdir many && cd many && seq 1500 | xargs touch", timeout=600)
+    line = "share permissions set office many --allow bob=modify --recursive --yes --confirm office"
+    with ThreadPoolExecutor() as pool:
+        first_run = pool.submit(run, line, Exit.UNKNOWN)
+        assert wait_until(finished_files, 120)
+        cluster.exec(1, "pkill", "-KILL", "--full", "^sshd.*@notty")
+        assert "continues by itself" in first_run.result()
+    at_disconnection = finished_files()
+    assert wait_until(lambda: finished_files() > at_disconnection, 60)
+    cluster.sh(1, "pkill -KILL --full '^/usr/bin/python3 -Ic .*tree_job'")
+    assert finished_files() < 1500
+    assert "0 skipped, 0 failed" in run(line)
+    assert all("bob:ALLOWED/I/RWXD" in smbcacls(cluster, 2, "office", f"many/{n}") for n in (1, 750, 1500))
+
+
 def create_combinations(lab: Lab, storage: str) -> list[tuple[str, str]]:
     """Create a share for each set of rules, with a generated folder and file for each user."""
     random = Random(storage)
@@ -146,7 +167,7 @@ def create_combinations(lab: Lab, storage: str) -> list[tuple[str, str]]:
         for file in ("", "/file")
     }
     options = dict(line.split(" = ") for line in STORAGE[storage].splitlines()[1:]) or None
-    script = bundle_script("", {"acl": resource_text("share", "permissions", "acl.py")})
+    script = bundle_script("", {name: resource_text("share", "permissions", f"{name}.py") for name in MODULES})
     lab.exec(1, "python3", "-c", CREATE_FILES, text=json.dumps([script, options, to_json_data(acls)]), timeout=600)
     return combinations
 

@@ -4,7 +4,8 @@ Usage: acl.py read SHARE PATH
        acl.py set SHARE PATH OLD_ACL NEW_ACL
        acl.py propagate SHARE PATH ACL
        acl.py close SHARE PATH
-SHARE and the ACLs are JSON, and PATH is relative to the share.
+       acl.py stop propagate|close SHARE PATH [ACL]
+SHARE and the ACLs are JSON, and PATH is relative to the share. `propagate` and `close` are jobs; see tree_job.py.
 """
 
 import errno
@@ -13,15 +14,19 @@ import os
 import stat
 import struct
 import sys
+import threading
 import time
+from contextlib import suppress
 
 from nascluster_node.mounts import mount_at
 from nascluster_node.names import SNAPSHOTS, is_internal_name
+from tree_job import FinishedFiles, TreeJob, report, require_no_job_at
 
 FILES, FOLDERS, NO_PROPAGATE, INHERIT_ONLY, INHERITED = 1, 2, 4, 8, 16
 DEFAULT = FILES | FOLDERS | INHERIT_ONLY
 OPEN_FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
 MAX_LISTED = 1000
+ESTIMATE_AFTER_SECONDS = 3
 SUBVOLUME_INODE = 256
 BINDINGS_MISSING = 3  # An exit status
 
@@ -247,35 +252,57 @@ def describe(share, acls, opened, path):
     }
 
 
-def report(data):
-    sys.stdout.write(json.dumps(data) + "\n")
-    sys.stdout.flush()
-
-
 class Propagation:
-    """Replaces the ACLs below a folder. It ends with the next report once nobody reads its output."""
+    """Replaces the ACLs below a folder."""
 
-    def __init__(self, share, acls):
+    def __init__(self, share, acls, job):
+        self.job = job
+        self.finished_files = FinishedFiles(job.record)
         self.share = share
         self.top = os.path.realpath(share["path"])
         self.acls = acls
         self.counts = {"changed": 0, "unchanged": 0, "skipped": 0, "failed": 0}
-        self.reported_at = time.monotonic()
+        self.recognised = 0
+        self.total = None
+        self.started_at = self.reported_at = time.monotonic()
+
+    def walk_folders(self, folders, acl):
+        """`folders` has a descriptor for each path. They are counted meanwhile, which is much quicker."""
+        threading.Thread(target=self.count_total, args=(folders,), daemon=True).start()
+        for path, fd in folders.items():
+            self.walk(fd, path, acl)
+        self.finished_files.save()
+        report({"counts": self.counts, "is_complete": True})
+        if self.counts["failed"]:
+            sys.exit(f"Files and folders that could not be changed: {self.counts['failed']}")
+
+    def count_total(self, folders):
+        total = 0
+        with suppress(OSError):
+            for path, fd in folders.items():
+                for parent, subfolders, files, _fd in os.fwalk(dir_fd=fd):
+                    total += len(subfolders) + len(files)
+                    paths = {name: os.path.normpath(os.path.join(path, parent, name)) for name in subfolders}
+                    subfolders[:] = [name for name in subfolders if not is_internal(self.share, paths[name])]
+            self.total = total
 
     def walk(self, fd, path, acl):
         for name in os.listdir(fd):
             child_path = os.path.join(path, name)
             try:
                 self.visit(fd, child_path, acl)
-            except BrokenPipeError:
-                raise
             except Exception as error:  # Samba's errors have no common base class.
                 self.count("failed", f"{child_path}: {error}")
 
     def visit(self, parent_fd, path, parent_acl):
         name = os.path.basename(path)
-        if is_internal(self.share, path) or not self.is_eligible(path, os.lstat(name, dir_fd=parent_fd), parent_fd):
+        info = None if is_internal(self.share, path) else os.lstat(name, dir_fd=parent_fd)
+        if info is None or not self.is_eligible(path, info, parent_fd):
             self.count("skipped", path)
+            return
+        if self.finished_files.recognise(path, info.st_ino, info.st_ctime_ns, parent_acl):
+            self.recognised += 1
+            self.count("unchanged")
             return
         fd = os.open(name, OPEN_FLAGS, dir_fd=parent_fd)
         try:
@@ -288,29 +315,16 @@ class Propagation:
             is_kept = acl == own or (stat.S_ISDIR(info.st_mode) and any(map(is_recycle_bin, path.split("/"))))
             if not is_kept:
                 self.acls.write(fd, acl)
+                info = os.fstat(fd)
                 if self.acls.read(fd) != acl:
                     raise ValueError("the new ACL is not in effect")
+            if stat.S_ISREG(info.st_mode):
+                self.finished_files.add(path, info.st_ino, info.st_ctime_ns, parent_acl)
             self.count("unchanged" if is_kept else "changed")
             if stat.S_ISDIR(info.st_mode):
                 self.walk(fd, path, acl)
         finally:
             os.close(fd)
-
-    def walk_recycle_bins(self, path, acl):
-        """Treat the files that were deleted from the folder like those that are still in it."""
-        for name in filter(is_recycle_bin, os.listdir(self.share["path"])):
-            try:
-                descriptors = list(open_path(self.share, f"{name}/{path}").values())
-            except (FileNotFoundError, NotADirectoryError, ValueError):
-                continue
-            if stat.S_ISDIR(os.fstat(descriptors[-1]).st_mode):
-                self.walk(descriptors[-1], f"{name}/{path}", acl)
-            close_all(descriptors)
-
-    def finish(self):
-        report({"counts": self.counts, "is_complete": True})
-        if self.counts["failed"]:
-            sys.exit(f"Files and folders that could not be changed: {self.counts['failed']}")
 
     def is_eligible(self, path, info, parent_fd):
         """A file with several hard links may also be outside the folder. A subvolume has its own device number."""
@@ -326,42 +340,83 @@ class Propagation:
             report({outcome: detail})
         if time.monotonic() - self.reported_at > 1:
             self.reported_at = time.monotonic()
-            report({"counts": self.counts})
+            self.finished_files.save()
+            report({"counts": self.counts, **self.estimate()})
+            self.job.exit_if_stopped()
+
+    def estimate(self):
+        """Files that an earlier run has finished take next to no time."""
+        done = sum(self.counts.values())
+        if self.total is None or done >= self.total:
+            return {}
+        elapsed = time.monotonic() - self.started_at
+        examined = done - self.recognised
+        to_examine = self.total - done - self.finished_files.not_yet_met
+        if elapsed < ESTIMATE_AFTER_SECONDS or min(examined, to_examine) <= 0:
+            return {"total": self.total}
+        return {"total": self.total, "seconds_left": elapsed * to_examine / examined}
 
 
-def close_to_others(share, fd, path):
+def open_in_recycle_bins(share, path):
+    """Return the descriptors of the folders that hold what was deleted from this one, by their paths."""
+    folders = {}
+    for name in filter(is_recycle_bin, os.listdir(share["path"])) if path else ():
+        with suppress(FileNotFoundError, NotADirectoryError, ValueError):
+            *above, fd = open_path(share, f"{name}/{path}").values()
+            close_all(above)
+            if stat.S_ISDIR(os.fstat(fd).st_mode):
+                folders[f"{name}/{path}"] = fd
+    return folders
+
+
+def acls_of(share):
+    return WindowsAcls(share["options"]) if share["kind"] == "windows" else PosixAcls()
+
+
+def open_unchanged_folder(share, acls, path, expected):
+    fd = list(open_path(share, path).values())[-1]
+    if not stat.S_ISDIR(os.fstat(fd).st_mode) or acls.read(fd) not in expected:
+        sys.exit("The folder's permissions have changed since they were read.")
+    return fd
+
+
+def propagate(job, share, path, acl):
+    acls = acls_of(share)
+    fd = open_unchanged_folder(share, acls, path, [acl])
+    Propagation(share, acls, job).walk_folders({path: fd, **open_in_recycle_bins(share, path)}, acl)
+
+
+def close_to_others(job, share, path):
     """The top folder comes last, so that an interrupted run is still reported. That of a volume stays traversable."""
     acls = PosixAclsWithoutOthers()
-    propagation = Propagation(share, acls)
-    propagation.walk(fd, path, None)
-    propagation.finish()
+    fd = list(open_path(share, path).values())[-1]
+    propagation = Propagation(share, acls, job)
+    propagation.walk_folders({path: fd}, None)
     acls.write(fd, acls.limit_others(acls.read(fd), stat.S_IXOTH if mount_at(propagation.top) else 0))
 
 
-def main(action, share_json, path, *acl_jsons):
+def main(arguments):
+    is_stop = arguments[0] == "stop"
+    action, share_json, path, *acl_jsons = arguments[1:] if is_stop else arguments
     share = json.loads(share_json)
-    acls = WindowsAcls(share["options"]) if share["kind"] == "windows" else PosixAcls()
-    opened = open_path(share, path)
-    fd = list(opened.values())[-1]
+    folder = os.path.normpath(f"{share['path']}/{path}")
     expected = list(map(json.loads, acl_jsons))
-    if action == "read":
-        report(describe(share, acls, opened, path))
-    elif action == "close":
-        close_to_others(share, fd, path)
-    elif not stat.S_ISDIR(os.fstat(fd).st_mode) or acls.read(fd) not in expected:
-        sys.exit("The folder's permissions have changed since they were read.")
+    job = TreeJob(folder, action, expected)
+    if is_stop:
+        job.stop()
+    elif action == "read":
+        report(describe(share, acls_of(share), open_path(share, path), path))
     elif action == "set":
-        acls.write(fd, expected[-1])
+        require_no_job_at(folder)
+        acls = acls_of(share)
+        acls.write(open_unchanged_folder(share, acls, path, expected), expected[-1])
     else:
-        propagation = Propagation(share, acls)
-        propagation.walk(fd, path, expected[-1])
-        if path:
-            propagation.walk_recycle_bins(path, expected[-1])
-        propagation.finish()
+        work = close_to_others if action == "close" else propagate
+        job.start_and_follow(lambda: work(job, share, path, *expected))
 
 
 if __name__ == "__main__":
     try:
-        main(*sys.argv[1:])
+        main(sys.argv[1:])
     except (OSError, ValueError) as failure:
         sys.exit(str(failure))

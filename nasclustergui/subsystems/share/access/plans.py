@@ -16,6 +16,7 @@ from nasclustergui.subsystems.share.access.logins import BypassingLogin, bypassi
 from nasclustergui.subsystems.share.guards import require_admin_node
 from nasclustergui.subsystems.share.model import DRIVER, ShareNode, ShareState, SmbShare
 from nasclustergui.subsystems.share.permissions.commands import acl_command
+from nasclustergui.subsystems.share.permissions.plans import long_job_notice
 from nasclustergui.subsystems.share.permissions.storage import share_storage, storage_nodes
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
 from nasclustergui.subsystems.share.smb.plans import require_registry_share
@@ -50,6 +51,7 @@ def plan_close_to_others(state: ShareState, name: str, cluster: str) -> Plan:
                 text.format(group=COMMON_GROUP),
             ),
             *_login_consequences(logins),
+            long_job_notice(),
             Consequence(Severity.INFO, _("Snapshots, backups and files with several hard links keep their modes")),
         ),
         undo_text=_("The earlier permissions of the contents are not saved."),

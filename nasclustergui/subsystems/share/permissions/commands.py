@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from typing import Literal
 
 from nasclustergui.core.codec import to_json_data
 from nasclustergui.core.command import Command
-from nasclustergui.core.node_library import bundled_script
+from nasclustergui.core.node_library import bundle_script, bundled_script
+from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.share.permissions.model import Acl, AclStorage
 
 BINDINGS_PACKAGE = "python3-samba"
@@ -20,9 +22,8 @@ _RECURSIVE_ACTIONS = frozenset({"propagate", "close"})
 def acl_command(
     action: Literal["read", "set", "propagate", "close"], storage: AclStorage, path: str, *acls: Acl
 ) -> Command:
-    script = bundled_script("share", "permissions", "acl.py")
     return Command(
-        (*_PYTHON, script, action, _as_json(storage), path, *map(_as_json, acls)),
+        (*_PYTHON, _acl_script(), action, _as_json(storage), path, *map(_as_json, acls)),
         timeout=None if action in _RECURSIVE_ACTIONS else _TIMEOUT,
         include_in_recording=False,
         read_only=action == "read",
@@ -34,9 +35,20 @@ def is_propagation(command: Command) -> bool:
     return command.argv[:2] == _PYTHON and not _RECURSIVE_ACTIONS.isdisjoint(command.argv[3:4])
 
 
+def stop_command(propagation: Command) -> Command:
+    argv = (*propagation.argv[:3], "stop", *propagation.argv[3:])
+    return Command(argv, timeout=_TIMEOUT, include_in_recording=False)
+
+
 def accounts_command(action: Literal["names", "sids", "ids", "login"], *arguments: str) -> Command:
     argv = (*_PYTHON, bundled_script("share", "permissions", "accounts.py"), action, *arguments)
     return Command(argv, timeout=_TIMEOUT, include_in_recording=False, read_only=True)
+
+
+@cache
+def _acl_script() -> str:
+    modules = {"tree_job": resource_text("share", "permissions", "tree_job.py")}
+    return bundle_script(resource_text("share", "permissions", "acl.py"), modules)
 
 
 def _as_json(value: object) -> str:

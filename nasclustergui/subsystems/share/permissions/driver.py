@@ -1,23 +1,43 @@
-"""Follow the command that applies an ACL to a folder's contents."""
+"""Follow the node's job that applies an ACL to a folder's contents."""
 
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
+from typing import Any
 
 from nasclustergui.core.command import Command, Result, check_result
+from nasclustergui.core.errors import Cancelled, NasError, NodeError, OutcomeUnknown
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
-from nasclustergui.remote.node import Node
+from nasclustergui.remote.node import Node, run_checked
+from nasclustergui.subsystems.share.permissions.commands import stop_command
 
 
 def run_propagation(node: Node, command: Command, job: Job) -> Result:
     progress = _PropagationProgress(node.name, job)
     try:
         result = node.stream(command, progress, job)
+    except Cancelled:
+        _stop(node, command, job)
+        raise
+    except NodeError as error:
+        hint = _("If {node} is still up, it continues by itself. Repeat the change to follow or finish it.")
+        raise OutcomeUnknown(str(error), hint=hint.format(node=node.name)) from error
     finally:
+        job.seconds_left_range = None
         job.set_result_summary(progress.summary(), {**progress.counts, "is_complete": progress.is_complete})
     return check_result(node.name, command, result)
+
+
+def _stop(node: Node, command: Command, job: Job) -> None:
+    try:
+        run_checked(node, stop_command(command), Job("stop", unlisted=True))
+    except NasError as error:
+        job.add_notice(
+            join_sentences(_("The change may still be running on {node}.").format(node=node.name), str(error))
+        )
 
 
 class _PropagationProgress:
@@ -31,7 +51,7 @@ class _PropagationProgress:
         self.is_complete = False
 
     def summary(self) -> str:
-        """An interrupted script goes on until its next report, which nobody receives."""
+        """An interrupted job goes on at least until its next report, which nobody receives."""
         if self.is_complete:
             return self.text()
         return join_sentences(self.text(), _("It did not finish, and more may have been changed than were counted."))
@@ -53,11 +73,17 @@ class _PropagationProgress:
             case {"counts": dict(counts), **others}:
                 self.is_complete = "is_complete" in others
                 self.counts.update(counts)
-                self._job.report_progress(self.text())
+                self._show_progress(others)
             case {"skipped": str(path)}:
                 self._write(_("Skipped: {path}").format(path=path))
             case {"failed": str(message)}:
                 self._write(message)
+
+    def _show_progress(self, estimate: Mapping[Any, Any]) -> None:
+        total = estimate.get("total")
+        left = estimate.get("seconds_left")
+        self._job.seconds_left_range = None if left is None else (left, left, left)
+        self._job.report_progress(self.text(), sum(self.counts.values()) / total if total else None)
 
     def _write(self, line: str) -> None:
         self._job.write_output(self._node, printable(line))

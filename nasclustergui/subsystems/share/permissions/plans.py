@@ -87,6 +87,11 @@ def samba_upgrade_warning() -> Consequence:
     )
 
 
+def long_job_notice() -> Consequence:
+    text = _("The node continues if the connection is lost. If you cancel, the same change later skips what is done.")
+    return Consequence(Severity.INFO, _("With many files, this can take hours"), text)
+
+
 def _require_inheritable(share: SmbShare, folder: Permissions, acl: Acl) -> None:
     if share.has_user_directories and not folder.path:
         raise InvalidInput(_("The folders of this share are private. Choose one user's folder."))
@@ -140,6 +145,7 @@ def _consequences(
         if acl.kind is AclKind.POSIX:
             group = printable(folder.names.get(acl.group, acl.group))
             yield Consequence(Severity.WARN, _("All subfolders and files get the group {name}").format(name=group))
+        yield long_job_notice()
     directory = posixpath.join(share.directory, folder.path).rstrip("/")
     if others := _overlapping_names(state, share, directory):
         title = _("These shares and exports are affected too: {names}").format(names=summarize_names(others))

@@ -41,6 +41,7 @@ from nasclustergui.subsystems.share.permissions.storage import normalize_path, s
 
 _EARLIER_ACCOUNTS_DIGESTS = ("86679f301471b9b7",)
 _EARLIER_ACL_DIGESTS = (
+    "63a459399932ca38",
     "90cfddcec6ebafdc",
     "676b2a41dfda3129",
 )

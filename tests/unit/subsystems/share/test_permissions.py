@@ -1,31 +1,17 @@
 """Editing ACLs, and the node's script on a temporary directory."""
 
-import json
-import subprocess
-import sys
-from contextlib import suppress
 from dataclasses import replace
-from pathlib import Path
-from unittest.mock import Mock
 
 import pytest
 
-from nasclustergui.core.codec import from_json_data
-from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import Cancelled, InvalidInput
-from nasclustergui.core.job import Job
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.undo import undo_plan
 from nasclustergui.subsystems.share.model import PoolVolume, ShareNode
 from nasclustergui.subsystems.share.permissions import editing
-from nasclustergui.subsystems.share.permissions.commands import acl_command
-from nasclustergui.subsystems.share.permissions.driver import run_propagation
 from nasclustergui.subsystems.share.permissions.effective_access import effective_access
 from nasclustergui.subsystems.share.permissions.model import (
     POSIX_DEFAULT,
-    Acl,
     AclEntry,
-    AclKind,
-    AclStorage,
     DomainAccountStatus,
     Operation,
     ShareLogin,
@@ -132,28 +118,6 @@ def test_access_is_not_guessed(entry: str) -> None:
         ShareRules(share("sales", users=(entry,)), NODE, "alice").lookup_arguments()
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="The script runs on the nodes.")
-def test_script_leaves_links_and_newer_changes_alone(tmp_path: Path) -> None:
-    def run(action: str, path: str, *acls: Acl) -> subprocess.CompletedProcess[str]:
-        command = acl_command(action, AclStorage(str(root), "/", AclKind.POSIX), path, *acls)
-        return subprocess.run((sys.executable, *command.argv[1:]), capture_output=True, text=True, check=False)
-
-    root = tmp_path / "share"
-    root.mkdir(mode=0o700)
-    for file in (tmp_path / "soft", tmp_path / "hard", root / "own"):
-        file.touch(mode=0o600)
-    (root / "soft").symlink_to(tmp_path / "soft")
-    (root / "hard").hardlink_to(tmp_path / "hard")
-    (root / "up").symlink_to(tmp_path)
-    old = from_json_data(Acl, json.loads(run("read", "").stdout)["acl"])
-    new = editing.with_mode(old, "775")
-    assert not run("set", "", old, new).returncode
-    assert '"changed": 1, "unchanged": 0, "skipped": 3, "failed": 0}, "is_complete"' in run("propagate", "", new).stdout
-    assert [(root / name).stat().st_mode & 0o777 for name in ("soft", "hard", "own")] == [0o600, 0o600, 0o664]
-    assert "is a link" in run("read", "up/share").stderr
-    assert "have changed" in run("set", "", old, editing.with_mode(old, "777")).stderr
-
-
 def test_substituted_name_with_spaces_stays_one_entry() -> None:
     rules = ShareRules(share("Office Staff", users=("@AD\\%S",)), NODE, "AD\\carol")
     assert rules.lookup_arguments()[4:] == ("@AD\\Office Staff",)
@@ -168,34 +132,3 @@ def test_entry_that_cannot_be_looked_up_is_named() -> None:
 def test_recursive_plan_says_that_the_group_changes() -> None:
     plan = plan_set_permissions(OFFICE, POSIX_FOLDER, POSIX_ACL, "lab", recursive=True)
     assert plan.consequences[1].title.startswith("All subfolders and files get the group")
-
-
-@pytest.mark.parametrize("is_cancelled", [True, False])
-def test_counts_of_a_cancelled_change_are_not_presented_as_final(is_cancelled: bool) -> None:
-    def stream(_command: Command, handler, _job: Job) -> Result:
-        handler.received(b'{"counts": {"changed": 7}}\n')
-        if is_cancelled:
-            raise Cancelled
-        handler.received(b'{"counts": {"changed": 7}, "is_complete": true}\n')
-        return Result(0, "")
-
-    job = Job("propagate")
-    with suppress(Cancelled):
-        run_propagation(Mock(stream=stream), Command(("propagate",)), job)
-    assert "7 changed" in job.result_text
-    assert ("more may have been changed" in job.result_text) is is_cancelled
-
-
-@pytest.mark.skipif(sys.platform != "linux", reason="The script runs on the nodes.")
-def test_closing_removes_only_the_rights_of_others(tmp_path: Path) -> None:
-    root = tmp_path / "share"
-    (root / ".recycle-bob").mkdir(parents=True)
-    files = {tmp_path / "outside": 0o644, root / "tool": 0o755, root / ".recycle-bob/old": 0o664}
-    for file, mode in files.items():
-        file.touch()
-        file.chmod(mode)
-    (root / "link").symlink_to(tmp_path / "outside")
-    root.chmod(0o775)
-    command = acl_command("close", AclStorage(str(root), "/", AclKind.POSIX), "")
-    subprocess.run((sys.executable, *command.argv[1:]), check=True)
-    assert [path.stat().st_mode & 0o777 for path in (*files, root)] == [0o644, 0o750, 0o660, 0o770]
