@@ -8,18 +8,15 @@ from __future__ import annotations
 
 import re
 import sys
-import time
+from collections.abc import Collection
 from contextlib import suppress
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parent))
 
-from nascluster_node.commands import run_command
 from nascluster_node.glusterd import read_volume_settings
+from nascluster_node.heal_info import count_split_brains
 from nascluster_node.metrics import format_sample, metrics_file, write_metrics
-
-TIMEOUT_SECONDS = 120
-PAUSE_FACTOR = 4  # After slow queries, pause this many times as long, to leave the disks to a large heal
 
 
 def read_metric(file: Path, metric: str) -> dict[str, int]:
@@ -37,33 +34,29 @@ def is_replicated(volume: str) -> bool:
     return False
 
 
-def count_entries(output: bytes, previous: int) -> tuple[int, bool]:
+def highest_count(answers: Collection[int | None], previous: int) -> tuple[int, bool]:
     """Return the highest count of any brick, and whether all bricks answered. If not, the count never falls."""
-    answers = re.findall(rb"(?m)^Number of entries(?: in split-brain)?: (\S+)$", output)
-    counts = [int(answer) for answer in answers if answer.isdigit()]
+    counts = [answer for answer in answers if answer is not None]
     if counts and len(counts) == len(answers):
         return max(counts), True
     return max([previous, *counts]), False
 
 
-def query_volume(volume: str) -> bytes:
-    # Unlike Python's timeout, this one also ends glfsheal, which gluster starts.
-    command = ["timeout", "--kill-after=5", str(TIMEOUT_SECONDS), "gluster", "volume", "heal", volume]
-    result = run_command(*command, "info", "split-brain", check=False)
-    return b"" if result.status else result.stdout
+def query_volume(volume: str) -> Collection[int | None]:
+    with suppress(OSError, KeyError, ValueError):
+        return count_split_brains(volume).by_brick.values()
+    return ()
 
 
 def main() -> None:
-    started = time.monotonic()
     previous = read_metric(metrics_file("split-brain"), "gluster_volume_split_brain_count")
     lines = []
     for volume, pending in read_metric(metrics_file("bricks"), "gluster_volume_heal_count").items():
         if is_replicated(volume):
-            count, is_complete = count_entries(query_volume(volume), previous.get(volume, 0)) if pending else (0, True)
+            count, is_complete = highest_count(query_volume(volume), previous.get(volume, 0)) if pending else (0, True)
             lines.append(format_sample("gluster_volume_split_brain_count", {"volume": volume}, count))
             lines.append(format_sample("gluster_volume_split_brain_checked", {"volume": volume}, is_complete))
     write_metrics("split-brain", lines)
-    time.sleep(PAUSE_FACTOR * min(time.monotonic() - started, TIMEOUT_SECONDS))
 
 
 if __name__ == "__main__":

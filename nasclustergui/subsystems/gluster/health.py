@@ -29,6 +29,7 @@ from nasclustergui.subsystems.gluster.daemon_health import (
 from nasclustergui.subsystems.gluster.guard.health import guard_problems, suspicion_problem
 from nasclustergui.subsystems.gluster.model import (
     MAX_DATA_BRICKS,
+    REPLICATED_TYPES,
     GlusterState,
     Peer,
     PeerState,
@@ -282,6 +283,8 @@ def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:
     if n := volume.heal_pending or 0:
         title = ngettext("Volume {volume}: {n} entry pending heal", "Volume {volume}: {n} entries pending heal", n)
         text = _("Until they are healed, these files have fewer good replicas.")
+        if volume.type in REPLICATED_TYPES and all(brick.split_brain_count is None for brick in volume.bricks):
+            text = join_sentences(text, _("They have not been checked for split-brain."))
         if daemon_advice := heal_daemon_advice(volume, volume.bricks):
             text = join_sentences(_("Automatic self-heal is not running."), text)
             return volume_problem(

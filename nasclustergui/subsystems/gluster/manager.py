@@ -102,7 +102,7 @@ class GlusterManager(Manager[GlusterState]):
         self._peer_resolver = PeerResolver(self._client, nodes, self._node_by_host)
         self._reader = StatusReader(self._client, self._profile_nodes)
         self._status_cache = StatusCache(self._reader)
-        self._split_brain_watch = SplitBrainWatch(self._client)
+        self._split_brain_watch = SplitBrainWatch(nodes)
         self._thin_arbiters = ThinArbiterCache(self._client, self._node_by_host)
         self._volumes: tuple[Volume, ...] = ()  # from the latest reading
         self._heal_meters: dict[str, BacklogMeter] = {}  # by volume UUID

@@ -23,6 +23,12 @@ _MAX_REFILL_ROUNDS = 10  # After these, what still differs becomes a finding.
 _RECOUNT_SECONDS = 1.0  # GlusterFS counts in the background.
 
 
+def is_heal_advancing(replicas: Replicas) -> bool:
+    """In a dispersed set that is unknown, because every write changes the index."""
+    indexes = (IndexState(*fields) for fields in replicas.call("read_heal_index"))
+    return not replicas.brick_set.is_dispersed and any(not (index.is_empty or index.is_settled) for index in indexes)
+
+
 def compare_if_due(replicas: Replicas) -> None:
     """Compare if a heal has ended since the last time, and help one that has paused to its end."""
     report = replicas.report

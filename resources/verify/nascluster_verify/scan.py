@@ -6,7 +6,7 @@ import sys
 import time
 from collections.abc import Iterator
 
-from nascluster_verify.after_heal import compare_if_due
+from nascluster_verify.after_heal import compare_if_due, is_heal_advancing
 from nascluster_verify.attributes import active_quota_limits
 from nascluster_verify.clock import CLOCK_MARGIN_SECONDS, earliest_possible, is_in_future
 from nascluster_verify.model import (
@@ -68,6 +68,8 @@ def run_due_scans(replicas: Replicas) -> None:
             report.paused = ""
     _add_scan_for_new_marks(replicas)
     if report.skipped and not report.paused:
+        if is_heal_advancing(replicas):  # Comparing them again would slow it.
+            _require_few_skipped(report)
         replicas.call("set_rate", report.last_scan.rate if report.last_scan else _SUSPECT_RATE)
         recheck(replicas, report.skipped)
     while report.scans and not report.paused:

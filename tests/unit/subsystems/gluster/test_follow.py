@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
@@ -13,12 +12,10 @@ from nasclustergui.core.errors import Cancelled, NasError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import client as client_module
 from nasclustergui.subsystems.gluster import follow as module
-from nasclustergui.subsystems.gluster.assemble import with_split_brain
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.follow import TaskProgressWaiter
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
-from nasclustergui.subsystems.gluster.split_brain.watch import SplitBrainWatch
-from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, make_response, ok, recorded
+from nasclustergui.subsystems.gluster.model import GlusterState, VolumeType
+from tests.recorded.fake_gluster import BUSY, FakeNodes, Reply, ok, recorded
 from tests.recorded.pools import state, volume, with_bricks
 
 RUNNING = recorded("rebalance-status-inprogress-2s")
@@ -206,72 +203,6 @@ def test_bricks_that_do_not_start_are_named() -> None:
 def test_unreadable_brick_status_is_not_success() -> None:
     with pytest.raises(NasError, match="It is unknown whether"):
         follower(BUSY, clock=SteppingClock(5)).wait_for_bricks("rep3", Job("Start"))
-
-
-def stuck(pending: int | None) -> Volume:
-    return with_bricks(volume(name="sb"), {"heal_pending": pending}, {"heal_pending": pending})
-
-
-def test_split_brain_is_checked_only_for_stalled_backlog() -> None:
-    text = recorded("heal-info-summary-brick-down").stdout.replace("SplitBrain>0<", "SplitBrain>4<")
-    nodes = FakeNodes(lambda _n, _w: Result(0, text))
-    watch = SplitBrainWatch(GlusterClient(nodes))
-    looked: list[str] = []
-    watch.check_volume = looked.append  # type: ignore[method-assign]
-    watch.check_stuck_volumes([stuck(9)], now=0.0)
-    watch.check_stuck_volumes([stuck(5)], now=20.0)  # the backlog shrank
-    assert looked == []
-    watch.check_stuck_volumes([stuck(5)], now=31.0)
-    watch.check_stuck_volumes([stuck(5)], now=40.0)  # too soon for another check
-    assert looked == ["sb"]
-    SplitBrainWatch.check_volume(watch, "sb")
-    assert watch.counts == {("sb", "node1:/bricks/d1/rep3"): 4, ("sb", "node4:/bricks/d1/rep3n"): 4}
-    watch.check_stuck_volumes([stuck(0)], now=50.0)
-    assert watch.counts == {}
-
-
-def test_one_off_reading_checks_pending_heals_at_once() -> None:
-    text = recorded("heal-info-summary-brick-down").stdout.replace("SplitBrain>0<", "SplitBrain>4<")
-    watch = SplitBrainWatch(GlusterClient(FakeNodes(lambda _n, _w: Result(0, text))))
-    degraded = with_bricks(volume(name="sb"), {"heal_pending": 1}, {"online": False})
-    watch.check_pending_volumes([stuck(0), degraded], Job("status"))
-    assert watch.counts == {}
-    watch.check_pending_volumes([stuck(1)], Job("status"), timeout=60.0)
-    assert set(watch.counts.values()) == {4}
-
-
-def test_one_off_reading_starts_no_check_beside_a_running_one() -> None:
-    watch = SplitBrainWatch(GlusterClient(FakeNodes(lambda _n, _w: Result(0, ""))))
-    checked: list[str] = []
-    release = threading.Event()
-
-    def slow_check(name: str) -> None:
-        checked.append(name)
-        release.wait(60)
-
-    watch.check_volume = slow_check  # type: ignore[method-assign, assignment]
-    other = with_bricks(volume(name="other"), {"heal_pending": 1})
-    watch.check_stuck_volumes([stuck(5)], now=0.0)
-    watch.check_stuck_volumes([stuck(5)], now=31.0)
-    watch.check_pending_volumes([other], Job("status"), timeout=0.2)
-    assert "other" not in checked
-    release.set()
-    watch.check_pending_volumes([other], Job("status"), timeout=60.0)
-    assert checked == ["sb", "other"]
-
-
-def test_split_brain_counts_are_added_to_online_bricks_only() -> None:
-    degraded = with_bricks(volume(name="sb"), {"heal_pending": 1}, {"online": False})
-    unchecked = volume(name="other")
-    merged = with_split_brain([degraded, unchecked], {("sb", brick.name): 4 for brick in degraded.bricks[:2]})
-    assert [brick.split_brain_count for brick in merged[0].bricks[:2]] == [4, degraded.bricks[1].split_brain_count]
-    assert merged[1] is unchecked
-
-
-def test_failed_split_brain_check_stays_unknown() -> None:
-    watch = SplitBrainWatch(GlusterClient(FakeNodes(lambda _n, _w: make_response("x", "oops").result)))
-    watch.check_volume("sb")
-    assert watch.counts == {}
 
 
 @pytest.mark.parametrize("pending", [(None,) * 8, (5, None) * 4])

@@ -184,11 +184,10 @@ def test_virtual_ips_are_found_in_included_files(tmp_path: Path) -> None:
 def test_split_brain_is_not_resolved_by_an_incomplete_answer() -> None:
     pytest.importorskip("fcntl")
     with node_script("monitoring", "split_brain") as script:
-        count = script.count_entries
-    clean = b"Number of entries in split-brain: 0\n"
-    assert count(clean * 2, previous=3) == (0, True)
-    assert count(clean + clean.replace(b"0", b"-"), previous=3) == (3, False)
-    assert count(b"", previous=3) == (3, False)
+        count = script.highest_count
+    assert count([0, 0], previous=3) == (0, True)
+    assert count([0, None], previous=3) == (3, False)
+    assert count([], previous=3) == (3, False)
 
 
 def test_silences_cover_the_cluster_rules() -> None:
