@@ -290,8 +290,8 @@ class Plan:
         follow_up_recipe: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
             its turn comes; others may change the cluster in between. See `recipe.with_steps_of_chained_plans`.
         accepts_cluster_name: Whether `--confirm` also takes the cluster's name, which earlier releases asked for.
-        has_closing_steps: False if it only stops or starts the cluster, whose probes must stay as they are.
-        checks_side_effects: False for plans that stop or start the whole cluster, and for closing steps.
+        has_closing_steps: False if the probes must stay as they are, as when it only stops or starts the cluster.
+        checks_side_effects: False if there is nothing to compare, as for a shutdown, closing steps or a new password.
         undo_gains: Who regains access if it is undone later. They become consequences of the undo.
     """
 

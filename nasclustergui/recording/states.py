@@ -6,10 +6,11 @@ Recording the individual responses would not be enough, because a state also dep
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import wraps
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar, runtime_checkable
 
 from nasclustergui import deprecated_names
 from nasclustergui.core.codec import from_json_data, type_hints
@@ -31,6 +32,16 @@ T = TypeVar("T")
 STATE_REQUEST = "state"
 ERROR = "error"
 FRESH_SECONDS = 60.0  # Seconds. Timestamps this close to `read_at` advance with it while nothing else changes.
+LARGE_STATE_BYTES = 100_000
+ACTIVITY_BYTES_PER_SECOND = 1000  # Of JSON, of which about a twelfth remains after compression
+MAX_ACTIVITY_PAUSE = 600.0
+
+
+@runtime_checkable
+class StateWithActivity(Protocol):
+    """A state that changes whenever people work. If it is large, such changes are recorded less often."""
+
+    def without_activity(self) -> object: ...
 
 
 class RecordingSource(Protocol):
@@ -68,6 +79,7 @@ class StateRecorder:
         self._fallback_state = fallback_state
         self.last_good_state_and_time: tuple[Any, float] = (None, 0.0)
         self._last_recorded: Any = None  # Without its read times.
+        self._activity_due_at = 0.0  # Monotonic
         self._decoded: tuple[float, Any] = (0.0, None)  # The last decoded state and its start time; decoding is slow.
         self._state_version = 0  # Increases whenever the state changes, so that the recorder can skip repeats.
 
@@ -87,12 +99,24 @@ class StateRecorder:
             data = {"error": serialize_error(error)}
             recorder.record_answer(self._id, ERROR, hash((type(error), str(error))), lambda: dump_masked(data))
             raise
-        if (without_times := _shift_times(state, new_read_at=None)) != self._last_recorded:
+        without_times = _shift_times(state, new_read_at=None)
+        if without_times != self._last_recorded and not self._can_wait(without_times):
             self._last_recorded = without_times
             self._state_version += 1
-        recorder.record_answer(self._id, STATE_REQUEST, self._state_version, lambda: dump_masked(state))
+        recorder.record_answer(self._id, STATE_REQUEST, self._state_version, lambda: self._serialize(state))
         recorder.record_answer(self._id, ERROR, fingerprint=0, serialize=lambda: dump_masked({}))
         return state
+
+    def _can_wait(self, state: object) -> bool:
+        if time.monotonic() >= self._activity_due_at or not isinstance(state, StateWithActivity):
+            return False
+        return bool(state.without_activity() == self._last_recorded.without_activity())
+
+    def _serialize(self, state: object) -> bytes:
+        body = dump_masked(state)
+        pause = len(body) / ACTIVITY_BYTES_PER_SECOND if len(body) > LARGE_STATE_BYTES else 0.0
+        self._activity_due_at = time.monotonic() + min(pause, MAX_ACTIVITY_PAUSE)
+        return body
 
     def past_states(self, count: int, step: float) -> Iterator[tuple[float, Any]]:
         """Yield the time and state at `count` moments, `step` seconds apart, that end at the playback position.

@@ -87,6 +87,7 @@ class Session:
             `start`.
         playback: The recording that is replayed, or None for a live cluster.
         recorder: Records what is read; see `start_recording`.
+        states_after_plan: By its job, what the check for new outages has read since the latest plan ended.
     """
 
     def __init__(
@@ -112,6 +113,7 @@ class Session:
         self.reached = ReachedServices(profile.name)
         self.file: Path | None = None
         self.is_polling = False
+        self.states_after_plan: dict[Job, Mapping[str, Any]] = {}
         self.discovery_reader = DiscoveryReader(self)
         self.prober = Prober(self)
         self._closed = False
@@ -318,6 +320,10 @@ class Session:
 
     def read_all(self, job: Job) -> ClusterState:
         """Read everything once, in parallel, for the command line. Failures are returned in `errors`."""
+        return self.read_remaining({}, job)
+
+    def read_remaining(self, known_states: Mapping[str, Any], job: Job) -> ClusterState:
+        """Like `read_all`, but take these states, by their subsystem's ID, as they are."""
         self.nodes.connect_all()
         tasks: dict[str, Callable[[Job], Any]] = {
             "nodes": lambda inner: self.nodes_manager.sample_once(
@@ -325,7 +331,9 @@ class Session:
             )
         }
         for subsystem in configured_subsystems(self.profile):
-            if subsystem.has_state:
+            if subsystem.id in known_states:
+                tasks[subsystem.id] = partial(lambda name, _job: known_states[name], subsystem.id)
+            elif subsystem.has_state:
                 tasks[subsystem.id] = partial(self._read_once, subsystem)
         tasks["discovery"] = self.discovery_reader.read_once
         results = gather_outcomes(tasks, job)

@@ -117,6 +117,10 @@ class Manager(BaseDriver, ABC, Generic[S]):
         """Read the state for a single use, when no later reading will pick up slow results."""
         return self.read(job)
 
+    def reading_since(self, at: float) -> S | None:
+        """Return a state as complete as that of `read_once`, if one was begun after this Unix time. Does no I/O."""
+        return None
+
     def read_slow_details(self, state: S, job: Job) -> S:
         """Add the details that take longer to read to a state that will not be refreshed."""
         return state

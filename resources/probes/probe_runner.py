@@ -40,6 +40,7 @@ CANNOT_RUN = "cannot-run"
 
 LOCK_FILE = "/run/nascluster-probes.lock"
 MAX_THREADS = 256
+MAX_PROCESSES = 4  # Probes that work at the same time on a node, whoever has started them
 MAX_DETAIL_LENGTH = 300
 GRACE = 0.5  # Seconds for a probe to report its own timeout, which says more than the runner's.
 FAILURES_BY_ERRNO = {
@@ -106,9 +107,26 @@ def run_probe(request: Request, deadline: Deadline) -> Report:
     return {"seconds": time.monotonic() - started_at}
 
 
-def run_exclusively(request: Request, deadline: Deadline) -> Report:
-    """Run the probe unless an earlier run still hangs, so that processes never pile up behind a hung mount."""
+def try_to_lock(descriptor: int, offset: int) -> bool:
     import fcntl
+
+    try:
+        fcntl.lockf(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, offset)
+    except OSError:
+        return False
+    return True
+
+
+def wait_for_turn(lock: int, seconds: float) -> None:
+    """Wait until few other probes are at work, but not for long, since they may hang."""
+    ends_at = time.monotonic() + seconds
+    places = range(2**32, 2**32 + MAX_PROCESSES)  # Behind the probes' own locks
+    while not any(try_to_lock(lock, place) for place in places) and time.monotonic() < ends_at:
+        time.sleep(0.02)
+
+
+def run_exclusively(request: Request, deadline: Deadline, max_wait: float) -> Report:
+    """Run the probe unless an earlier run still hangs, so that processes never pile up behind a hung mount."""
     import zlib
 
     started_at = time.monotonic()
@@ -118,16 +136,14 @@ def run_exclusively(request: Request, deadline: Deadline) -> Report:
     except OSError:  # A full /run is no reason not to probe.
         return run_probe(request, deadline)
     while time.monotonic() < deadline.ends_at:
-        try:
-            fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, zlib.crc32(identity.encode()))
-        except OSError:
-            time.sleep(0.05)
-        else:
+        if try_to_lock(lock, zlib.crc32(identity.encode())):
+            wait_for_turn(lock, max_wait - (time.monotonic() - started_at))
             return run_probe(request, deadline)
+        time.sleep(0.05)
     return failure_report(NO_RESPONSE, time.monotonic() - started_at)
 
 
-def start_process(request: Request, deadline: Deadline) -> int:
+def start_process(request: Request, deadline: Deadline, max_wait: float) -> int:
     """Start a probe in a process of its own, and return the pipe on which it reports.
 
     The process is never killed and outlives the SSH session, so it always removes what it has written.
@@ -141,7 +157,7 @@ def start_process(request: Request, deadline: Deadline) -> int:
         null = os.open(os.devnull, os.O_RDWR)
         for descriptor in (0, 1, 2):
             os.dup2(null, descriptor)
-        os.write(writer, json.dumps(run_exclusively(request, deadline)).encode())
+        os.write(writer, json.dumps(run_exclusively(request, deadline, max_wait)).encode())
     finally:
         os._exit(0)
 
@@ -195,7 +211,11 @@ def run_probes(requests: list[Request], timeout: float) -> list[Report]:
     Isolated probes are forked, so call this with them only in a process without other threads.
     """
     deadline = Deadline(timeout)
-    pipes = {index: start_process(request, deadline) for index, request in enumerate(requests) if request["isolated"]}
+    isolated = [index for index, request in enumerate(requests) if request["isolated"]]
+    pipes = {}
+    for position, index in enumerate(isolated):  # Even the last one has half of the time.
+        max_wait = 0.0 if position < 2 * MAX_PROCESSES else timeout / 2 * position / len(isolated)
+        pipes[index] = start_process(requests[index], deadline, max_wait)
     reports: dict[int, Report | None] = {}
     reports.update(run_in_threads({index: item for index, item in enumerate(requests) if index not in pipes}, timeout))
     for index, reader in pipes.items():
@@ -203,10 +223,15 @@ def run_probes(requests: list[Request], timeout: float) -> list[Report]:
     return [reports.get(index) or failure_report(NO_RESPONSE, timeout) for index in range(len(requests))]
 
 
+def import_probes(requests: list[Request]) -> None:
+    """Import the modules once, and not in every process."""
+    for request in requests:
+        find_function(request["kind"])
+
+
 def main(task: dict[str, Any]) -> None:
     """Print the reports for `task["requests"]` as one line of JSON, and exit without waiting for hung probes."""
-    for request in task["requests"]:  # Import once, and not in every process.
-        find_function(request["kind"])
+    import_probes(task["requests"])
     sys.stdout.write(json.dumps(run_probes(task["requests"], task["timeout"])) + "\n")
     sys.stdout.flush()
     os._exit(0)

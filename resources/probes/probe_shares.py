@@ -101,9 +101,10 @@ def recycle_bins(deadline: Deadline, path: str, bins: dict[str, list[int]], prep
     try:
         for name, user in bins.items():
             folder = os.path.join(path, name)
-            if os.path.isfile(preparer) and not os.path.lexists(folder):
+            exists = os.path.lexists(folder)
+            if not exists and os.path.isfile(preparer):
                 continue
-            target = folder if os.path.lexists(folder) else path
+            target = folder if exists else path
             if os.path.isdir(target) and can_write(user, target):
                 continue
             if any(can_write(user, directory) for directory in (path, *subdirectories(path))):

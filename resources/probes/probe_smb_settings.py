@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import fcntl
+import os
+import time
 from pathlib import Path
 
 from probe_programs import last_line, run_program
-from probe_runner import BAD_RESPONSE, CANNOT_RUN, Deadline, ProbeFailure
+from probe_runner import BAD_RESPONSE, CANNOT_RUN, Deadline, ProbeFailure, try_to_lock
 from probe_smb_names import any_exists
 
 FORCED_ACCOUNTS = {"force user": "passwd", "force group": "group"}
+_ROUND_FILE = os.memfd_create("testparm")  # The processes of the probes inherit it.
 
 
 def admit_clients(
@@ -40,10 +44,33 @@ def lacks_directory(deadline: Deadline, path: str, holder_mount: str) -> bool:
 
 
 def read_settings(deadline: Deadline, share: str) -> dict[str, str]:
-    result = run_program(deadline, ["testparm", "--suppress-prompt", f"--section-name={share}"])
-    if b"Unknown section" in result.stderr:
+    sections: dict[str, dict[str, str]] = {}
+    settings: dict[str, str] = {}
+    for line in read_configuration(deadline).decode(errors="surrogateescape").split("\n"):
+        if line.startswith("["):
+            settings = sections.setdefault(line[1:-1].lower(), {})
+        else:
+            name, _equals, value = line.partition(" = ")
+            settings[name.strip()] = value.strip()
+    if share.lower() not in sections:
         raise ProbeFailure(BAD_RESPONSE, "Samba has no such share")
-    if result.returncode:
-        raise ProbeFailure(CANNOT_RUN, last_line(result))
-    lines = (line.partition(" = ") for line in result.stdout.decode(errors="surrogateescape").splitlines())
-    return {name.strip(): value.strip() for name, _equals, value in lines}
+    return sections[share.lower()]
+
+
+def read_configuration(deadline: Deadline) -> bytes:
+    """Start testparm, which loads all shares, once for the probes of a round. These have the same deadline."""
+    header = f"{deadline.ends_at}\n".encode()
+    while not try_to_lock(_ROUND_FILE, 0):
+        time.sleep(min(0.05, deadline.remaining()))
+    try:
+        stored = os.pread(_ROUND_FILE, os.fstat(_ROUND_FILE).st_size, 0)
+        if stored.startswith(header):
+            return stored[len(header) :]
+        result = run_program(deadline, ["testparm", "--suppress-prompt"])
+        if result.returncode:
+            raise ProbeFailure(CANNOT_RUN, last_line(result))
+        os.ftruncate(_ROUND_FILE, 0)
+        os.pwrite(_ROUND_FILE, header + result.stdout, 0)
+        return result.stdout
+    finally:
+        fcntl.lockf(_ROUND_FILE, fcntl.LOCK_UN)

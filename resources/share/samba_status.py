@@ -7,6 +7,7 @@ import os
 import sys
 import time
 
+from samba_cache import ctdb_state, run_changed
 from samba_tools import read_lines, run, run_all
 
 LISTENERS = "ss -Hltn sport = :445"
@@ -82,6 +83,22 @@ def failover_volumes():
     return {"volumes": volumes, "mounts": mounts, "uptime": int(time.monotonic())}
 
 
+def ctdb_status():
+    """A check that fails changes the node's flags, unless it only times out or the node is unhealthy already."""
+    tools = {
+        "status": ("ctdb status", 60),
+        "addresses": ("ctdb -X -v ip", 60),
+        "checks": ("ctdb event status legacy monitor", 15),
+        "lock": ("ctdb getreclock", 600),
+        "takeover": ("ctdb getvar NoIPTakeover", 600),
+    }
+
+    def is_settled(results):
+        return not any(word in results["status"]["stdout"] for word in ("UNKNOWN", "UNHEALTHY", "DISCONNECTED"))
+
+    return run_changed(lambda: dict.fromkeys(tools, ctdb_state()), is_settled, **tools)
+
+
 def status():
     names = process_names()
     daemons = running_daemons(names)
@@ -90,19 +107,13 @@ def status():
         "mounts": [line for line in read_lines("/proc/mounts") if " fuse.glusterfs " in line],
         "fstab": [line for line in read_lines("/etc/fstab") if line.split()[2:3] == ["glusterfs"]],
         "mount_units": mount_units(),
+        "smbd_processes": sum(name.startswith("smbd") for name in names.values()),
     }
     if os.path.isdir(VOLUME_DEFINITIONS):
         data["failover"] = failover_volumes()
     if "ctdbd" in daemons:
         data["fuse_clients"] = fuse_clients(names)
-        data["ctdb"] = run_all(
-            status="ctdb status",
-            addresses="ctdb -X -v ip",
-            checks="ctdb event status legacy monitor",
-            lock="ctdb getreclock",
-            takeover="ctdb getvar NoIPTakeover",
-            listeners=LISTENERS,
-        )
+        data["ctdb"] = {**ctdb_status(), "listeners": run(LISTENERS)}
     elif "smbd" in daemons:
         data["listeners"] = run(LISTENERS)["stdout"]
     return data

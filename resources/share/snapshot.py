@@ -21,12 +21,17 @@ from pathlib import Path
 
 from nascluster_node import glusterd, mounts
 from nascluster_node.files import read_json
+from samba_cache import GETDBPATH, ask_ctdb, ctdb_state, pack, run_changed
 from samba_tools import TIMEOUT, read_lines, run, run_all
 
 ACL_SCRIPT = "".join(sys.argv[3:])  # Without it, no permissions are read.
 DIRECTORY_TIMEOUT = 5
 WSDD_START_SECONDS = 15
 IMPORTS = "/var/lib/nascluster-import"
+MAIN_FILE = "/etc/samba/smb.conf"
+REUSE_SECONDS = 300
+# CTDB derives a database's ID from its name.
+DATABASES = {"registry": 0x6CF2837D, "passdb": 0x3EF19640, "account_policy": 0x2CA251CF, "share_info": 0xC3078FBA}
 
 
 def without_passwords(path):
@@ -92,7 +97,7 @@ def configuration_lines(path, ancestors=()):
 def rejected_line(errors):
     """Return what testparm rejects, with the file and line if they can be found. It names only the value."""
     loaded = re.search(r"Load smb config files from (.+)", errors)
-    main_file = loaded[1] if loaded else "/etc/samba/smb.conf"
+    main_file = loaded[1] if loaded else MAIN_FILE
     if loaded and not os.path.exists(main_file):
         return {"message": f"{main_file}: No such file or directory"}
     complaint = re.search(r".*(?:invalid value '(.*)' for parameter '(.*)'|\((.*)\): value is not ).*", errors)
@@ -272,6 +277,56 @@ def failed_imports():
             yield {"share": settings.get("share", ""), "cause": runs[-1]["cause"]}
 
 
+def file_checksum(path):
+    try:
+        info = os.stat(path)
+        return info.st_ino, info.st_mode, info.st_uid, zlib.crc32(Path(path).read_bytes())
+    except (OSError, ValueError):
+        return None
+
+
+def tool_sources():
+    """Return what the output of each of Samba's tools depends on. That is known only for CTDB's databases."""
+    state = ctdb_state()
+    replies = ask_ctdb(*((GETDBPATH, pack(number)) for number in DATABASES.values()))
+    lines = [line for _path, _number, line in configuration_lines(MAIN_FILE)]
+    is_indirect = any(re.match(r"\s*(include\s*=.*%|config\s*file)", line, re.IGNORECASE) for line in lines)
+    if not (state and replies) or is_indirect:
+        return {}
+    paths = (b"" if status else path.rstrip(b"\0") for status, path in replies)
+    registry, accounts, policy, share_acls = map(file_checksum, map(os.fsdecode, paths))
+    if not (registry and accounts and any(re.match(r"\s*clustering\s*=\s*yes", line) for line in lines)):
+        return {}
+    program = file_checksum(shutil.which("smbd"))
+    configuration = (state, program, lines, registry)
+    return {
+        "version": program,
+        "build": program,
+        "effective": configuration,
+        "registry": configuration,
+        "accounts": (configuration, accounts, policy, file_checksum("/etc/passwd"), file_checksum("/etc/group")),
+        "share_acls": share_acls and (configuration, share_acls),
+    }
+
+
+def has_no_other_sources(outputs):
+    has_includes = re.search(r"^\s*(include|config file) =", outputs["registry"]["stdout"], re.MULTILINE)
+    return not has_includes and not re.search(r"passdb backend = (?!tdbsam$)", outputs["effective"]["stdout"], re.M)
+
+
+def samba_outputs():
+    lines = {
+        "version": "smbd --version",
+        "build": "smbd -b",
+        "effective": "testparm -s",
+        "registry": "net conf list",
+        "accounts": "pdbedit -L -v",
+        **({"share_acls": "sharesec --view-all"} if ACL_SCRIPT else {}),
+    }
+    tools = {name: (line, REUSE_SECONDS) for name, line in lines.items()}
+    return run_changed(tool_sources, has_no_other_sources, **tools)
+
+
 def config():
     os.environ["TZ"] = "UTC"  # For the dates of pdbedit
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
@@ -284,16 +339,11 @@ def config():
     ]
     if shutil.which("smbd"):
         data["samba"] = run_all(
-            version="smbd --version",
-            effective="testparm -s",
-            registry="net conf list",
-            accounts="pdbedit -L -v",
-            **({"share_acls": "sharesec --view-all"} if ACL_SCRIPT else {}),
-            build="smbd -b",
             addresses="hostname -I",
             journal="systemd-analyze cat-config systemd/journald.conf",
             unit="systemctl show --property=LogLevelMax smbd",
         )
+        data["samba"].update(samba_outputs())
         logging = "\n".join(data["samba"].pop(name)["stdout"] for name in ("journal", "unit"))
         data["journal"] = dict(re.findall(r"^ *(Storage|MaxLevelStore|LogLevelMax) *= *(\S*)", logging, re.MULTILINE))
         data["addresses"] = data["samba"].pop("addresses")["stdout"].split()
@@ -310,7 +360,7 @@ def config():
         data["account_details"] = account_details(accounts["stdout"])
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))
-        data["clustering"] = [line for line in read_lines("/etc/samba/smb.conf") if "clustering" in line.lower()]
+        data["clustering"] = [line for line in read_lines(MAIN_FILE) if "clustering" in line.lower()]
     return data
 
 

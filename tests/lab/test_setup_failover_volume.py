@@ -65,6 +65,13 @@ def test_interrupted_setup_is_continued_and_serves_a_share(
     assert result.returncode == 0, result.stdout + result.stderr
 
 
+def test_reading_the_sessions_adds_no_line_to_the_journal(cluster: Lab) -> None:
+    cluster.exec(1, "smbstatus")
+    journal = cluster.exec(1, "journalctl", "--unit=ctdb").stdout
+    assert "Starting CTDBD" in journal
+    assert journal.count("traverse") == 0
+
+
 def test_added_machine_can_hold_the_volume(cluster: Lab, workstation: Workstation) -> None:
     workstation.describe((*MANAGERS, "worker"))
     assert "instead of GlusterFS" in workstation.setup("--yes", status=Exit.INVALID)["error"]
@@ -78,11 +85,21 @@ def test_added_machine_can_hold_the_volume(cluster: Lab, workstation: Workstatio
     assert wait_until(partial(serves_report, cluster), 60, pause=2)
 
 
+def wait_until_only_a_backup_is_missing(workstation: Workstation) -> None:
+    expected = f"office: Warning. Failover volume {VOLUME} has no backup\n"
+
+    def has_no_other_problem() -> bool:
+        output = workstation.run("status").stdout
+        return output.startswith(expected) and output.count("\n  - ") == 1
+
+    assert wait_until(has_no_other_problem, 90, pause=2), workstation.run("status").stdout
+
+
 def test_cluster_is_healthy_also_after_a_power_cut(cluster: Lab, workstation: Workstation) -> None:
-    workstation.wait_until_healthy()
+    wait_until_only_a_backup_is_missing(workstation)
     for n in cluster.spec.numbers:
         cluster.poweroff(n)
     for n in cluster.spec.numbers:
         cluster.poweron(n)
     assert wait_until(partial(serves_report, cluster), 240, pause=3)
-    workstation.wait_until_healthy()
+    wait_until_only_a_backup_is_missing(workstation)

@@ -59,7 +59,7 @@ PROFILE = Profile(
 )
 REAL = (Executor, PlanRun)  # Their methods take a job, but only call the drivers.
 # These take a job, but only combine the other readings.
-COMBINING = (Session.read_all, Session.read_all_with_details, Session.add_probe_results)
+COMBINING = (Session.read_all, Session.read_remaining, Session.read_all_with_details, Session.add_probe_results)
 NO_READERS = ("__init__", "__repr__", "wake_on_cancel", "time_limited_job")  # They take a job, but read nothing.
 OPENED = session.open_session
 
@@ -85,6 +85,7 @@ class Offline:
             importlib.import_module(module_name)
         importlib.import_module("nasclustergui.local.toml_edit")
         importlib.import_module("nasclustergui.subsystems.logs.external")
+        importlib.import_module("nasclustergui.subsystems.share.failover.arguments")
         importlib.import_module("nasclustergui.subsystems.balancer.impact")
         importlib.import_module("nasclustergui.subsystems.balancer.lifecycle")
         importlib.import_module("nasclustergui.subsystems.balancer.node_status")

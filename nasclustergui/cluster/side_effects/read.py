@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection
 from contextlib import closing
 from dataclasses import replace
@@ -22,8 +23,11 @@ PROBE_LIMIT_BEFORE = 8.0
 READ_LIMIT_AFTER = 30.0
 
 
-def read_before(session: Session, plan: Plan, subsystem_ids: Collection[str], job: Job) -> ClusterState:
-    state = _read_subsystems(session, subsystem_ids, READ_LIMIT_BEFORE, job)
+def read_before(
+    session: Session, plan: Plan, subsystem_ids: Collection[str], job: Job, *, not_before: float = math.inf
+) -> ClusterState:
+    """A reading that began after the Unix time `not_before`, such as that for planning, is not repeated."""
+    state = _read_subsystems(session, subsystem_ids, READ_LIMIT_BEFORE, job, not_before=not_before)
     probes = session.prober.probe_once(state, job, select=partial(can_affect, plan), time_limit=PROBE_LIMIT_BEFORE)
     return replace(state, probes=probes)
 
@@ -48,12 +52,16 @@ def _read_again(session: Session, plan: Plan, before: ClusterState, job: Job) ->
     return replace(state, probes=session.prober.probe_once(state, job, select=partial(can_affect, plan)))
 
 
-def _read_subsystems(session: Session, subsystem_ids: Collection[str], time_limit: float, job: Job) -> ClusterState:
+def _read_subsystems(
+    session: Session, subsystem_ids: Collection[str], time_limit: float, job: Job, *, not_before: float = math.inf
+) -> ClusterState:
     if not session.is_polling:
         session.nodes.connect_all(wait=CONNECT_TIMEOUT)
     managers = {name: manager for name, manager in session.managers().items() if name in subsystem_ids}
 
     def read(name: str, inner: Job) -> object:
+        if (recent := managers[name].reading_since(not_before)) is not None:
+            return recent
         with time_limited_job(inner, time_limit) as limited:
             try:
                 return gather_outcomes({name: managers[name].read_once}, limited)[name]

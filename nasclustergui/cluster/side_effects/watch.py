@@ -42,6 +42,7 @@ class SideEffectWatch:
     @contextmanager
     def observe(self, plan: Plan, job: Job) -> Iterator[SideEffectFinder | None]:
         """Note the state before the plan. Yield the comparison, or None if the plan cannot affect clients."""
+        self._session.states_after_plan = {}
         plans = self._concurrent_plans[job] = [plan]
         for others in list(self._concurrent_plans.values()):
             if others is not plans:
@@ -62,19 +63,22 @@ class SideEffectWatch:
             return partial(SideEffects, not_compared=(reason,))
         job.report_progress(_("Checking what works before the change"))
         try:
-            before = self._fresh_polled_state(subsystem_ids) or read_before(self._session, plans[0], subsystem_ids, job)
+            not_before = max(self._last_plan_ended_at, wall_time() - MAX_POLL_AGE)
+            before = self._fresh_polled_state(subsystem_ids, not_before) or read_before(
+                self._session, plans[0], subsystem_ids, job, not_before=not_before
+            )
         except Cancelled:
             raise
         except Exception as error:  # Not even a bug in a reading may prevent a repair.
             return partial(_failed_comparison, error)
         return partial(self._compare_until_settled, before, plans, job)
 
-    def _fresh_polled_state(self, subsystem_ids: Collection[str]) -> ClusterState | None:
+    def _fresh_polled_state(self, subsystem_ids: Collection[str], not_before: float) -> ClusterState | None:
         if self._polled_state is None:
             return None
         state = self._polled_state()
         oldest = min(state.probes.read_at, *(state.read_at.get(name, 0.0) for name in subsystem_ids))
-        is_fresh = oldest > max(self._last_plan_ended_at, wall_time() - MAX_POLL_AGE)
+        is_fresh = oldest > not_before
         if not is_fresh or not state.probes.is_complete or any(name in state.read_errors for name in subsystem_ids):
             return None
         endpoints = tuple(status for status in state.probes.endpoints if status.endpoint.subsystem_id in subsystem_ids)
@@ -85,11 +89,24 @@ class SideEffectWatch:
             probes=replace(state.probes, endpoints=endpoints),
         )
 
+    def _keep_for_closing_steps(self, after: ClusterState, plans: Sequence[Plan], job: Job) -> None:
+        """A window's polls serve for the subsystems that the plan cannot affect. Monitoring knows what is installed."""
+        states = {name: state for name, state in after.states_by_subsystem.items() if name not in after.read_errors}
+        if self._polled_state is not None and len(plans) == 1:
+            polled = self._polled_state()
+            not_before = max(self._last_plan_ended_at, wall_time() - MAX_POLL_AGE)
+            changed = {"monitoring", *polled.read_errors, *subsystems_to_compare(plans[0], self._session.profile)}
+            current = (name for name, read_at in polled.read_at.items() if name not in changed and read_at > not_before)
+            states |= {name: polled.states_by_subsystem[name] for name in current if name in polled.states_by_subsystem}
+        self._session.states_after_plan = {job: states}
+
     def _compare_until_settled(self, before: ClusterState, plans: Sequence[Plan], job: Job) -> SideEffects:
         """Give new failures time to end by themselves. The steps are done by now, so nothing is raised."""
 
         def compare() -> SideEffects:
-            return find_side_effects(before, read_after(self._session, plans[0], before, job), plans)
+            after = read_after(self._session, plans[0], before, job)
+            self._keep_for_closing_steps(after, plans, job)
+            return find_side_effects(before, after, plans)
 
         job.report_progress(_("Checking for new outages"))
         effects = SideEffects()

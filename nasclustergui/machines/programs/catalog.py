@@ -113,7 +113,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=6,
+    version=7,
     own_files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),
@@ -330,7 +330,7 @@ SERVICE_EXPORTER = NodeProgram(
 INSTALLED_PROBES = NodeProgram(
     name="probes",
     title=N_("Probes"),
-    version=6,
+    version=7,
     own_files=lambda: (
         _copies(_PROBES, "probes", "collector.py", "probe_*.py") | _copies(UNITS_DIR, "probes", *_PROBES_UNITS)
     ),
@@ -342,7 +342,7 @@ INSTALLED_PROBES = NodeProgram(
 METRICS_COLLECTORS = NodeProgram(
     name="collectors",
     title=N_("Metrics of bricks and virtual IPs"),
-    version=3,
+    version=4,
     own_files=lambda: _copies(_COLLECTORS, "monitoring", "bricks.py", "split_brain.py", "ups.py", "virtual_ips.py"),
     main_file=f"{_COLLECTORS}/bricks.py",
     paths=(_COLLECTORS,),

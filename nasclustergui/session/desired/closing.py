@@ -100,7 +100,8 @@ def _read_settled(cluster: Session, scope: ClosingScope, job: Job, *, attempts: 
     job.report_progress(_("Checking what the nodes lack…"))
     while True:
         cluster.invalidate_cache()
-        state = cluster.read_all(job)
+        known_states = cluster.states_after_plan.pop(job, {})
+        state = cluster.read_remaining(known_states, job) if scope.has_only_endpoints else cluster.read_all(job)
         report = read_needs(cluster, state, job, only_alerting=NeedCause.MEMBERS not in scope.causes)
         attempts -= 1
         if not (attempts and report.errors and all(node.online for node in state.nodes.nodes)):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
@@ -20,6 +21,7 @@ from nasclustergui.core.probes import (
     Endpoint,
     FailureKind,
     Probe,
+    ProbeOutcome,
     ProbeResult,
     ProbeSite,
     ProbesState,
@@ -40,7 +42,9 @@ RETRY_DELAY = 1.0  # From the start of the first attempt.
 POLLING_RETRY_DELAY = 4.0  # Longer than a poll, which may explain the miss and withdraw the probe.
 MAX_ROUND_SECONDS = 60.0  # Longer than all timeouts of a round together.
 RECORDING_INTERVAL = 60.0  # For results that differ only in their times.
+_RECORDED_RESULTS_PER_SECOND = 3  # With many probes, it is longer, and covers those that are only slow.
 _TIMER_TOLERANCE = 0.5
+_SMALL_BATCH = 20  # Expensive probes of one node that need not be spread
 
 
 class Prober:
@@ -167,8 +171,9 @@ class Prober:
                 return is_round_due and rested >= probe.interval
 
             due = [probe for probe in probes if probe.key not in self._running and is_due(probe)]
+            early = _head_starts(probes, [probe for probe in due if not self._findings.is_failing(probe)])
             known = {probe.key: self._started_at[probe.key] for probe in probes if probe.key in self._started_at}
-            self._started_at = known | {probe.key: now for probe in due}
+            self._started_at = known | {probe.key: now - early.get(probe.key, 0.0) for probe in due}
             self._running |= {probe.key for probe in due}
         return due
 
@@ -219,8 +224,10 @@ class Prober:
 
     def _record(self, state: ProbesState) -> ProbesState:
         if self._cluster.recorder is not None:
-            is_outdated = state.read_at - self._recorded.read_at >= RECORDING_INTERVAL
-            if is_outdated or _without_times(state) != _without_times(self._recorded):
+            interval = sum(len(status.results) for status in state.endpoints) / _RECORDED_RESULTS_PER_SECOND
+            is_outdated = state.read_at - self._recorded.read_at >= max(RECORDING_INTERVAL, interval)
+            compared = partial(_without_times, counts_slowness=interval <= RECORDING_INTERVAL)
+            if is_outdated or compared(state) != compared(self._recorded):
                 self._recorded = state
             self._state_recorder.read(lambda: self._recorded)
         return state
@@ -232,6 +239,24 @@ class Prober:
             return PROBES_UNAVAILABLE
 
 
-def _without_times(state: ProbesState) -> object:
-    outcomes = [(status.endpoint, status.result_outcomes) for status in state.endpoints]
+def _head_starts(probes: Sequence[Probe], due: Sequence[Probe]) -> dict[str, float]:
+    """Return by how much probes come early next time, so that those that ran together spread over their interval."""
+    totals = Counter((probe.node, probe.interval) for probe in probes)
+    batches: dict[tuple[str, float], list[str]] = {}
+    for probe in due:
+        if probe.site is ProbeSite.NODE and probe.interval > ROUND_INTERVAL:
+            batches.setdefault((probe.node, probe.interval), []).append(probe.key)
+    return {
+        key: index * ROUND_INTERVAL % interval
+        for (node, interval), keys in batches.items()
+        if len(keys) > max(_SMALL_BATCH, totals[node, interval] / 2)
+        for index, key in enumerate(keys)
+    }
+
+
+def _without_times(state: ProbesState, *, counts_slowness: bool) -> object:
+    same = {} if counts_slowness else {ProbeOutcome.SLOW: ProbeOutcome.OK}
+    outcomes = [
+        (status.endpoint, [same.get(each, each) for each in status.result_outcomes]) for status in state.endpoints
+    ]
     return outcomes, state.causes, state.overdue_nodes, state.is_complete, state.available

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.share.failover.desired import failover_needs
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.permissions.commands import BINDINGS_PACKAGE
 from nasclustergui.subsystems.share.permissions.plans import samba_upgrade_warning
-from nasclustergui.subsystems.share.setup.socket_directory import read_socket_directory_needs
+from nasclustergui.subsystems.share.setup.drop_in import read_drop_in_needs
 from nasclustergui.subsystems.share.subvolumes.desired import maintenance_needs
 
 
@@ -24,7 +24,7 @@ def read_node_needs(state: ShareState, _manager: object, cluster: Cluster, job: 
     yield from maintenance_needs(state)
     yield from _read_bindings_needs(state, cluster, job)
     yield from read_dns_renewal_needs(state, cluster.nodes, job)
-    yield from read_socket_directory_needs(state, cluster.nodes, job)
+    yield from read_drop_in_needs(state, cluster.nodes, job)
 
 
 def _read_bindings_needs(state: ShareState, cluster: Cluster, job: Job) -> Iterator[NodeNeed]:

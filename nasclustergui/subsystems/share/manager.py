@@ -38,15 +38,32 @@ class ShareManager(Manager[ShareState]):
         self._samba = SambaReader(cluster.nodes)
         self._subvolumes = SubvolumeReader(cluster.nodes)
         self._nfs = NfsState()
+        self._fresh: tuple[float, ShareState | None] = (0.0, None)  # The last reading without caches, and its start
 
     @record_and_replay
     def read(self, job: Job) -> ShareState:
-        return self._read(job, POLL_TIMEOUT if self.cluster.is_polling else READ_TIMEOUT)
+        if self.cluster.is_polling:
+            return self._read(job, POLL_TIMEOUT)
+        self.keep_sessions_current(job)
+        started_at = wall_time()
+        state = self._read(job, READ_TIMEOUT)
+        if self._fresh[1] is None:  # The first reading has no cache to use.
+            self._fresh = (started_at, state)
+        return state
 
     def read_fresh(self, job: Job) -> ShareState:
         """Like `read`, but use nothing that is cached, and wait longer for slow nodes."""
         self.invalidate_cache()
-        return self._read(job, READ_TIMEOUT, with_bricks=True) if self.cluster.playback is None else self.read(job)
+        if self.cluster.playback is not None:
+            return self.read(job)
+        started_at = wall_time()
+        state = self._read(job, READ_TIMEOUT, with_bricks=True)
+        self._fresh = (started_at, state)
+        return state
+
+    def reading_since(self, at: float) -> ShareState | None:
+        started_at, state = self._fresh
+        return state if started_at > at else None
 
     def read_once(self, job: Job) -> ShareState:
         self.invalidate_cache()
@@ -76,6 +93,10 @@ class ShareManager(Manager[ShareState]):
         if not any(node.global_parameters for node in state.nodes):  # The shares are unknown, not deleted.
             return ()
         return find_new_restrictions(state.shares, self.cluster.reached, self.nodes.direct_source_address())
+
+    def keep_sessions_current(self, _job: Job) -> None:
+        """Let the next polls read the sessions and open files, because they are shown."""
+        self._samba.sessions.mark_shown()
 
     def invalidate_cache(self) -> None:
         self._samba.mark_due()

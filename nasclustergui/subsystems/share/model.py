@@ -595,6 +595,7 @@ class ShareState:
         failing_shares: Unused. Stored states of earlier releases have it.
         outdated_shares: The shares that lack settings which they need today.
         stock_homes_nodes: The CTDB nodes that have Debian's unchanged `[homes]` section.
+        sessions_kept_from: The Unix time at which the sessions were read, if they are too many for every poll. Else 0.
     """
 
     nodes: tuple[ShareNode, ...] = ()
@@ -609,6 +610,12 @@ class ShareState:
     usage: tuple[ShareUsage, ...] = ()
     outdated_shares: tuple[str, ...] = ()
     stock_homes_nodes: tuple[str, ...] = ()
+    sessions_kept_from: float = 0.0
+
+    def without_activity(self) -> ShareState:
+        """Leave out the sessions, and round the usage down to steps of 5 %."""
+        usage = (ShareUsage(each.share, 20 * each.used // max(1, each.total), each.total) for each in self.usage)
+        return replace(self, sessions=(), sessions_kept_from=0.0, usage=tuple(usage))
 
     @property
     def public_addresses(self) -> tuple[PublicAddress, ...]:

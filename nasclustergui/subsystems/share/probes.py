@@ -75,7 +75,11 @@ def _are_neighbors(first: str, second: str) -> bool:
 
 def directory_interval(state: ShareState) -> float:
     """Return the interval for the probes that each share and export needs on each node."""
-    return _RELAXED_INTERVAL if len(state.shares) + len(state.nfs.exports) > _MANY_DIRECTORIES else 0.0
+    return _RELAXED_INTERVAL if has_many_directories(state) else 0.0
+
+
+def has_many_directories(state: ShareState) -> bool:
+    return len(state.shares) + len(state.nfs.exports) > _MANY_DIRECTORIES
 
 
 def volume_dependencies(volume: str) -> tuple[str, ...]:

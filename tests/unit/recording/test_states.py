@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from contextlib import closing
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -15,7 +16,7 @@ from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.local.profile_toml import format_profile
-from nasclustergui.recording import GAP_SECONDS
+from nasclustergui.recording import GAP_SECONDS, states
 from nasclustergui.recording import recorder as recording
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.playback import Playback
@@ -25,6 +26,8 @@ from nasclustergui.registry import subsystems
 from nasclustergui.subsystem import Manager
 from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import GlusterState
+from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import OpenFile, ShareState, ShareUsage, SmbSession
 from tests.recorded.troubles import troubles
 
 PROFILE = Profile("lab", (NodeProfile("nas1", "10.0.0.1"),))
@@ -105,3 +108,25 @@ def test_playback_returns_state_or_error_at_clock_time(tmp_path: Path, monkeypat
         with pytest.raises(NasError, match="no recorded state of GlusterFS at that time"):
             at(1031.0 + GAP_SECONDS)
         assert at(992.0) == replace(first, read_at=1000.0, status_read_at=991.0), "some moments before all was read"
+
+
+@pytest.mark.parametrize(("file_count", "recorded"), [(10, [10, 11, 12, 90, 91]), (2000, [10, 90, 91])])
+def test_activity_in_a_large_state_is_recorded_less_often(
+    file_count: int, recorded: list[int], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    bodies: dict[int, bytes] = {}
+
+    def record_answer(_source: str, request: str, fingerprint: int, serialize) -> None:
+        if request == states.STATE_REQUEST and fingerprint not in bodies:
+            bodies[fingerprint] = serialize()
+
+    clock = SimpleNamespace(now=0.0, monotonic=lambda: clock.now)
+    monkeypatch.setattr(states, "time", clock)
+    source = SimpleNamespace(playback=None, recorder=SimpleNamespace(record_answer=record_answer))
+    recorder = states.StateRecorder("share", "Shares", ShareManager.read, source)
+    files = tuple(OpenFile(str(number), "name", "/srv") for number in range(file_count))
+    sessions = (SmbSession("1", "node1", 1, "alice", "10.0.0.9", files=files),)
+    for seconds, percent in ((0, 10), (5, 11), (10, 12), (15, 90), (700, 91)):
+        clock.now = seconds
+        recorder.read(partial(ShareState, sessions=sessions, usage=(ShareUsage("team", percent, 100),)))
+    assert [json.loads(body)["usage"][0]["used"] for body in bodies.values()] == recorded

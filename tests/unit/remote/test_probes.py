@@ -168,3 +168,27 @@ def test_probes_need_only_the_standard_library(path: Path) -> None:
 def test_the_probes_know_every_kind_of_failure() -> None:
     probe_from_workstation([Probe("network.tcp", "x")], PATIENT)
     assert {getattr(sys.modules["probe_runner"], kind.name) for kind in FailureKind} == set(FailureKind)
+
+
+@needs_root
+def test_only_a_few_probes_work_at_the_same_time(tmp_path: Path) -> None:
+    script = 'mkdir "$0/$1"; ls "$0" | wc -l >> "$0.counts"; sleep 0.05; rmdir "$0/$1"'
+    (tmp_path / "busy").mkdir()
+    commands = (["sh", "-c", script, str(tmp_path / "busy"), str(number)] for number in range(40))
+    probes = [Probe("programs.succeeds", "x", {"argv": argv}, site=ProbeSite.NODE) for argv in commands]
+    observations = probe_from_node(SimpleNamespace(name="node1", run=run_locally), probes, 600, Job("x"))
+    assert all(seen.succeeded for seen in observations)
+    assert max(map(int, (tmp_path / "busy.counts").read_text().split())) <= 8 + 4
+
+
+@needs_root
+def test_settings_of_all_shares_are_read_with_one_testparm(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    sections = "[global]\n\n[Team]\n\tpath = /\n\n[closed]\n\tavailable = No\n"
+    (tmp_path / "testparm").write_text(f'#!/bin/sh\necho run >> "$0.log"\nprintf "{sections}"\n')
+    (tmp_path / "testparm").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    arguments = ({"share": name, "checks_path": True, "checks_accounts": True} for name in ("team", "closed", "gone"))
+    probes = [Probe("smb_settings.admit_clients", "x", each, site=ProbeSite.NODE) for each in arguments]
+    observations = probe_from_node(SimpleNamespace(name="node1", run=run_locally), probes, PATIENT, Job("x"))
+    assert [seen.detail for seen in observations] == ["", "The share is not available", "Samba has no such share"]
+    assert (tmp_path / "testparm.log").read_text() == "run\n"

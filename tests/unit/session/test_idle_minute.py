@@ -8,19 +8,24 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
 from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.probes import WORKSTATION, Observation, Probe
+from nasclustergui.core.probes import WORKSTATION, Observation, Probe, ProbeSite
 from nasclustergui.remote.probes import observation
 from nasclustergui.session.probes import prober as prober_module
 from nasclustergui.session.probes import vantage_points
 from nasclustergui.subsystems.share import read as share_read
+from nasclustergui.subsystems.share.guards import sessions_read_error
+from nasclustergui.subsystems.share.model import OpenFile, ShareState, SmbSession
 from tests.support import large_clusters
-from tests.support.shares import PROFILE
+from tests.support.shares import OFFICE, PROFILE, share
 from tests.unit.session.test_prober import Network, ScriptedNodes
 from tests.unit.subsystems.share.test_share_reading import RecordedNode, recorded_nodes, scenes
 
@@ -102,6 +107,84 @@ def test_reading_of_three_share_nodes(clock: Clock, monkeypatch: pytest.MonkeyPa
     for _poll in clock.polls_of_a_minute():
         reader.read(PROFILE, JOB, timeout=5)
 
-    assert Counter(command.argv[3] for command in commands) == {"status": 3 * POLLS, "sessions": POLLS, "config": 3}
+    assert Counter(command.argv[3] for command in commands) == {"status": 3 * POLLS, "sessions": 2, "config": 3}
     assert all(command.read_only and not command.stdin for command in commands)  # None needs a session of its own.
-    assert sent_bytes(commands) < 750_000
+    assert sent_bytes(commands) < 1_000_000
+
+
+@pytest.mark.parametrize(("share_count", "largest_batch", "probe_count"), [(3, 8, 66), (40, 10, 135)])
+def test_probes_of_shares_with_recycle_bins(
+    clock: Clock, monkeypatch: pytest.MonkeyPatch, share_count: int, largest_batch: int, probe_count: int
+) -> None:
+    batches: list[list[str]] = []
+
+    def run_on_node(node: SimpleNamespace, probes: Sequence[Probe], *_more: object) -> list[Observation]:
+        batches.append([probe.kind for probe in probes if probe.site is ProbeSite.NODE])
+        return [observation(node.name, 0.001)] * len(probes)
+
+    shares = tuple(share(f"team{number}", recycle_bin=True) for number in range(share_count))
+    network = Network()
+    state = replace(network.state, states_by_subsystem={"share": replace(OFFICE, shares=shares)})
+    prober = network.prober()
+    monkeypatch.setattr(vantage_points, "probe_from_node", run_on_node)
+    monkeypatch.setattr(vantage_points, "probe_from_workstation", lambda each, _time: [observation("", 0)] * len(each))
+    without_threads = SimpleNamespace(Thread=lambda target, **_options: SimpleNamespace(start=target))
+    monkeypatch.setattr(prober_module, "threading", without_threads)
+    prober.poll(state, JOB)
+    assert sum(batch.count("shares.recycle_bins") for batch in batches) == (9 if share_count == 3 else share_count)
+
+    for _minute in range(3):
+        batches.clear()
+        for _poll in clock.polls_of_a_minute():
+            prober.poll(state, JOB)
+        assert sum(batch.count("shares.access") for batch in batches) >= 3 * share_count
+        assert max(map(len, batches)) <= largest_batch
+        assert sum(map(len, batches)) <= probe_count
+
+
+def test_sessions_are_read_at_once_if_they_are_shown_or_a_client_comes(
+    clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    read_sessions = Mock(return_value=())
+    monkeypatch.setattr(share_read, "read_sessions", read_sessions)
+    nodes = recorded_nodes(scenes("healthy")[0])
+    reader = share_read.SambaReader(nodes)
+
+    def are_read_by_next_poll() -> bool:
+        read_sessions.reset_mock()
+        clock.now += POLL_SECONDS
+        reader.read(PROFILE, JOB, timeout=5)
+        return read_sessions.called
+
+    assert [are_read_by_next_poll(), are_read_by_next_poll()] == [True, False]
+    nodes["node2"].outputs["status"]["smbd_processes"] = 1
+    assert [are_read_by_next_poll(), are_read_by_next_poll()] == [True, False]
+    reader.sessions.mark_shown()
+    assert [are_read_by_next_poll() for _poll in range(4)] == [True, True, True, False]
+
+
+def test_long_list_of_open_files_is_read_once_a_minute(clock: Clock, monkeypatch: pytest.MonkeyPatch) -> None:
+    files = tuple(OpenFile(str(number), "name", "/srv") for number in range(2000))
+    sessions = (SmbSession("1", "node1", 1, "alice", "10.0.0.9", files=files),)
+    read_sessions = Mock(return_value=sessions)
+    monkeypatch.setattr(share_read, "read_sessions", read_sessions)
+    reader = share_read.SambaReader(recorded_nodes(scenes("healthy")[0]))
+
+    def poll() -> ShareState:
+        return reader.read(PROFILE, JOB, timeout=5)
+
+    assert not poll().sessions_kept_from
+    states = [poll() for _poll in clock.polls_of_a_minute()]
+    assert read_sessions.call_count == 2
+    assert all(state.sessions == sessions and state.sessions_kept_from for state in states[:-1])
+
+    read_sessions.side_effect = NasError("timed out")
+    states = [poll() for _poll in clock.polls_of_a_minute()]
+    assert all(state.sessions == sessions and not sessions_read_error(state) for state in states)
+    clock.now += 2 * POLL_SECONDS
+    assert sessions_read_error(poll())  # It has failed twice.
+
+    read_sessions.side_effect = None
+    poll()
+    reader.mark_due()  # As for a plan
+    assert not poll().sessions_kept_from

@@ -9,9 +9,9 @@ from typing import Any
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
+from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_enabled
 from nasclustergui.core.probes import Endpoint, Probe, ProbeSite
-from nasclustergui.machines.files import with_replace_file, write_files_step
+from nasclustergui.machines.files import file_content_postcondition, with_replace_file, write_files_step
 from nasclustergui.machines.programs.catalog import INSTALLED_PROBES
 from nasclustergui.machines.programs.steps import program_step
 from nasclustergui.machines.scripts import shell
@@ -25,6 +25,7 @@ NETWORK_VANTAGE_POINTS = 3  # Enough for a majority.
 _START = """rm -f "$4" && systemctl daemon-reload && systemctl enable -q "$1" && systemctl restart "$1" &&
   replace_file --backup none --mode 644 "$3/started" echo "$2"
 """
+_REPLACE = 'python3 -ISB "$1" replace "$2" && systemctl start "$3"'
 
 
 def monitored_probes(endpoints: Iterable[Endpoint], nodes: Sequence[str]) -> MonitoredProbes:
@@ -79,12 +80,26 @@ def probe_steps(node_state: MonitoringNode, probes: MonitoredProbes | None) -> I
     node = node_state.node
     own = [entry for entry in json.loads(probes.entries) if node in entry["nodes"]]
     is_started = node_state.scraping_facts is not None and bool(node_state.scraping_facts.probes_checksum)
-    if node_state.lacks_program(INSTALLED_PROBES) or not (is_started or node_state.has_newer_program(INSTALLED_PROBES)):
-        yield program_step(INSTALLED_PROBES, node, _("Install the probes"))
     path = f"{PROBES_FOLDER}/probes.json"
-    yield write_files_step(node, _("Write {file}").format(file=path), {path: json.dumps(own, indent=1) + "\n"})
+    content = json.dumps(own, indent=1) + "\n"
+    if is_started and not node_state.lacks_program(INSTALLED_PROBES):
+        yield _replace_step(node, path, content, probes.checksum)
+        return
+    if node_state.lacks_program(INSTALLED_PROBES) or not node_state.has_newer_program(INSTALLED_PROBES):
+        yield program_step(INSTALLED_PROBES, node, _("Install the probes"))
+    yield write_files_step(node, _("Write {file}").format(file=path), {path: content})
     start = shell(with_replace_file(_START), TIMER, probes.checksum, PROBES_FOLDER, METRICS_FILE)
-    has_reported = command_succeeds(_("The probes have run"), shell('test -s "$1"', METRICS_FILE), timeout=40.0)
     yield Step(_("Start the probes"), node, start, driver="nodes").with_postconditions(
-        unit_is_enabled(TIMER), has_reported
+        unit_is_enabled(TIMER), _has_reported()
     )
+
+
+def _has_reported() -> Postcondition:
+    return command_succeeds(_("The probes have run"), shell('test -s "$1"', METRICS_FILE), timeout=40.0)
+
+
+def _replace_step(node: str, path: str, content: str, checksum: str) -> Step:
+    """The running timer takes them up with its next round. It follows most small changes, so it is kept short."""
+    command = shell(_REPLACE, INSTALLED_PROBES.main_file, checksum, TIMER, stdin=content.encode())
+    step = Step(_("Write {file}").format(file=path), node, command, driver="nodes")
+    return step.with_postconditions(file_content_postcondition(path, content), _has_reported())

@@ -11,6 +11,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.share.ctdb.view import ShareNodesTable
 from nasclustergui.subsystems.share.failover.view import FailoverVolumesTable
 from nasclustergui.subsystems.share.guards import sessions_read_error
@@ -107,6 +108,8 @@ class SharesPage(ServicePage):
     def _update_view(self) -> None:
         state = self._state
         self.tables[self.tabs.current_id].show_state(state, self._error)
+        if self.tabs.current_id in (SessionsTable.tab, OpenFilesTable.tab):
+            self._reader.read(self, ShareManager.keep_sessions_current, lambda _none: None, lambda _error: None)
         if state is None or self._error:
             reason = self._error.message_with_hint if self._error else _("Loading shares…")
             self.set_subtitle("")
@@ -120,6 +123,8 @@ class SharesPage(ServicePage):
 
 def _subtitle(state: ShareState) -> str:
     sessions = "" if sessions_read_error(state) else session_count_text(len(state.sessions))
+    if sessions and state.sessions_kept_from:
+        sessions = _("{sessions} at {time}").format(sessions=sessions, time=exact_time(state.sessions_kept_from))
     domain = _("member of the domain {domain}").format(domain=state.domain) if state.domain else ""
     has_read_users = any(node.has_current_accounts for node in state.clustered_nodes)
     users = _("no SMB user yet") if has_read_users and not state.domain and not smb_users(state) else ""

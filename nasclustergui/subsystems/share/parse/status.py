@@ -41,6 +41,7 @@ class NodeStatus:
     bound_addresses: tuple[str, ...] = ()
     long_mount_caches: Mapping[str, str] = field(default_factory=dict)
     volume_agents: tuple[VolumeAgent, ...] = ()
+    smbd_processes: int = 0
 
     @property
     def is_active_member(self) -> bool:
@@ -51,7 +52,9 @@ class NodeStatus:
 def parse_status(data: Mapping[str, Any]) -> NodeStatus:
     agents = tuple(parse_agents(data.get("failover", {})))
     mounts = (*_merge_mounts(data), *map(_failover_mount, agents))
-    status = NodeStatus(tuple(data["daemons"]), mounts, volume_agents=agents)
+    status = NodeStatus(
+        tuple(data["daemons"]), mounts, volume_agents=agents, smbd_processes=data.get("smbd_processes", 0)
+    )
     if "ctdb" not in data:
         return replace(status, bound_addresses=_parse_bound_addresses(data.get("listeners", "")))
     status = replace(status, long_mount_caches=dict(_long_caches(data.get("fuse_clients", {}))))

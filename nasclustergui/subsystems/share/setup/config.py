@@ -32,13 +32,17 @@ _SAMBA_OPTIONS = """\
 # Otherwise one stopped volume would make all nodes unhealthy.
 CTDB_SAMBA_SKIP_SHARE_CHECK=yes
 """
-_DROP_IN = """\
+SOCKET_DIRECTORY = "RuntimeDirectory=ctdb"
+# CTDB logs ten such notices for each smbstatus. A lower log level would also hide the moves of addresses.
+LOG_FILTER = "LogFilterPatterns=~(Starting|Ending).traverse"
+_DROP_IN = f"""\
 [Unit]
-{ordering}StartLimitIntervalSec=0
+{{ordering}}StartLimitIntervalSec=0
 
 [Service]
-{check}# For its socket. The unit of Debian's CTDB 4.25 does not create it.
-RuntimeDirectory=ctdb
+{{check}}# For its socket. The unit of Debian's CTDB 4.25 does not create it.
+{SOCKET_DIRECTORY}
+{LOG_FILTER}
 Restart=on-failure
 RestartSec=3
 """

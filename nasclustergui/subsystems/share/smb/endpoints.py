@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import zlib
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
@@ -10,7 +11,13 @@ from functools import partial
 from nasclustergui.core.i18n import _
 from nasclustergui.core.probes import Endpoint, Probe, ProbeLevel, ProbeSite
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.share.availability import healthy_nodes, is_share_disabled, is_volume_stopped, lacks_mount
+from nasclustergui.subsystems.share.availability import (
+    healthy_nodes,
+    is_share_disabled,
+    is_volume_stopped,
+    lacks_mount,
+    serving_nodes,
+)
 from nasclustergui.subsystems.share.domain.endpoints import (
     dns_probes,
     domain_probes,
@@ -23,6 +30,7 @@ from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snaps
 from nasclustergui.subsystems.share.probes import (
     ServiceAddress,
     directory_interval,
+    has_many_directories,
     node_causes,
     service_addresses,
     volume_causes,
@@ -50,6 +58,7 @@ SMB_PORT = 445
 _MAX_IDENTITIES = 30
 _SMB1_PROTOCOLS = ("core", "coreplus", "lanman1", "lanman2", "nt1")
 _PROGRAM_INTERVAL = 60.0
+_RELAXED_BIN_INTERVAL = 3600.0  # A change of the users makes a new probe, which runs at once.
 _OWN_MODULES = frozenset({"glusterfs_fuse", "recycle", "shadow_copy2"})  # Those that the application configures
 _program_probe = partial(Probe, level=ProbeLevel.ACCESS, site=ProbeSite.NODE, interval=_PROGRAM_INTERVAL)
 
@@ -143,7 +152,7 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
     if path := _local_path(node, share):
         yield _access_probe(state, node, share, path)
         yield from directory_user_probes(node, share, write=_is_writable_team_folder(share))
-        yield from recycle_bin_probes(node, share)
+        yield from _bin_probes(state, node, share)
         if _has_foreign_modules(share) and not share.uses_libgfapi:
             yield _vfs_probe(node, share)
     elif share.uses_libgfapi_in_pool and share.directory and "%" not in share.path and not share.may_create_directory:
@@ -152,6 +161,16 @@ def _node_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterato
     if volume and volume.serves_snapshots and node.is_on_mounted_volume(share.parameter_value("shadow:snapdir")):
         yield from previous_versions_probes(node, share)
     yield from _preexec_probes(node, share)
+
+
+def _bin_probes(state: ShareState, node: ShareNode, share: SmbShare) -> Iterator[Probe]:
+    """They cost the most, and all nodes see the same bins. So the nodes divide many shares among themselves."""
+    if not has_many_directories(state):
+        yield from recycle_bin_probes(node, share)
+        return
+    serving = serving_nodes(state, share) if share.is_cluster_wide else []
+    if not serving or node.name == serving[zlib.crc32(share.name.encode(errors="replace")) % len(serving)]:
+        yield from (replace(probe, interval=_RELAXED_BIN_INTERVAL) for probe in recycle_bin_probes(node, share))
 
 
 def _names_probe(node: ShareNode, share: SmbShare, parameter: str, names: list[str]) -> Probe:

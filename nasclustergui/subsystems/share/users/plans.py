@@ -154,12 +154,15 @@ def plan_change_password(state: ShareState, name: str, password: Secret, cluster
     user = require_account(smb_users(state), name)
     validate_password(password)
     consequences = list(remaining_sessions(state, [name]))
-    if user.is_disabled or user.login_refusal:
+    admits_user = bool(user.is_disabled or user.login_refusal)
+    if admits_user:
         consequences += login_consequences(state, with_login(state, name), name)
     if user.is_disabled:
         consequences.append(Consequence(Severity.WARN, _("A new password also enables the user")))
     step = password_step(node.name, name, password)
-    return account_plan(step.title, cluster, [step], consequences, undo=_("Set the previous password again."))
+    plan = account_plan(step.title, cluster, [step], consequences, undo=_("Set the previous password again."))
+    # No probe and no rule knows a password, only who can log in.
+    return replace(plan, checks_side_effects=admits_user, has_closing_steps=admits_user)
 
 
 @rebuildable_from_fresh_state

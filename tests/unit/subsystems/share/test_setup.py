@@ -17,12 +17,12 @@ from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.share.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, PublicAddress, ShareNode, ShareState
-from nasclustergui.subsystems.share.setup.config import DROP_IN_FILE, NODES_FILE, ctdb_files
+from nasclustergui.subsystems.share.setup.config import DROP_IN_FILE, LOG_FILTER, NODES_FILE, ctdb_files
+from nasclustergui.subsystems.share.setup.drop_in import read_drop_in_needs
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
 from nasclustergui.subsystems.share.setup.model import SambaFacts, SmbClusterSpec, SmbSetupFacts
 from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
 from nasclustergui.subsystems.share.setup.read import vfs_package_for
-from nasclustergui.subsystems.share.setup.socket_directory import read_socket_directory_needs
 from tests.plans.smb_setup import CTDB, FRESH, OWN_SAMBA, SPEC, STANDALONE, TWO_MEMBERS, changed
 from tests.support.platforms import needs_linux
 
@@ -146,10 +146,17 @@ def test_earlier_drop_in_gets_the_directory_of_the_socket() -> None:
     }
     nodes = {name: Mock(run=Mock(return_value=Result(0, text))) for name, text in drop_ins.items()}
     state = Mock(clustered_nodes=[ShareNode(name) for name in nodes])
-    (need,) = read_socket_directory_needs(state, nodes, Job("read"))
+    (need,) = read_drop_in_needs(state, nodes, Job("read"))
     (step,) = need.steps
     assert step.node == "node1"
-    assert step.command.stdin == b"[Service]\nRuntimeDirectory=ctdb\nRestart=always\n[Unit]\nAfter=own.service\n"
+    added = f"RuntimeDirectory=ctdb\n{LOG_FILTER}\n"
+    assert step.command.stdin.decode() == f"[Service]\n{added}Restart=always\n[Unit]\nAfter=own.service\n"
+
+
+def test_earlier_drop_in_gets_the_log_filter() -> None:
+    nodes = {"node1": Mock(run=Mock(return_value=Result(0, "[Service]\nRuntimeDirectory=own\n")))}
+    (need,) = read_drop_in_needs(Mock(clustered_nodes=[ShareNode("node1")]), nodes, Job("read"))
+    assert need.steps[0].command.stdin.decode() == f"[Service]\n{LOG_FILTER}\nRuntimeDirectory=own\n"
 
 
 @pytest.mark.parametrize(
