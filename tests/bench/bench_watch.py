@@ -27,7 +27,7 @@ from tests.bench.watched_lab import (
     status_seconds,
     typed_commands_seconds,
 )
-from tests.bench.watched_office import office_window, office_workstation
+from tests.bench.watched_office import office_window, set_up_office
 from tests.lab.cluster import Lab
 from tests.lab.requirements import unavailable_reason
 
@@ -75,7 +75,8 @@ def run() -> Iterator[Figure]:
 
 def setup_figures(schedule: Schedule) -> Iterator[Figure]:
     """Measure a cluster as the setup makes it. The reference version cannot watch its services, so there is no goal."""
-    with office_workstation() as workstation:
+    with set_up_office() as office:
+        workstation = office.first_workstation
         with office_window(workstation) as window:
             time.sleep(schedule.warm_up_seconds)
             watched = measure_cpu(workstation.lab, schedule.measure_seconds, (window,))

@@ -17,6 +17,7 @@ from tests.lab.new_cluster import MANAGERS, Workstation
 from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.tools.stale_labs import process_lab_name, take_down_stale
 
+NO_KEYRING = "PYTHON_KEYRING_BACKEND=keyring.backends.null.Keyring"
 FEATURES = (
     features.install_machines,
     features.set_up_cluster,  # With clustered SMB, round trips, Prometheus and log collection
@@ -30,8 +31,8 @@ FEATURES = (
 
 
 @contextmanager
-def office_workstation() -> Iterator[Workstation]:
-    """Set up the cluster in a new lab, and yield the workstation that has its profile."""
+def set_up_office() -> Iterator[Office]:
+    """Set up the cluster in a new lab. The first workstation has its profile."""
     take_down_stale()
     name = process_lab_name("watch")
     try:
@@ -39,15 +40,14 @@ def office_workstation() -> Iterator[Workstation]:
             office = Office(lab, GLUSTER, log=lab.paths.root / "office.log", program=PATIENT_PROGRAM)
             for feature in FEATURES:
                 feature(office)
-            yield office.first_workstation
+            yield office
     finally:
         take_down(name)
 
 
 @contextmanager
 def office_window(workstation: Workstation) -> Iterator[subprocess.Popen[str]]:
-    no_keyring = "PYTHON_KEYRING_BACKEND=keyring.backends.null.Keyring"
-    argv = workstation.command(no_keyring, sys.executable, "-m", "nasclustergui", "--cluster", "office")
+    argv = workstation.command(NO_KEYRING, sys.executable, "-m", "nasclustergui", "--cluster", "office")
     with subprocess.Popen(hub_command(workstation.lab.paths, argv), cwd=ROOT, text=True) as process:
         try:
             yield process

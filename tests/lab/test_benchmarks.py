@@ -23,6 +23,7 @@ SUBPARTS = (  # the benchmarks that are slow to start
     "journal",
     "k3s_lab",
     "kernel_clients",
+    "office",
     "probe_alarms",
     "probes",
     "restore",
