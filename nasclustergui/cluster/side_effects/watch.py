@@ -63,7 +63,7 @@ class SideEffectWatch:
             return partial(SideEffects, not_compared=(reason,))
         job.report_progress(_("Checking what works before the change"))
         try:
-            not_before = max(self._last_plan_ended_at, wall_time() - MAX_POLL_AGE)
+            not_before = self._oldest_usable_time()
             before = self._fresh_polled_state(subsystem_ids, not_before) or read_before(
                 self._session, plans[0], subsystem_ids, job, not_before=not_before
             )
@@ -72,6 +72,10 @@ class SideEffectWatch:
         except Exception as error:  # Not even a bug in a reading may prevent a repair.
             return partial(_failed_comparison, error)
         return partial(self._compare_until_settled, before, plans, job)
+
+    def _oldest_usable_time(self) -> float:
+        """Return the Unix time before which a reading is too old, or may lack the last plan's changes."""
+        return max(self._last_plan_ended_at, wall_time() - MAX_POLL_AGE)
 
     def _fresh_polled_state(self, subsystem_ids: Collection[str], not_before: float) -> ClusterState | None:
         if self._polled_state is None:
@@ -90,11 +94,14 @@ class SideEffectWatch:
         )
 
     def _keep_for_closing_steps(self, after: ClusterState, plans: Sequence[Plan], job: Job) -> None:
-        """A window's polls serve for the subsystems that the plan cannot affect. Monitoring knows what is installed."""
+        """Keep the reading after the plan, and a window's polled states of the subsystems that the plan cannot affect.
+
+        Monitoring is always read again, because the closing steps compare the installed probes.
+        """
         states = {name: state for name, state in after.states_by_subsystem.items() if name not in after.read_errors}
         if self._polled_state is not None and len(plans) == 1:
             polled = self._polled_state()
-            not_before = max(self._last_plan_ended_at, wall_time() - MAX_POLL_AGE)
+            not_before = self._oldest_usable_time()
             changed = {"monitoring", *polled.read_errors, *subsystems_to_compare(plans[0], self._session.profile)}
             current = (name for name, read_at in polled.read_at.items() if name not in changed and read_at > not_before)
             states |= {name: polled.states_by_subsystem[name] for name in current if name in polled.states_by_subsystem}

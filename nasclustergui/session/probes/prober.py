@@ -42,7 +42,8 @@ RETRY_DELAY = 1.0  # From the start of the first attempt.
 POLLING_RETRY_DELAY = 4.0  # Longer than a poll, which may explain the miss and withdraw the probe.
 MAX_ROUND_SECONDS = 60.0  # Longer than all timeouts of a round together.
 RECORDING_INTERVAL = 60.0  # For results that differ only in their times.
-_RECORDED_RESULTS_PER_SECOND = 3  # With many probes, it is longer, and covers those that are only slow.
+# Many results lengthen that interval. A probe that only turns slow then waits for it too.
+_RECORDED_RESULTS_PER_SECOND = 3
 _TIMER_TOLERANCE = 0.5
 _SMALL_BATCH = 20  # Expensive probes of one node that need not be spread
 
@@ -255,8 +256,11 @@ def _head_starts(probes: Sequence[Probe], due: Sequence[Probe]) -> dict[str, flo
 
 
 def _without_times(state: ProbesState, *, counts_slowness: bool) -> object:
-    same = {} if counts_slowness else {ProbeOutcome.SLOW: ProbeOutcome.OK}
-    outcomes = [
-        (status.endpoint, [same.get(each, each) for each in status.result_outcomes]) for status in state.endpoints
-    ]
+    outcomes = [(status.endpoint, status.result_outcomes) for status in state.endpoints]
+    if not counts_slowness:
+        outcomes = [(endpoint, tuple(map(_slow_as_ok, results))) for endpoint, results in outcomes]
     return outcomes, state.causes, state.overdue_nodes, state.is_complete, state.available
+
+
+def _slow_as_ok(outcome: ProbeOutcome) -> ProbeOutcome:
+    return ProbeOutcome.OK if outcome is ProbeOutcome.SLOW else outcome

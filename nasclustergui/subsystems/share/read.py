@@ -202,8 +202,11 @@ class SessionReader:
         """Add the sessions. A list whose reading began before `expired_at` is not used. Each client has a process."""
         sources = _session_sources(state)
         started_at = time.monotonic()
-        known = {name: last for name, last in self._lists.items() if last.started_at > expired_at}
-        known = {name: last for name, last in known.items() if name in sources.values()}
+        known = {
+            name: last
+            for name, last in self._lists.items()
+            if name in sources.values() and last.started_at > expired_at
+        }
         kept = {name: last for name, last in known.items() if not self._is_due(last, smbd_processes)}
         read = partial(read_sessions, ctdb=state.ctdb, timeout=timeout)
         tasks = {name: partial(read, self._nodes[name]) for name in sources.values() if name not in kept}
@@ -212,7 +215,9 @@ class SessionReader:
         for name, result in gather_outcomes(tasks, job).items():
             last = known.get(name)
             if not isinstance(result, NasError):
-                listed = _SessionList(result, wall_time(), started_at, started_at, smbd_processes)
+                listed = _SessionList(
+                    result, read_at=wall_time(), started_at=started_at, due_at=started_at, smbd_processes=smbd_processes
+                )
                 fresh[name] = listed._replace(due_at=started_at + listed.pause)
             elif last and last.pause > POLL_TIMEOUT and not last.has_failed_since:  # A long list may be slow once.
                 kept[name] = last._replace(due_at=time.monotonic() + POLL_TIMEOUT, has_failed_since=True)

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from nascluster_node.files import read_json, write_json
+from nascluster_node.locks import try_to_lock
 
 DIRECTORY = Path("/run/nascluster-readings")
 CHEAP_SECONDS = 5.0  # No pause follows a reading that is quicker.
@@ -46,7 +47,7 @@ def read_through_gate(
     DIRECTORY.mkdir(mode=0o700, exist_ok=True)
     record = DIRECTORY / f"{name}.json"
     with (DIRECTORY / f"{name}.lock").open("w") as lock:
-        while not _try_to_lock(lock.fileno()):
+        while not try_to_lock(lock, fcntl.LOCK_EX):
             if should_stop():
                 return Reading(None, 0.0)
             time.sleep(_STEP_SECONDS)
@@ -63,14 +64,6 @@ def read_through_gate(
             pause = PAUSE_FACTOR * seconds if seconds > CHEAP_SECONDS else 0.0
             write_json(record, {"output": output, "ended_at": ended_at, "pause_until": ended_at + pause}, sync=False)
         return Reading(output, 0.0)
-
-
-def _try_to_lock(descriptor: int) -> bool:
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
 
 
 def _run(argv: Sequence[str], timeout: int, should_stop: Callable[[], bool]) -> str | None:

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import IO
 
 from nascluster_node.files import read_json, write_json
+from nascluster_node.locks import try_to_lock
 
 LOGS = Path("/run/nascluster-permissions")
 RECORDS = Path("/var/lib/nascluster-permissions")
@@ -29,14 +30,6 @@ _STEP_SECONDS = 0.1
 def report(data: object) -> None:
     sys.stdout.write(json.dumps(data) + "\n")
     sys.stdout.flush()
-
-
-def try_to_lock(file: IO[bytes], mode: int) -> bool:
-    try:
-        fcntl.flock(file, mode | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
 
 
 def is_running(log: Path) -> bool:
