@@ -7,7 +7,7 @@ from collections.abc import Callable
 from importlib import import_module
 from importlib.util import find_spec
 
-__version__ = "1.1.0"
+__version__ = "1.2.0"
 
 # Whether a public module gets its earlier members and keywords when it is imported. The application turns this off.
 adds_aliases_on_import = True

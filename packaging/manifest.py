@@ -1,7 +1,7 @@
 """Creates the signed manifest that announces a new version. See docs/updates.md.
 
 python packaging/manifest.py key PRIVATE_KEY            create a key pair and print the public key
-python packaging/manifest.py sign PRIVATE_KEY 1.1.0 https://example.org/1.1.0 --en "…" --de "…" > manifest.json
+python packaging/manifest.py sign PRIVATE_KEY 1.2.0 https://example.org/1.2.0 --en "…" --de "…" > manifest.json
 """
 
 from __future__ import annotations

@@ -26,8 +26,8 @@ from tests.tools.results import SKIPPED
 
 OUTPUT = ROOT / "tests" / "output" / "package"
 SUITE = "bookworm"  # Debian 12, the oldest supported release
-PREVIOUS_COMMIT = "dd2d39091"
-PREVIOUS_VERSION = "1.0.0"
+PREVIOUS_COMMIT = "b60f2ad01"
+PREVIOUS_VERSION = "1.1.0"
 RELEASED_SETTINGS = ROOT / "tests" / "recorded" / "release_f3df4f8d" / "settings.toml"
 TOOLS = ("mmdebstrap", "dpkg-deb", "objdump", "unshare")
 USER = "nobody"
