@@ -174,6 +174,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     "nfs-exports": DemoScene("share.nfs"),
     "nodes": DemoScene("window:Nodes"),
     "options": DemoScene("gluster.options:projects"),
+    "overview": DemoScene("window:Overview"),
     "plan": DialogScene(lambda window: _volume_plan_dialog(plan_delete, window)),
     "prepare-disk": DialogScene(
         lambda window: PrepareDiskDialog(survey_of(disk_output("sdb")), "/dev/sdb", PROFILE, window)

@@ -10,7 +10,6 @@ import re
 from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import replace
-from datetime import datetime, timedelta
 from hashlib import blake2b
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -26,11 +25,12 @@ from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.recording.text_transform import transform_values
 from nasclustergui.session.probes.prober import PROBES_ID
 from tests.demo.office import hardware, names
+from tests.demo.office.merge_backups import set_backup_state_aside, with_share_backups
 from tests.demo.office.postprocess import replacing, without_lab
+from tests.demo.office.time_shift import TimeShift
 from tests.demo.office.visit_files import visit_files
 
 MERGED_QUERIES = "merged"  # In the metadata: what each supplement has added, so that it can be renewed on its own
-_ISO_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 _CERTIFICATE_BODY = re.compile(r"(?<=-----BEGIN CERTIFICATE-----\n)[^-]+")
 _ENCODED_FILE = re.compile(r"^(@\S+ )((?:[A-Za-z0-9+/=]{4}){4,})$", re.MULTILINE)  # A script's tag, and Base64
 _LAB_NAME = re.compile(r"\bt\d+-(?:ceph|consul|drbd|k3s|share)\b")  # Such as in the name of the S3 setup's CA
@@ -68,7 +68,7 @@ def merge_supplements(scenario: Path, supplements: Mapping[str, Path], *, demo: 
         streams = {name: office.read_stream(name, 0.0, math.inf) for name in office.stream_names()}
         metadata = {**office.metadata, "profile": format_profile(profile), MERGED_QUERIES: merged_queries}
         with closing(RecordingFile.create(new, metadata)) as merged:
-            merged.add((_with_endpoints(answer, additions) for answer in answers), streams)
+            merged.add((_with_endpoints(answer, additions) for answer in with_share_backups(answers)), streams)
 
 
 def _raw_addition(subsystem: str, raw: Path, span: TimeSpan) -> _Addition:
@@ -86,7 +86,7 @@ def _merged_additions(demo: Path, span: TimeSpan) -> dict[str, _Addition]:
         answers = {_digest(answer): answer for answer in file.answers_between(end, end)}
 
         def move(answer: RecordedAnswer) -> RecordedAnswer:
-            data = _shift_times(json.loads(answer.body), math.floor(span.since - start))
+            data = TimeShift(start, span.since).apply(json.loads(answer.body))
             return answer._replace(since=span.since, until=span.until, body=_encode(data))
 
         return {
@@ -135,9 +135,9 @@ def _supplement_answers(subsystem: str, raw: Path, start: float, end: float) -> 
     for path in (*visit_files(raw), raw):
         with closing(RecordingFile(path)) as supplement:
             recorded_at = supplement.time_span().until
-            for answer in supplement.answers_between(recorded_at, recorded_at):
+            for answer in map(set_backup_state_aside, supplement.answers_between(recorded_at, recorded_at)):
                 if _belongs_to(subsystem, answer) and not _is_told_by_scenario(answer):
-                    renamed = _with_office_names(answer, seconds=math.floor(start - recorded_at))
+                    renamed = _with_office_names(answer, TimeShift(recorded_at, start))
                     answers[_digest(renamed)] = renamed._replace(since=start, until=end)
     return answers
 
@@ -152,8 +152,8 @@ def _is_told_by_scenario(answer: RecordedAnswer) -> bool:
     return _HARDWARE_OR_BRICK_DISK.search(answer.body) is not None
 
 
-def _with_office_names(answer: RecordedAnswer, seconds: int) -> RecordedAnswer:
-    data = _shift_times(json.loads(answer.body, object_hook=hardware.with_kubernetes_hardware), seconds)
+def _with_office_names(answer: RecordedAnswer, shift: TimeShift) -> RecordedAnswer:
+    data = shift.apply(json.loads(answer.body, object_hook=hardware.with_kubernetes_hardware))
     body = _encode(transform_values(data, _scrub))
     return answer._replace(source=_rename(answer.source), request=_rename(answer.request), body=body)
 
@@ -166,16 +166,3 @@ def _rename_encoded(match: re.Match[str]) -> str:
 def _scrub(text: str) -> str:
     text = without_lab(_ENCODED_FILE.sub(_rename_encoded, text)).replace(platform.release(), names.KERNEL)
     return _rename(_CERTIFICATE_BODY.sub(f"{SECRET_MASK}\n", _LAB_NAME.sub(names.CLUSTER, text)))
-
-
-def _shift_times(data: Any, seconds: int, field: str = "") -> Any:
-    """Shift the ISO times in texts, and the Unix times in fields such as `created_at`."""
-    if isinstance(data, dict):
-        return {name: _shift_times(value, seconds, name) for name, value in data.items()}
-    if isinstance(data, list):
-        return [_shift_times(value, seconds) for value in data]
-    if isinstance(data, str):
-        shift = timedelta(seconds=seconds)
-        return _ISO_TIME.sub(lambda match: (datetime.fromisoformat(match[0]) + shift).isoformat(), data)
-    is_time = field == "at" or field.endswith("_at")
-    return data + seconds if is_time and data else data

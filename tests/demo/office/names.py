@@ -12,6 +12,7 @@ MEDIA = "media"
 ARCHIVE = "archive"
 FAST = "fast"  # the failover volume
 FAST_SHARE = "drawings"
+SHARED_FOLDERS = ("bakery-website", "templates", "town-hall")  # in PROJECTS
 NODES = 4
 RACKS = ("Rack A", "Rack B", "Rack C", "Rack C")
 KERNEL = "6.1.0-28-amd64"  # Debian 12's

@@ -16,10 +16,12 @@ from nasclustergui.recording.audit_stream import AUDIT_STREAM
 from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.extract import ExtractSpec, write_extract
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
-from nasclustergui.recording.moments import StoryMoment
 from nasclustergui.recording.recorder import METRICS_STREAM, NODE_FACTS_REQUEST
+from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.recording.text_transform import transform_body
 from nasclustergui.remote.procfs import parse_facts
+from nasclustergui.subsystems.etcd.subsystem import ETCD
+from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.demo.office import hardware, names
 from tests.demo.office.meter import METER, MetricsRewriter
 from tests.demo.office.visit_files import visit_answers
@@ -27,10 +29,14 @@ from tests.lab.paths import node_name
 
 FIRST_CHAPTER = "failed_disk"  # the recording starts shortly before this chapter
 LEAD_IN = 60.0  # seconds recorded before that chapter
+OPENING_LEAD = 1.0  # The demo opens this many seconds before it.
 
 _LAB = re.compile(r"/var/(?:tmp|cache)/nasclustergui-lab/[\w-]+(?:/n\d)?")
 _LAB_NAME = re.compile(r"\bt\d+-office\b")
 _LAB_NOISE = re.compile(rb"failed to retrieve XFS stats|session_signal_req|/dev/kmsg")  # in the logs
+# The lab's nodes share the processors, so a query sometimes times out. The story has no such fault.
+_STALLED_STATE = re.compile(rb'"status_error":"GlusterFS is slow|"error":"timed out"')
+_STALL_EVENT = re.compile(rb"GlusterFS is slow|etcd members? (?:node|online)")
 _AUTHORITY = re.compile(r"\bNAS lab [\w-]+ CA\b")
 
 
@@ -58,7 +64,8 @@ class RewrittenSource:
 
     def answers_between(self, since: float, until: float) -> Iterator[RecordedAnswer]:
         visited = (copy for answer in visit_answers(self._source, since, until) for copy in _on_any_node(answer))
-        answers = (*self._source.answers_between(since, until), *visited)
+        polled = (answer for answer in self._source.answers_between(since, until) if not _is_stalled(answer))
+        answers = (*polled, *visited)
         for answer in sorted(answers, key=attrgetter("source", "request", "since")):
             yield answer._replace(
                 request=self._scrub(answer.request, self._all_disks),
@@ -106,8 +113,13 @@ class RewrittenSource:
         for entry in self._source.read_stream(name, since, until):
             if rewriter is not None:
                 yield entry._replace(data=rewriter.rewrite(entry))
-            elif not _LAB_NOISE.search(entry.data):
+            elif not (_STALL_EVENT if name == EVENT_STREAM else _LAB_NOISE).search(entry.data):
                 yield entry._replace(data=transform_body(entry.data, partial(self._scrub, own=self._all_disks)))
+
+
+def _is_stalled(answer: RecordedAnswer) -> bool:
+    is_state = answer.source in (GLUSTER.id, ETCD.id) and answer.request == STATE_REQUEST
+    return is_state and _STALLED_STATE.search(answer.body) is not None
 
 
 def _on_any_node(answer: RecordedAnswer) -> list[RecordedAnswer]:
@@ -153,4 +165,4 @@ def postprocess(raw: Path, target: Path) -> None:
 
 def _demo_metadata(metadata: Any) -> dict[str, Any]:
     profile = re.sub(r'^name = ".*"$', f'name = "{names.CLUSTER}"', metadata["profile"], count=1, flags=re.MULTILINE)
-    return {"profile": profile, "marks": None, "opens_at": metadata["moments"][StoryMoment.FAILED_DISK]}
+    return {"profile": profile, "marks": None, "opens_at": metadata["marks"][FIRST_CHAPTER] - OPENING_LEAD}

@@ -70,6 +70,7 @@ class DemoScenario:
             for chapter in (
                 self.morning,
                 self.busy_thumbnails,
+                self.quiet_minute,
                 self.failed_disk,
                 self.new_disk,
                 self.lost_node,
@@ -166,6 +167,10 @@ class DemoScenario:
             docker(self.lab, "exec", "--detach", container, "timeout", "45", "sha256sum", "/dev/zero", n=node)
         self.app.wait(lambda: self.app.controller.state.state_of(SCALING).decisions, "a scaling decision", 120)
         self._visit("scaling", "--actions=scaling", "--commands=scaling", valid_from=0.0)
+
+    def quiet_minute(self) -> None:
+        """Let the cluster settle. The demo opens at the end of this chapter."""
+        self.idle(60)
         self._keep_logs()
 
     def failed_disk(self) -> None:

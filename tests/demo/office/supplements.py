@@ -6,15 +6,13 @@ import os
 import subprocess
 from collections.abc import Callable
 from contextlib import closing
-from functools import partial
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 from typing import Any, NamedTuple
 from unittest.mock import patch
 
 from nasclustergui.core.job import Job
 from nasclustergui.local.authority import PASSPHRASE_VARIABLE
 from nasclustergui.local.profiles import load_profile
-from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.states import STATE_REQUEST
 from nasclustergui.session.probes.prober import PROBES_ID
@@ -30,38 +28,25 @@ from nasclustergui.subsystems.k3s.recording import RecordedDetailKind, record_de
 from nasclustergui.subsystems.k3s.redaction import redact
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.k3s.workloads.read import read_history
-from nasclustergui.subsystems.share.changes.model import ChangeQuery
-from nasclustergui.subsystems.share.changes.read import read_changes
-from nasclustergui.subsystems.share.changes.recording import record_changes
-from nasclustergui.subsystems.share.failover.model import failover_mount_point
-from nasclustergui.subsystems.share.subsystem import SHARE
-from nasclustergui.subsystems.share.usage.read import scan_on_holder
 from tests.demo.cluster import isolated_home, without_agent
 from tests.demo.office.commands import VISIT_ENVIRONMENT, visit_command
-from tests.demo.office.names import FAST, FAST_SHARE, PROJECTS
+from tests.demo.office.names import FAST
 from tests.demo.office.queries import recording_queries
-from tests.demo.office.setup import LOST_FOLDER
+from tests.demo.office.shares import fill_shares, read_shares
 from tests.demo.office.visit_files import visit_file
-from tests.lab.backports import add_backports
 from tests.lab.ceph_reading import read_json, run_cli
 from tests.lab.cluster import Lab
 from tests.lab.drbd_pair import WAIT_SECONDS, create_pair
-from tests.lab.failover_cluster import CEPH_LAB, holder
-from tests.lab.inside import start_on_hub
+from tests.lab.failover_cluster import CEPH_LAB
 from tests.lab.netns import on_hub
-from tests.lab.procs import wait_until
 from tests.lab.s3_admin import md5_argument, s3_client
 from tests.lab.services.ceph import add_sample_data, wait_until_clean
 from tests.lab.services.consul import add_sample_services
-from tests.lab.services.failover_volume import ADDRESS as FAILOVER_ADDRESS
 from tests.lab.services.k3s import create_sample_workloads, kubectl
-from tests.lab.services.shares import FLOATING_ADDRESSES, SMB_PASSWORD, VOLUME
-from tests.lab.smb_cluster import run_app
 from tests.tools.stale_labs import process_lab_name
 
 NO_OTHER_SERVICES: dict[str, Any] = {"disks": 0, "etcd": False, "agent": False, "peer": False}
 CONNECT_TIMEOUT = 120.0
-DRAWINGS = {"floor-plan.dwg": 86_000_000, "facade.dwg": 41_000_000, "site-survey.pdf": 17_000_000}  # in bytes
 CEPH_STATISTICS_DELAY = 12.0  # seconds until the OSDs have reported the sample data
 
 
@@ -166,88 +151,6 @@ def _read_k3s(session: Session, job: Job) -> None:
         record_detail(recorder, RecordedDetailKind.LOGS, pod.ref, lines)
 
 
-def _fill_shares(lab: Lab) -> None:
-    """Share directories of a volume that has the name of the office's, and one of a failover volume."""
-    add_backports(lab)
-    bricks = [f"node{n}:/bricks/d1/{PROJECTS}" for n in lab.spec.numbers]
-    lab.exec(1, "gluster", "volume", "create", PROJECTS, "replica", "3", *bricks)
-    lab.exec(1, "gluster", "volume", "set", PROJECTS, "auth.allow", ",".join(map(lab.address, lab.spec.numbers)))
-    lab.exec(1, "gluster", "volume", "start", PROJECTS)
-    for action in ("stop", "delete"):
-        lab.exec(1, "gluster", "--mode=script", "volume", action, VOLUME)
-    password_file = lab.paths.root / "smb-password"
-    password_file.write_text(SMB_PASSWORD)
-    for line in (
-        f"setup --volume {PROJECTS} --address {','.join(FLOATING_ADDRESSES)} --netbios-name NAS --workgroup OFFICE",
-        f"user add anna --password-file {password_file}",
-        f"user add ben --password-file {password_file}",
-        "group create planners --member anna --member ben",
-        f"create town-hall {PROJECTS} --user anna --reader ben --recycle-bin",
-        f"create templates {PROJECTS}",
-        "nfs setup",
-        f"nfs create website --volume {PROJECTS} --directory bakery-website --rw 10.77.0.40 --ro 10.77.0.0/24",
-    ):
-        run_app(lab, "share", *line.split(), "--yes")
-    _fill_failover_volume(lab)
-    _change_files(lab)
-    for user, address in zip(("anna", "ben"), FLOATING_ADDRESSES, strict=False):
-        _stay_connected(lab, user, address)
-
-
-def _fill_failover_volume(lab: Lab) -> None:
-    run_app(lab, "failover-volume", "create", FAST, "--size=8GB", f"--address={FAILOVER_ADDRESS}", "--yes")
-    run_app(
-        lab, "share", "create", FAST_SHARE, FAST, "--user=@planners", "--recycle-bin", "--previous-versions", "--yes"
-    )
-    folder = f"{failover_mount_point(FAST)}/{FAST_SHARE}"
-    writes = (f"head -c {size} /dev/urandom > {name}" for name, size in DRAWINGS.items())
-    script = f"cd {folder} && {' && '.join(writes)} && chown anna:users * && chmod 664 * && sync -f ."
-    lab.sh(holder(lab, FAST), script)
-    run_app(lab, "share", "snapshot", "schedule", FAST_SHARE, "daily", "--keep=7", "--yes")
-    lab.exec(holder(lab, FAST), "systemctl", "start", "nascluster-subvolumes")
-
-
-def _change_files(lab: Lab) -> None:
-    """Give the change log of each share something to show."""
-    put = "put /etc/os-release"
-    lost = PurePosixPath(LOST_FOLDER).name  # The scenario's backups have it.
-    drawings = "; ".join(f"{put} {lost}/floor-{number}.dwg" for number in range(1, 13))
-    for user, share, commands in (
-        ("anna", f"{FLOATING_ADDRESSES[0]}/town-hall", f"mkdir {lost}; {drawings}; {put} notes.odt"),
-        ("anna", f"{FLOATING_ADDRESSES[1]}/town-hall", f"rename notes.odt minutes.odt; deltree {lost}"),
-        ("ben", f"{FLOATING_ADDRESSES[0]}/templates", f"{put} letter-2019.ott; del letter-2019.ott"),
-        ("ben", f"{FAILOVER_ADDRESS}/{FAST_SHARE}", f"{put} sketch.dwg; del sketch.dwg"),
-    ):
-        client = ("smbclient", f"//{share}", f"--user={user}%{SMB_PASSWORD}")
-        assert wait_until(partial(_can_list, lab, client), CONNECT_TIMEOUT, pause=2)
-        lab.hub(*client, f"--command={commands}")
-
-
-def _can_list(lab: Lab, client: tuple[str, ...]) -> bool:
-    return not lab.hub(*client, "--command=ls", check=False).returncode
-
-
-def _stay_connected(lab: Lab, user: str, address: str) -> None:
-    """Keep a file open until the lab is removed, with a client that waits for its next command."""
-    client = ("smbclient", f"//{address}/town-hall", f"--user={user}%{SMB_PASSWORD}")
-    assert wait_until(partial(_can_list, lab, client), CONNECT_TIMEOUT, pause=2)
-    lab.hub(*client, "--command=put /etc/os-release budget.ods", check=False)  # Not everyone may write.
-    waiting_client = ("sh", "-c", '(echo open budget.ods; sleep infinity) | "$@"', "sh", *client)
-    start_on_hub(lab.paths, waiting_client, lab.paths.root / f"{user}.log")
-
-
-def _read_shares(session: Session, job: Job) -> None:
-    manager = session.require_manager(SHARE)
-    assert session.recorder is not None
-    for directory in ("/", f"/{FAST_SHARE}"):
-        record_usage(session.recorder, scan_on_holder(manager, FAST, directory, job))
-    state = manager.read(job)
-    assert state.sessions
-    for share in state.shares:
-        found = read_changes(manager.nodes, state, share, ChangeQuery(), job)
-        record_changes(session.recorder, share.name, found.changes)
-
-
 # None of them runs on the fourth node, which the office scenario powers off. K3s's commands look for it there too.
 SUPPLEMENTS = {
     "ceph": Supplement({"nodes": 3, "ceph": 3}, fill=_fill_ceph, read=_read_ceph),
@@ -261,7 +164,11 @@ SUPPLEMENTS = {
         {"nodes": 4, "k3s": 3}, fill=_fill_k3s, read=_read_k3s, more_actions=r"node\.(reboot|upgrade|maintain|drain)"
     ),
     "share": Supplement(
-        CEPH_LAB | {"disks": 1, "gluster": True, "peer": True}, fill=_fill_shares, read=_read_shares, browses=(FAST,)
+        CEPH_LAB | {"disks": 1, "gluster": True, "peer": True},
+        fill=fill_shares,
+        read=read_shares,
+        more_actions=r"backup\.",
+        browses=(FAST,),
     ),
 }
 
@@ -282,7 +189,9 @@ def _record_state(lab: Lab, subsystem: str, target: Path) -> None:
     with recording_queries(target, profile) as recorder, closing(Session(profile)) as session:
         session.nodes.connect_all(CONNECT_TIMEOUT)
         probes = session.prober.probe_once(
-            session.read_all(job), job, select=lambda endpoint: endpoint.subsystem_id == subsystem
+            session.read_all(job),
+            job,
+            select=lambda endpoints: [each for each in endpoints if each.subsystem_id == subsystem],
         )
         assert not probes.failed_results, probes.failed_results
         recorder.record_answer(PROBES_ID, STATE_REQUEST, fingerprint=0, serialize=lambda: dump_masked(probes))

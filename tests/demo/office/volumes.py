@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from nasclustergui.cluster.protection.folders import read_folders, usable_bricks
 from nasclustergui.core.job import Job
 from nasclustergui.machines.usage.recording import record_usage
 from nasclustergui.recording.recorder import Recorder
@@ -15,6 +16,7 @@ from nasclustergui.subsystems.gluster.performance.read import read_top
 from nasclustergui.subsystems.gluster.performance.view.panels import LIST_SIZES
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.usage.read import scan_usage
+from tests.demo.office.names import PROJECTS, SHARED_FOLDERS
 from tests.demo.office.setup import DOCUMENTS, MOUNTS
 
 
@@ -30,6 +32,8 @@ def read_volumes(session: Session, recorder: Recorder, job: Job) -> None:
         top_folders = {path.partition("/")[0] for path in DOCUMENTS.get(volume.name, ())}  # They may be shares.
         for folder in ("", *top_folders):
             record_usage(recorder, scan_usage(manager.pool, volume, f"/{folder}", job))
+        if volume.name == PROJECTS:  # Only the shares' lab knows that they are shared.
+            read_folders(session.nodes, PROJECTS, usable_bricks(volume), job, paths=SHARED_FOLDERS, exclusions=())
 
 
 def inspect_destinations(session: Session, job: Job) -> None:

@@ -50,6 +50,7 @@ from nasclustergui.subsystems.share.nfs.facts import read_node_facts as read_nfs
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.demo.office.scale_up import multiply
 from tests.demo.office.visit_backups import browse_backups
+from tests.demo.walk.commands import run_command
 from tests.unit.recording.test_secrets import all_contents
 
 pytestmark = pytest.mark.extended
@@ -162,11 +163,9 @@ def test_on_demand_sections_are_recorded(session: Session) -> None:
     assert all(one.certificate for one in read_tls_state(store, Job("look")).endpoints)
 
 
-def test_opens_at_a_brick_failure(session: Session) -> None:
-    assert session.playback is not None
-    at = session.playback.files[0].metadata["opens_at"]
-    bricks = [brick for volume in state_at(session, at).state_of(GLUSTER).volumes for brick in volume.bricks]
-    assert [brick.online for brick in bricks].count(False) == 1
+def test_every_share_has_a_proven_backup_at_the_opening_moment() -> None:
+    _status, output = run_command("--demo backup protection")
+    assert len(re.findall(r"^\S+ (?:SMB|NFS) +Restore proven ", output, re.MULTILINE)) == 4, output
 
 
 def test_has_only_the_problems_of_its_story(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -181,6 +180,7 @@ def test_has_only_the_problems_of_its_story(session: Session, monkeypatch: pytes
         return {problem.key for problem in find_problems(state)}
 
     moments = story_moments(playback)
+    assert not problems_at(playback.files[0].metadata["opens_at"])
     assert problems_at(moments[StoryMoment.FAILED_DISK]) == {"gluster/projects/set/1", "gluster/projects/heal"}
     assert not problems_at(moments[StoryMoment.LOST_FOLDER])
     assert not problems_at(playback.clock.end_time)

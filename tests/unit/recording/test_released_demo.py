@@ -1,4 +1,4 @@
-"""The demo of release 1.0.0, a recording with every subsystem, still plays back. It comes from the Git history."""
+"""The demos of earlier releases, which have every subsystem, still play back. They come from the Git history."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.demo.walk.dead_ends import MISSING_DATA
 
 pytestmark = pytest.mark.extended
 
-RELEASED_DEMO = "dd2d39091:resources/demo/office.nasrec"
+RELEASES = {"1.0.0": "dd2d39091", "1.1.0": "b60f2ad01"}
 UNRECORDED_COMMANDS = (
     "gluster volume profile",
     "gluster volume verify",
@@ -29,12 +29,11 @@ UNRECORDED_COMMANDS = (
 )
 
 
-@pytest.fixture
-def recording(tmp_path: Path) -> Path:
+@pytest.fixture(params=RELEASES)
+def recording(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
+    demo = f"{RELEASES[request.param]}:resources/demo/office.nasrec"
     try:
-        shown = subprocess.run(
-            ("git", "show", RELEASED_DEMO), cwd=Path(__file__).parent, capture_output=True, check=True
-        )
+        shown = subprocess.run(("git", "show", demo), cwd=Path(__file__).parent, capture_output=True, check=True)
     except (subprocess.CalledProcessError, FileNotFoundError):
         pytest.skip("the repository lacks the earlier release")
     path = tmp_path / "office.nasrec"
