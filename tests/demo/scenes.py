@@ -60,6 +60,7 @@ from tests.support.smb_setup_dialog import smb_setup_dialog
 class Moment(Enum):
     """A time in the demo recording."""
 
+    OPENING = auto()
     FAULT = auto()  # shortly after the disk has failed
     END = auto()
 
@@ -174,7 +175,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
     "nfs-exports": DemoScene("share.nfs"),
     "nodes": DemoScene("window:Nodes"),
     "options": DemoScene("gluster.options:projects"),
-    "overview": DemoScene("window:Overview"),
+    "overview": DemoScene("window:Overview", moment=Moment.OPENING),
     "plan": DialogScene(lambda window: _volume_plan_dialog(plan_delete, window)),
     "prepare-disk": DialogScene(
         lambda window: PrepareDiskDialog(survey_of(disk_output("sdb")), "/dev/sdb", PROFILE, window)
@@ -203,7 +204,7 @@ SCENES: dict[str, DemoScene | DialogScene] = {
         lambda window: ShutdownClusterDialog(lambda done, _failed: done(shutdown_facts(RUNNING)), PROFILE, window)
     ),
     "smb-setup": DialogScene(smb_setup_dialog),
-    "snapshots": DemoScene("gluster.snapshots"),
+    "snapshots": DemoScene("gluster.snapshots", moment=Moment.OPENING),
     "storage": DemoScene("window:GlusterFS", ("Volumes", "projects")),
     "storage-degraded": DemoScene("window:GlusterFS", moment=Moment.FAULT),
     "two-admins": DialogScene(_locked_plan_dialog),

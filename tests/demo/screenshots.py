@@ -86,11 +86,12 @@ def settle(opener: ClusterOpener) -> None:
 
 
 def seek(opener: ClusterOpener, moment: Moment) -> None:
+    """A new window is at the opening moment already."""
     player = opener.player
     assert player is not None
     if moment is Moment.END:
         player.seek(time.time())
-    else:
+    elif moment is Moment.FAULT:
         assert opener.workspace is not None
         player.seek(story_moments(opener.workspace.session.playback)[StoryMoment.FAILED_DISK])
     settle(opener)

@@ -41,6 +41,7 @@ EMPTY_VIEWS = {
     f"{VOLUME} › Replaced copies",
     f"{VOLUME} › Split-brain",
     f"{VOLUME} › Verification",
+    "page:alerts › Alerts",
     "page:ceph › Health",
     "page:ceph › Trash",
     # They wait for a click or for input.
