@@ -109,12 +109,12 @@ class DrivenWindow:
 
 
 @contextmanager
-def demo_window(qtbot: QtBot, recording: str = DEMO_RECORDING_NAME) -> Iterator[DrivenWindow]:
+def demo_window(qtbot: QtBot, recording: str = DEMO_RECORDING_NAME, *, at: str = "") -> Iterator[DrivenWindow]:
     """Open the demo on a small screen and wait until it has been read. Without a recording, show the start page."""
     window = MainWindow()
     window.resize(1366, 700)
     window.show()
-    opener = ClusterOpener(window, LaunchOptions(recording=recording, smoke=True), Settings())
+    opener = ClusterOpener(window, LaunchOptions(recording=recording, at=at, smoke=True), Settings())
     driven = DrivenWindow(opener, qtbot)
     try:
         opener.start()

@@ -10,6 +10,7 @@ from nasclustergui.cluster.overview.totals import TileWidget
 from nasclustergui.core.actions import live_cluster_text
 from nasclustergui.core.errors import NotRecorded
 from nasclustergui.core.i18n import set_language
+from nasclustergui.recording.moments import StoryMoment
 from nasclustergui.subsystems.gluster.page.volume_details import VolumeProblemBanner
 from nasclustergui.subsystems.k3s.page.detail import ObjectDetail
 from nasclustergui.ui.dialogs.errors import ErrorDialog
@@ -33,7 +34,7 @@ def test_totals_are_not_clipped(qtbot: QtBot) -> None:
 
 def test_german_status_of_a_degraded_volume_is_not_cut_off(qtbot: QtBot) -> None:
     set_language("de")
-    with demo_window(qtbot) as demo:
+    with demo_window(qtbot, at=StoryMoment.FAILED_DISK) as demo:
         demo.window.show_page("gluster")
         tree = demo.shown(Tree)
         demo.wait(tree.tree_model.visible_row_count)
@@ -71,7 +72,7 @@ def test_missing_answer_is_not_shown_as_a_failure() -> None:
 
 
 def test_failed_disk_is_offered_for_replacement_once(qtbot: QtBot) -> None:
-    with demo_window(qtbot) as demo:
+    with demo_window(qtbot, at=StoryMoment.FAILED_DISK) as demo:
         demo.workspace.run_action("page:gluster")
         banner = demo.shown(VolumeProblemBanner)
         assert [button.text() for button in visible_widgets(banner, QPushButton)] == ["Replace failed disk…"]

@@ -8,6 +8,7 @@ from PySide6.QtWidgets import QAbstractScrollArea, QApplication, QLabel, QWidget
 
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import set_language
+from nasclustergui.recording.moments import StoryMoment
 from nasclustergui.ui.tables.delegate import needed_width
 from nasclustergui.ui.tables.tree import Tree
 from tests.gui.demo_window import demo_window
@@ -22,7 +23,7 @@ def is_fully_visible(widget: QWidget) -> bool:
 
 def test_the_german_demo(qtbot, output):
     set_language("de")
-    with demo_window(qtbot) as demo:
+    with demo_window(qtbot, at=StoryMoment.FAILED_DISK) as demo:
         demo.window.resize(1366, 768)
         space = demo.workspace
         assert "returns errors" not in space.overview.verdict.accessibleDescription()
