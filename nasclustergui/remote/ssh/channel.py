@@ -159,11 +159,20 @@ class ChannelCommand:
         while self._stdin:
             if not self._channel.send_ready():
                 return False
-            sent = self._channel.send(bytes(self._stdin[:CHUNK_BYTES]))
-            if sent == 0:  # The command has closed its input.
+            sent = self._send_chunk()
+            if sent == 0:  # The command has closed its input, or has exited.
                 break
             self._stdin = self._stdin[sent:]
         return True
+
+    def _send_chunk(self) -> int:
+        """The channel can close at any moment. Its exit status then shows whether the connection was lost."""
+        try:
+            return self._channel.send(bytes(self._stdin[:CHUNK_BYTES]))
+        except OSError:
+            if not self._channel.closed:
+                raise
+            return 0
 
     def _exit_status(self) -> int:
         """Return the exit status: 128 + N after signal N, as in a shell, or 255 if the server sent none."""

@@ -8,9 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest.mock import Mock
 
+import paramiko
 import pytest
 
-from nasclustergui.core.command import Command, Secret
+from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import Cancelled, CommandTimeout, InvalidInput, NasError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import Deadline
@@ -135,6 +136,25 @@ def test_pid_is_read_even_if_cancelled_first() -> None:
     with Deadline(None, job) as watch, pytest.raises(Cancelled):
         conversation.run("sleep 100", watch)
     assert conversation.pid == 4711
+
+
+def run_while_channel_closes(*, exit_status: int, disconnected: bool) -> Result:
+    """The channel is open when the command looks at it, and closed when it sends its input."""
+    channel = Mock(closed=True, exit_status=exit_status, exit_signal="", disconnected=disconnected)
+    channel.recv_ready.return_value = channel.recv_stderr_ready.return_value = False
+    channel.ended.side_effect = [False, True]
+    channel.send.side_effect = OSError("Socket is closed")
+    deadline = Mock(wait_until=lambda pump: pump() or pump())
+    return ChannelCommand(channel, stdin=b"unread").run("false", deadline)
+
+
+def test_command_that_exits_before_its_input_is_sent_keeps_its_status() -> None:
+    assert run_while_channel_closes(exit_status=3, disconnected=False) == Result(3, "", "")
+
+
+def test_connection_that_ends_before_the_input_is_sent_is_an_error() -> None:
+    with pytest.raises(paramiko.SSHException, match="the connection ended"):
+        run_while_channel_closes(exit_status=-1, disconnected=True)
 
 
 def test_cancelled_job_runs_no_command(sshd: FakeSshd, node: SshNode) -> None:
