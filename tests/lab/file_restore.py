@@ -13,7 +13,7 @@ from nasclustergui.ui.tables.tree import Tree
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.services.shares import FLOATING_ADDRESSES
-from tests.lab.smb_cluster import smbclient
+from tests.lab.smb_cluster import run_app, smbclient
 from tests.support import awkward_files
 
 WAIT_SECONDS = 400
@@ -56,9 +56,9 @@ def create_folders(lab: Lab, share: str) -> None:
 
 def limit_folders(lab: Lab, volume: str, mount_point: str, folder: str) -> None:
     """Create a folder with a size limit, and within it `old` with limits of both types."""
+    run_app(lab, "gluster", "volume", "quota", volume, "enable", "--yes")
     script = f"""mkdir -p {mount_point}/{folder}/old; echo text > {mount_point}/{folder}/old/file
         quota() {{ gluster --mode=script volume quota {volume} "$@"; }}
-        quota enable
         quota limit-usage /{folder} 20MB 70%
         quota limit-usage /{folder}/old 5MB
         quota limit-objects /{folder}/old 50"""

@@ -21,6 +21,7 @@ from tests.lab.file_restore import (
     over_smb,
     read_limits,
 )
+from tests.lab.procs import wait_until
 from tests.lab.restic import copy_program, debian13_program
 from tests.lab.roots import NodeOS
 from tests.lab.services.shares import MOUNT_POINT, SHARE, SMB_USER, VOLUME
@@ -134,8 +135,15 @@ def test_only_shares_in_the_backup_are_protected(cluster: Lab, disk: dict, app: 
     app.wait(lambda: expected <= {(item.name, item.level, item.reason) for item in table.items}, "the shares", 120)
 
 
+def quota_daemons_read_own_bricks(lab: Lab) -> bool:
+    """Until they do, a brick can refuse to move a folder; see "Quotas and moves" in docs/design/gluster-options.md."""
+    script = "grep read-subvolume-index /var/lib/glusterd/quotad/quotad.vol"
+    return all(lab.sh(n, script, check=False).returncode == 0 for n in lab.spec.numbers)
+
+
 def test_restored_folders_get_their_limits_back(cluster: Lab, disk: dict) -> None:
     limit_folders(cluster, VOLUME, MOUNT_POINT, f"{SHARE}/scans")
+    assert wait_until(lambda: quota_daemons_read_own_bricks(cluster), WAIT_SECONDS, pause=1)
     before = read_limits(cluster, VOLUME)
     run_app(cluster, "backup", "run", "usb", "--yes")
     for path in ("scans", "scans/old/file"):
