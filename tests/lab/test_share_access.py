@@ -32,7 +32,8 @@ def run(cluster: Lab) -> CommandLine:
     command_line = CommandLine(cluster)
     create_user(cluster, "bob")
     command_line("share group create hr --member bob --yes")
-    assert "alice, bob → SMB share hr" in command_line("share create hr files --user Alice,@hr --recycle-bin --yes")
+    output = command_line("share create hr files --user Alice,@hr --recycle-bin --yes")
+    assert "Share hr is open to alice, @hr." in output
     return command_line
 
 
