@@ -166,7 +166,10 @@ class ChannelCommand:
         return True
 
     def _send_chunk(self) -> int:
-        """The channel can close at any moment. Its exit status then shows whether the connection was lost."""
+        """Send the next piece of input and return its length, or 0 if the channel has closed meanwhile.
+
+        The exit status then shows whether the command has ended or the connection was lost.
+        """
         try:
             return self._channel.send(bytes(self._stdin[:CHUNK_BYTES]))
         except OSError:
