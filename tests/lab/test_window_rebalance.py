@@ -33,6 +33,7 @@ LAB = dict(nodes=4, disks=1, disk_mb=400, etcd=False)
 FILES = 200
 FOLDER = f"{POINT}/d"
 NAME = "grow"
+DELAY_PER_FILE = 1_000_000  # microseconds
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +43,7 @@ def cluster(cluster: Lab) -> Lab:
     options = {
         "delay-gen": "posix",  # GlusterFS's test translator, which simulates slow disks
         "delay-gen.enable": "fsync",  # only a rebalance calls this for each file
-        "delay-gen.delay-duration": "1000000",  # microseconds
+        "delay-gen.delay-duration": str(DELAY_PER_FILE),
         "delay-gen.delay-percentage": "100",
         "cluster.rebal-throttle": "lazy",
         # With more threads per brick, the others would spin while the rebalance thread is delayed.
@@ -64,12 +65,29 @@ def app(cluster: Lab, lend: Lend) -> Iterator[MonitoredApp]:
     restore_services(cluster)
 
 
+@pytest.fixture
+def slower_disks(cluster: Lab) -> Iterator[None]:
+    """Make a rebalance outlast two starts of the application, even on a busy machine."""
+    set_delay(cluster, 5 * DELAY_PER_FILE)
+    yield
+    rebalance_output(cluster, "stop")  # if the test failed
+    set_delay(cluster, DELAY_PER_FILE)
+
+
 ORPHAN_PID = f"$(pgrep -f 'volfile-id [r]ebalance/{NAME} ')"
 
 
 def gluster(lab: Lab, *words: str, check: bool = True) -> str:
     """Run `gluster volume …` on node 1, as another administrator."""
     return lab.exec(1, "gluster", "--mode=script", "volume", *words, check=check).stdout
+
+
+def set_delay(lab: Lab, microseconds: int) -> None:
+    """Restart the volume with another delay, which delay-gen reads only when a brick starts."""
+    gluster(lab, "stop", NAME)
+    gluster(lab, "set", NAME, "delay-gen.delay-duration", str(microseconds))
+    gluster(lab, "start", NAME)
+    lab.wait_healthy()
 
 
 def rebalance_output(lab: Lab, action: str) -> str:
@@ -193,6 +211,7 @@ def test_fix_layout_shows_no_counters(app: MonitoredApp, cluster: Lab) -> None:
     assert section.summary.migrated.text().startswith("0") or section.summary.migrated.text() == "—"
 
 
+@pytest.mark.usefixtures("slower_disks")
 def test_rebalance_started_elsewhere_is_monitored_and_stopped(cluster: Lab, output: Path) -> None:
     """Another administrator starts the rebalance, and the application is restarted while it runs."""
     displace(cluster)
