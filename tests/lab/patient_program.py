@@ -1,11 +1,12 @@
 """The application's command line with longer time limits, for a node whose processor is emulated.
 
 Run it as `python -m tests.lab.patient_program`. With the usual limits, such a node counts as overloaded, and the reboot
-check rightly refuses it. The limits on the nodes themselves are not changed.
+check rightly refuses it. The limits of the programs that are installed on the nodes are not changed.
 """
 
 from __future__ import annotations
 
+import re
 import sys
 from dataclasses import replace
 from importlib import import_module
@@ -46,6 +47,18 @@ def extend_time_limits() -> None:
     SshNode._run_with_timeout = run_patiently  # type: ignore[method-assign,assignment]
 
 
+def extend_disk_survey_limit() -> None:
+    """The survey's script has a limit of its own, after which it reports that a disk cannot be read."""
+    from nasclustergui.machines.block_devices import read
+
+    command = read.survey_command()
+    shell, option, script, *arguments = command.argv
+    (seconds,) = re.findall(r"\btimeout (\d+)", script)
+    script = script.replace(f"timeout {seconds}", f"timeout {SLOWDOWN * int(seconds)}")
+    read.survey_command = lambda: replace(command, argv=(shell, option, script, *arguments))
+
+
 if __name__ == "__main__":
     extend_time_limits()
+    extend_disk_survey_limit()
     main()

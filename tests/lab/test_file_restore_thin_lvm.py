@@ -7,6 +7,7 @@ from tests.lab.cluster import Lab
 from tests.lab.file_restore import WAIT_SECONDS, create_folders, damage_and_restore
 from tests.lab.procs import wait_until
 from tests.lab.smb_cluster import run_app
+from tests.lab.test_thin_lvm import change
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=3, disks=1, guests=1, guest_gluster=True, shares=True, snap=True, etcd=False)
@@ -14,7 +15,7 @@ LAB = dict(nodes=3, disks=1, guests=1, guest_gluster=True, shares=True, snap=Tru
 
 @pytest.fixture(scope="module")
 def cluster(cluster: Lab) -> Lab:
-    run_app(cluster, "node", "disk", "prepare", "node4", "/dev/vdd", "--thin", "--yes", "--confirm", "node4")
+    change(cluster, "node", "disk", "prepare", "node4", "/dev/vdd", "--thin", confirm="node4")
     cluster.sh(1, "gluster peer probe node4", timeout=WAIT_SECONDS)
     joined = "Peer in Cluster (Connected)"
     assert wait_until(lambda: cluster.sh(4, "gluster peer status").stdout.count(joined) == 3, WAIT_SECONDS, pause=2)

@@ -7,6 +7,7 @@ import pytest
 
 from tests.lab.cluster import Lab
 from tests.lab.logins import command_line
+from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.lab.procs import wait_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
@@ -19,7 +20,8 @@ WAIT_SECONDS = 400
 def change(cluster: Lab, *words: str, confirm: str = "") -> dict:
     """Run a command that must succeed, and return its JSON output."""
     options = ("--cluster", str(cluster.profile_path), "--json", "--yes", "--confirm", confirm)
-    done = cluster.hub(sys.executable, "-m", "nasclustergui", *words, *options, check=False, timeout=WAIT_SECONDS)
+    program = PATIENT_PROGRAM if cluster.guests else (sys.executable, "-m", "nasclustergui")
+    done = cluster.hub(*program, *words, *options, check=False, timeout=WAIT_SECONDS)
     assert done.returncode == 0, done.stdout + done.stderr
     return json.loads(done.stdout)
 
