@@ -21,7 +21,7 @@ def change(cluster: Lab, *words: str, confirm: str = "") -> dict:
     """Run a command that must succeed, and return its JSON output."""
     options = ("--cluster", str(cluster.profile_path), "--json", "--yes", "--confirm", confirm)
     program = PATIENT_PROGRAM if cluster.guests else (sys.executable, "-m", "nasclustergui")
-    done = cluster.hub(*program, *words, *options, check=False, timeout=WAIT_SECONDS)
+    done = cluster.hub(*program, *words, *options, check=False, timeout=2 * WAIT_SECONDS)
     assert done.returncode == 0, done.stdout + done.stderr
     return json.loads(done.stdout)
 

@@ -5,7 +5,8 @@ The third node is a guest. The others have the lab's stand-in for LVM.
 
 import pytest
 
-from nasclustergui.core.node_library import bundled_script
+from nasclustergui.core.node_library import bundle_script
+from nasclustergui.core.resources import resource_text
 from tests.lab.cluster import Lab
 from tests.lab.logins import command_line
 from tests.lab.procs import wait_until
@@ -82,7 +83,10 @@ def test_filling_pool_is_reported_and_grown(cluster: Lab) -> None:
     assert wait_until(lambda: f"node3:{pool} is nearly full" in output_of(cluster, "status"), 120)
     on_guest(cluster, "mkdir -p /var/lib/prometheus/node-exporter")
     sandbox = ("systemd-run", "--wait", "-p", "ProtectSystem=strict", "-p", "ReadWritePaths=/var/lib/prometheus")
-    cluster.exec(GUEST, "tee", "/run/bricks.py", text=bundled_script("monitoring", "bricks.py"))
+    collector = bundle_script(
+        resource_text("monitoring", "bricks.py"), {"brick_disks": resource_text("monitoring", "brick_disks.py")}
+    )
+    cluster.exec(GUEST, "tee", "/run/bricks.py", text=collector)
     cluster.exec(GUEST, *sandbox, "python3", "/run/bricks.py", timeout=WAIT_SECONDS)
     assert f'data_percent{{pool="{pool}"}} 9' in on_guest(cluster, "cat /var/lib/prometheus/node-exporter/*.prom")
     cluster.guests[GUEST].resize_disk("/dev/vdd", 3072)
