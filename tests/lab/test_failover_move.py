@@ -28,7 +28,7 @@ ODD_FILES = f"""cd {OLD} && mkdir -p odd/empty && cd odd || exit
     echo lower > case; echo upper > CASE; echo colon > 'a:b'; echo latin > "$(printf 'b\\374ro')"
     ln file1 hard; ln -s /etc/passwd outside; mkfifo pipe; truncate -s 5M sparse
     chown 2001:100 file2; chmod 4750 file2"""
-# systemd-run returns once the pass has reported that it runs.
+# Freeze the pass only after systemd-run has returned, so that the power fails during the pass and not its start.
 HOLD_LAST_PASS = """until pgrep -f '^/usr/bin/python3 .* move last-pass' > /run/last-pass; do sleep 0.1; done
     while pgrep -x systemd-run; do sleep 0.05; done
     kill -STOP $(cat /run/last-pass)"""
