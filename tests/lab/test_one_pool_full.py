@@ -25,6 +25,14 @@ pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=2, snap=True, guests=1, guest_gluster=True, etcd=False)
 NODES = (1, 2, 3)
 GUEST = 3
+OVERFILL = "! dd if=/dev/zero of=/dev/my-bricks/filler bs=1M seek=2048 oflag=direct"
+# The pool frees a block only once the disk has discarded it, which here is after the pool's periodic commit.
+SLOW_DISCARD = """dmsetup suspend my--bricks-pool_tdata
+blkdiscard -f /dev/my-bricks/filler &
+sleep 10
+dmsetup resume my--bricks-pool_tdata
+wait
+"""
 
 
 def brick_checksums(cluster: Lab, name: str) -> str:
@@ -96,3 +104,19 @@ def test_oldest_scheduled_snapshot_is_deleted_with_consent(cluster: Lab) -> None
     leave_free(cluster, GUEST, mib=200)
 
     assert wait_until(lambda: run(cluster, CLIENT, f"{GLUSTER} snapshot list") == names[1], WAIT_SECONDS, pause=5)
+
+
+def test_brick_resumes_if_space_is_freed_after_the_last_commit_of_the_pool(cluster: Lab) -> None:
+    run(cluster, GUEST, "lvchange --errorwhenfull y my-bricks/pool; true")
+    run(cluster, GUEST, f"fstrim {DISK}")
+    leave_free(cluster, GUEST, mib=8)
+    await_restriction(cluster, GUEST, "stopped")
+    run(cluster, GUEST, f"fsfreeze -f {DISK}")  # Otherwise a flush of the file system may commit the pool by chance.
+    run(cluster, GUEST, OVERFILL)
+    assert "out_of_data_space" in run(cluster, GUEST, "dmsetup status --noflush my--bricks-pool-tpool")
+
+    run(cluster, GUEST, SLOW_DISCARD)
+
+    await_restriction(cluster, GUEST, "none")
+    run(cluster, GUEST, f"fsfreeze -u {DISK}")
+    assert wait_until(lambda: run(cluster, GUEST, f"pgrep -f 'glusterfsd.*{DISK}/dat[a]'; true"), 120, pause=2)

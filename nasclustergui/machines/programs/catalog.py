@@ -105,7 +105,7 @@ CONSUL_HEARTBEAT = NodeProgram(
 BRICK_GUARD: NodeProgram = NodeProgram(
     name="brick-guard",
     title=N_("Brick guard"),
-    version=7,
+    version=8,
     own_files=lambda: {
         **_copies(_BRICK_GUARD, "gluster", "nascluster_guard/*.py", "restart_glusterd_only.sh"),
         **_copies(UNITS_DIR, "gluster", "nascluster-brick-guard.service"),

@@ -16,7 +16,14 @@ from nascluster_node.glusterd import StoredBrick
 from nascluster_guard.bricks import BrickMount, mounts_of
 from nascluster_guard.marks import MarkReason, mark_brick
 from nascluster_guard.pool_demand import PoolDemand
-from nascluster_guard.pool_usage import RELEASE_MARGIN, Restriction, lvm_name, read_unflushed_bytes, read_usage
+from nascluster_guard.pool_usage import (
+    RELEASE_MARGIN,
+    Restriction,
+    lvm_name,
+    read_unflushed_bytes,
+    read_usage,
+    resume_pool,
+)
 from nascluster_guard.reclaim import reclaim_space
 from nascluster_guard.stopped_bricks import release_bricks, start_due_bricks, stop_bricks
 from nascluster_guard.system import BOOT_STATE_DIRECTORY, RepeatingThread, log, logging_errors, opened, write_state
@@ -51,7 +58,13 @@ class PoolGuard:
         self._needed_at = 0.0
         self._was_writable = True
         self._reclaim_at = 0.0
-        measures = (self._update_write_through, self._update_reservations, self._reclaim, self._restart_bricks)
+        measures = (
+            self._update_write_through,
+            self._update_reservations,
+            self._reclaim,
+            self._resume_pool,
+            self._restart_bricks,
+        )
         self.threads = [RepeatingThread(measure, MEASURE_INTERVAL) for measure in measures]
         self.threads.append(RepeatingThread(self._check, CHECK_INTERVAL))
         with logging_errors():
@@ -143,6 +156,10 @@ class PoolGuard:
             if not has_space:
                 duration = time.monotonic() - started_at
                 self._reclaim_at = started_at + max(RECLAIM_INTERVAL, duration / RECLAIM_BUSY_FRACTION)
+
+    def _resume_pool(self) -> None:
+        if self.mounts and self.restriction is Restriction.STOPPED:
+            resume_pool(self._pool)
 
     def _restart_bricks(self) -> None:
         if self.restriction < Restriction.STOPPED:

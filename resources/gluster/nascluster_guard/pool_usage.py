@@ -48,8 +48,12 @@ class PoolUsage(NamedTuple):
         return self.mode == "rw"
 
     @property
+    def is_out_of_data_space(self) -> bool:
+        return self.mode == "out_of_data_space"
+
+    @property
     def needs_repair(self) -> bool:
-        return self.mode not in ("rw", "out_of_data_space")
+        return not (self.is_writable or self.is_out_of_data_space)
 
     @property
     def reserve(self) -> int:
@@ -94,8 +98,22 @@ def lvm_name(pool: str) -> str:
 
 def read_usage(pool: str) -> PoolUsage:
     """Do what `dmsetup status --noflush` does, without starting a process several times a second."""
+    return _read_status(pool, _DM_NOFLUSH_FLAG)
+
+
+def resume_pool(pool: str) -> None:
+    """Make a pool that ran out of data space accept writes again, if it has space now.
+
+    The kernel checks for that only when it commits the metadata (`commit` in dm-thin.c), and a pool whose bricks are
+    stopped may never commit again. Reading the status with a flush forces a commit, which waits for the disks.
+    """
+    if read_usage(pool).is_out_of_data_space:
+        _read_status(pool, flags=0)
+
+
+def _read_status(pool: str, flags: int) -> PoolUsage:
     buffer = bytearray(2048)
-    _DM_IOCTL.pack_into(buffer, 0, 4, 0, 0, len(buffer), _DM_IOCTL.size, _DM_NOFLUSH_FLAG, pool.encode())
+    _DM_IOCTL.pack_into(buffer, 0, 4, 0, 0, len(buffer), _DM_IOCTL.size, flags, pool.encode())
     with opened("/dev/mapper/control") as control:
         fcntl.ioctl(control, _DM_TABLE_STATUS, buffer)
     (sectors,) = _DM_TARGET_SPEC.unpack_from(buffer, _DM_IOCTL.size)

@@ -186,6 +186,23 @@ def test_note_of_an_earlier_guard_is_followed(node: Node) -> None:
     assert node.release() == ["volume start data force"]
 
 
+@pytest.mark.parametrize(("mode", "commits"), [("out_of_data_space", 1), ("rw", 0), ("ro", 0)])
+def test_commit_is_forced_only_while_the_pool_is_out_of_data_space(
+    monkeypatch: pytest.MonkeyPatch, mode: str, commits: int
+) -> None:
+    requested_flags = []
+
+    def read_status(_pool: str, flags: int) -> pool_usage.PoolUsage:
+        requested_flags.append(flags)
+        return pool_usage.parse_usage(10 * GIB, f"1 10/100 512/10240 - {mode}")
+
+    monkeypatch.setattr(pool_usage, "_read_status", read_status)
+
+    pool_usage.resume_pool("vg-pool-tpool")
+
+    assert requested_flags.count(0) == commits
+
+
 @pytest.mark.parametrize(
     ("active", "known_to_lvm", "restriction"),
     [(10, [10], "NONE"), (10, [10, 10], "STOPPED"), (11, [11], "STOPPED"), (10, [], "STOPPED")],
