@@ -8,8 +8,7 @@ from nasclustergui.subsystems.gluster.guard.model import GUARD_UNIT, MARK_DIRECT
 from tests.lab.cluster import Lab
 from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.lab.procs import wait_until
-from tests.lab.test_thin_lvm import WAIT_SECONDS
-from tests.lab.test_thin_pools import GLUSTER
+from tests.lab.slow_commands import GLUSTER, WAIT_SECONDS
 
 CLIENT = 1
 DISK = "/bricks/thin"

@@ -6,8 +6,8 @@ from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.file_restore import WAIT_SECONDS, create_folders, damage_and_restore
 from tests.lab.procs import wait_until
+from tests.lab.slow_commands import change
 from tests.lab.smb_cluster import run_app
-from tests.lab.test_thin_lvm import change
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=3, disks=1, guests=1, guest_gluster=True, shares=True, snap=True, etcd=False)

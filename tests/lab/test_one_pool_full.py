@@ -18,8 +18,7 @@ from tests.lab.full_pools import (
     write_files,
 )
 from tests.lab.procs import wait_until
-from tests.lab.test_thin_lvm import WAIT_SECONDS, change
-from tests.lab.test_thin_pools import GLUSTER, output_of
+from tests.lab.slow_commands import GLUSTER, WAIT_SECONDS, change, output_of
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=2, snap=True, guests=1, guest_gluster=True, etcd=False)

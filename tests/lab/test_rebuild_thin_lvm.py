@@ -4,7 +4,7 @@ import pytest
 
 from tests.lab.cluster import Lab
 from tests.lab.rebuilding import brick_checksums
-from tests.lab.test_thin_lvm import WAIT_SECONDS, change, in_volume
+from tests.lab.slow_commands import WAIT_SECONDS, change, in_volume
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=0, guests=2, guest_gluster=True, etcd=False)

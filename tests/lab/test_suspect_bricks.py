@@ -8,9 +8,8 @@ import pytest
 from nasclustergui.subsystems.gluster.guard.model import GUARD_UNIT, MARK_DIRECTORY
 from tests.lab.cluster import Lab
 from tests.lab.procs import wait_until
+from tests.lab.slow_commands import GLUSTER, change, output_of
 from tests.lab.test_faults import boot_id, responds
-from tests.lab.test_thin_lvm import change
-from tests.lab.test_thin_pools import GLUSTER, output_of
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = dict(nodes=3, disks=1, etcd=False)

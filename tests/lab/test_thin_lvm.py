@@ -1,41 +1,23 @@
 """Disk preparation and GlusterFS snapshots on real thin LVM, in a guest with its own kernel."""
 
 import json
-import sys
 
 import pytest
 
 from tests.lab.cluster import Lab
 from tests.lab.logins import command_line
-from tests.lab.patient_program import PATIENT_PROGRAM
 from tests.lab.procs import wait_until
+from tests.lab.slow_commands import WAIT_SECONDS, change, in_volume, output_of
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=0, guests=1, guest_gluster=True, etcd=False)
 BRICK_DISK = "/bricks/vdd"
 PREPARE = ("node", "disk", "prepare", "node1", "/dev/vdd", "--thin", "--ensure")
-WAIT_SECONDS = 400
-
-
-def change(cluster: Lab, *words: str, confirm: str = "") -> dict:
-    """Run a command that must succeed, and return its JSON output."""
-    options = ("--cluster", str(cluster.profile_path), "--json", "--yes", "--confirm", confirm)
-    program = PATIENT_PROGRAM if cluster.guests else (sys.executable, "-m", "nasclustergui")
-    done = cluster.hub(*program, *words, *options, check=False, timeout=2 * WAIT_SECONDS)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return json.loads(done.stdout)
 
 
 def logical_volumes(cluster: Lab) -> list[dict[str, str]]:
     output = cluster.sh(1, "lvs --reportformat json -o lv_name,lv_dm_path,segtype,origin", timeout=WAIT_SECONDS).stdout
     return json.loads(output)["report"][0]["lv"]
-
-
-def in_volume(cluster: Lab, script: str) -> str:
-    """Run a script in a client mount of the volume."""
-    return cluster.sh(
-        1, f"mount -t glusterfs node1:/data /mnt && (cd /mnt && {script}) && umount /mnt", timeout=WAIT_SECONDS
-    ).stdout
 
 
 @pytest.fixture(scope="module")
@@ -59,9 +41,6 @@ def test_prepared_disk_is_a_thin_volume_that_is_mounted_after_a_power_cut(cluste
 
 
 def test_snapshot_is_not_taken_for_the_brick_at_boot(cluster: Lab) -> None:
-    def output_of(*words: str) -> str:
-        return cluster.hub(*command_line(cluster.profile_path, *words), check=False, timeout=WAIT_SECONDS).stdout
-
     def reboot_with_source(source: str) -> None:
         set_source(source)
         cluster.poweroff(1)
@@ -75,16 +54,18 @@ def test_snapshot_is_not_taken_for_the_brick_at_boot(cluster: Lab) -> None:
     (snapshot,) = (volume["lv_dm_path"] for volume in logical_volumes(cluster) if volume["origin"])
     origin = cluster.sh(1, f"findmnt --fstab -n -o SOURCE {BRICK_DISK}").stdout.strip()
     assert origin.endswith("-brick")
-    assert "old data" not in output_of("node", "may-reboot", "node1")
+    assert "old data" not in output_of(cluster, "node", "may-reboot", "node1")
 
     set_source(f"UUID=$(lsblk -n -o UUID {origin})")
-    assert "could come back with old data" in output_of("node", "may-reboot", "node1")
+    assert "could come back with old data" in output_of(cluster, "node", "may-reboot", "node1")
     assert not change(cluster, *PREPARE)["changed"]
 
     reboot_with_source(snapshot)
-    assert wait_until(lambda: "a snapshot is mounted in place of a brick" in output_of("status"), WAIT_SECONDS, pause=5)
+    assert wait_until(
+        lambda: "a snapshot is mounted in place of a brick" in output_of(cluster, "status"), WAIT_SECONDS, pause=5
+    )
     reboot_with_source(origin)
-    assert wait_until(lambda: " 1/1 " in output_of("status"), WAIT_SECONDS, pause=5)
+    assert wait_until(lambda: " 1/1 " in output_of(cluster, "status"), WAIT_SECONDS, pause=5)
     cluster.sh(1, "gluster --mode=script snapshot delete twin", timeout=WAIT_SECONDS)
 
 

@@ -8,27 +8,20 @@ import pytest
 from nasclustergui.core.node_library import bundle_script
 from nasclustergui.core.resources import resource_text
 from tests.lab.cluster import Lab
-from tests.lab.logins import command_line
 from tests.lab.procs import wait_until
 from tests.lab.rebuilding import brick_checksums
-from tests.lab.test_thin_lvm import WAIT_SECONDS, change
+from tests.lab.slow_commands import GLUSTER, WAIT_SECONDS, change, output_of
 
 pytestmark = [pytest.mark.lab, pytest.mark.long, pytest.mark.guests]
 LAB = dict(nodes=2, snap=True, guests=1, guest_gluster=True, etcd=False)
 GUEST = 3
 DISK = "/bricks/vdd"
-GLUSTER = "gluster --mode=script"
 CONVERT = ("gluster", "thin-pool", "convert", "data", "--brick", f"node3:{DISK}/data")
 WRITE = "n=0; while [ ! -e /tmp/stop ]; do n=$((n + 1)); echo $n >/mnt/$n || exit; sleep 2; done; touch /tmp/written"
 
 
 def on_guest(cluster: Lab, script: str) -> str:
     return cluster.sh(GUEST, script, timeout=WAIT_SECONDS).stdout.strip()
-
-
-def output_of(cluster: Lab, *words: str) -> str:
-    done = cluster.hub(*command_line(cluster.profile_path, *words), check=False, timeout=WAIT_SECONDS)
-    return done.stdout + done.stderr
 
 
 def pool_name(cluster: Lab) -> str:
