@@ -95,18 +95,21 @@ def test_reached_quotas(cluster: Lab, name: str, layout: str) -> None:
 @pytest.mark.long
 def test_stopped_quota_daemon(cluster: Lab) -> None:
     with mounted_volume(cluster, "limited"):
-        gluster(cluster, "set limited cluster.use-anonymous-inode no")
-        gluster(cluster, "quota limited enable", "quota limited limit-usage / 1GB")
+        enable_quotas_by_hand(cluster, "limited")
+        gluster(cluster, "quota limited limit-usage / 1GB")
         wait_for_problems(cluster)
         cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")
         (problem,) = wait_for_problems(cluster, "gluster/limited/writes/quotad")
         assert problem["title"].endswith("not running on node2")
 
 
+def enable_quotas_by_hand(lab: Lab, name: str) -> None:
+    gluster(lab, f"set {name} cluster.use-anonymous-inode no", f"quota {name} enable")
+
+
 @contextmanager
 def slow_quota_daemon(lab: Lab, name: str, operation: str) -> Iterator[None]:
     """On node2, the old daemon still has the socket when glusterd starts the next, as can happen on a busy node."""
-    gluster(lab, f"set {name} cluster.use-anonymous-inode no", f"quota {name} enable")
     gluster(lab, f"quota {name} limit-usage / 1GB")
     wait_for_problems(lab)
     old_daemon = lab.sh(2, "cat /var/run/gluster/quotad/quotad.pid").stdout.strip()
@@ -130,6 +133,7 @@ def slow_quota_daemon(lab: Lab, name: str, operation: str) -> Iterator[None]:
 @pytest.mark.long
 def test_expansion_repairs_a_quota_daemon_without_its_socket(cluster: Lab) -> None:
     with mounted_volume(cluster, "grown"):
+        enable_quotas_by_hand(cluster, "grown")
         with slow_quota_daemon(cluster, "grown", "add-brick"):
             bricks = [f"node{n}:/bricks/d2/grown" for n in NODES]
             run_app(cluster, "gluster", "volume", "add-brick", "grown", *bricks, "--yes")
@@ -141,6 +145,7 @@ def test_expansion_repairs_a_quota_daemon_without_its_socket(cluster: Lab) -> No
 @pytest.mark.long
 def test_quota_daemon_without_its_socket(cluster: Lab) -> None:
     with mounted_volume(cluster, "deaf"):
+        enable_quotas_by_hand(cluster, "deaf")
         with slow_quota_daemon(cluster, "deaf", "start"):
             gluster(cluster, "start deaf force")
         wait_for_problems(cluster, "gluster/deaf/writes/quotad")
@@ -149,6 +154,30 @@ def test_quota_daemon_without_its_socket(cluster: Lab) -> None:
         wait_for_problems(cluster)
         cluster.sh(1, "echo text >/mnt/file && sync /mnt/file")
         assert [cluster.sh(n, "cat /bricks/d1/deaf/file").stdout for n in NODES] == ["text\n"] * 3
+
+
+@pytest.mark.long
+def test_node_restarts_a_quota_daemon_without_its_socket(cluster: Lab) -> None:
+    def daemons() -> list[str]:
+        return cluster.sh(2, "pgrep -f '^[^ ]*glusterfs .* gluster/quotad '", check=False).stdout.split()
+
+    with mounted_volume(cluster, "watched"):
+        run_app(cluster, "gluster", "volume", "quota", "watched", "enable", "--yes")
+        with slow_quota_daemon(cluster, "watched", "start"):
+            gluster(cluster, "start watched force")
+
+        read_log = "journalctl -u nascluster-verify-watch"
+        assert wait_until(lambda: "and was restarted" in cluster.sh(2, read_log).stdout, TIMEOUT, pause=2)
+        cluster.sh(2, "systemctl restart nascluster-verify-watch")
+        wait_for_problems(cluster)
+        cluster.sh(1, "echo text >/mnt/file && sync /mnt/file")
+        assert [cluster.sh(n, "cat /bricks/d1/watched/file").stdout for n in NODES] == ["text\n"] * 3
+        (restarted,) = daemons()
+        assert cluster.sh(2, f"ps -o nice= -p {restarted}").stdout.strip() == "0"
+        gluster(cluster, "quota watched disable")
+        assert wait_until(lambda: not daemons(), TIMEOUT, pause=1), "glusterd no longer controls the daemon"
+    for node in NODES:
+        run_app(cluster, "node", "program", "uninstall", f"node{node}", "verify", "--yes")
 
 
 @pytest.mark.parametrize(

@@ -121,7 +121,7 @@ BRICK_GUARD: NodeProgram = NodeProgram(
 REPLICA_VERIFICATION = NodeProgram(
     name="verify",
     title=N_("Replica verification"),
-    version=8,
+    version=9,
     own_files=lambda: {
         **_copies(_VERIFY, "verify", "nascluster-verify", "nascluster_verify/*.py"),
         **_copies(UNITS_DIR, "verify", *_VERIFY_UNITS),

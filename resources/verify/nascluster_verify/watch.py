@@ -1,6 +1,6 @@
 """Start the comparison of a set as soon as a heal has ended on one of this node's bricks.
 
-The same service keeps the quota daemon from causing heals, and reports directories that a client cannot open.
+The same service looks after the quota daemon, and reports directories that a client cannot open.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from nascluster_node.glusterd import StoredVolume, own_bricks, read_volumes
 from nascluster_verify.heal_index import HealIndex
 from nascluster_verify.hidden_directories import HiddenDirectoryWatch
 from nascluster_verify.quota_daemon import prefer_own_bricks
+from nascluster_verify.quota_restart import QuotaSocketWatch
 
 _POLL_SECONDS = 2
 _MAX_RETRY_SECONDS = 60
@@ -38,10 +39,13 @@ class HealWatch:
 
     def run(self) -> None:
         hidden_directories = HiddenDirectoryWatch()
+        quota_socket = QuotaSocketWatch()
         while True:
             self.advance()
             with suppress(OSError):
                 hidden_directories.advance(read_volumes())
+            with suppress(OSError):
+                quota_socket.advance()
             with suppress(OSError):
                 prefer_own_bricks(_own_replicated_volumes())
             time.sleep(_POLL_SECONDS)
