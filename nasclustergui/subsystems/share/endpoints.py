@@ -21,7 +21,7 @@ def endpoints(state: ShareState, profile: Profile) -> list[Endpoint]:
 
 def lasting_endpoints(state: ShareState, profile: Profile) -> list[Endpoint] | None:
     """Add the probes of the shares' settings, and those that follow a failover volume."""
-    if _has_hidden_probes(state):
+    if _has_hidden_probes(state) or _has_hidden_nfs_probes(state):
         return None
     added = {
         f"share/smb/{share.name}": (*settings_probes(state, share), *holder_access_probes(state, share))
@@ -48,3 +48,11 @@ def _has_hidden_probes(state: ShareState) -> bool:
         or any(not address.node for address in state.public_addresses)
         or any(lacks_mount(node, share) for share in served for node in state.nodes if node.name in share.nodes)
     )
+
+
+def _has_hidden_nfs_probes(state: ShareState) -> bool:
+    """An export is probed only where it is served, and CTDB may still count a node without it as healthy."""
+    stopped = {name for name, volume in state.volumes.items() if not volume.is_started}
+    exports = [export for export in state.nfs.node_exports if export.volume not in stopped]
+    clustered = {node.name for node in state.nodes if node.is_clustered}
+    return any(not clustered.issubset(state.nfs.serving_nodes(export)) for export in exports)

@@ -41,7 +41,7 @@ from nasclustergui.subsystems.share.file_import.lifecycle import leave_blockers 
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.plans import addresses, lifecycle, power, rebuild, share_import
 from tests.recorded import ceph_states, drbd_states
-from tests.support import backup_jobs, shares, storage_scenes
+from tests.support import backup_jobs, nfs, shares, storage_scenes
 from tests.support.monitoring_states import healthy_monitoring
 from tests.support.rebuild_targets import rebuild_target
 
@@ -137,6 +137,25 @@ def test_a_failover_keeps_the_probes_and_a_fault_does_not_shorten_them() -> None
     assert len(checksums) == 1
     for faulty in (shares.UNHEALTHY, shares.NODE_DOWN, shares.with_nodes(shares.OFFICE, "node3", mounts=())):
         assert SHARE.lasting_endpoints(faulty, shares.PROFILE) is None
+
+
+@pytest.mark.parametrize("title", nfs.TROUBLES)
+def test_a_fault_of_an_nfs_server_does_not_shorten_the_probes(title: str) -> None:
+    def count_probes(state: Any) -> int | None:
+        endpoints = SHARE.lasting_endpoints(state, shares.PROFILE)
+        return None if endpoints is None else sum(len(endpoint.probes) for endpoint in endpoints)
+
+    faulty = nfs.TROUBLES[title]
+    complete = count_probes(nfs.SERVING if faulty.nfs.exports else nfs.NOT_SET_UP)
+
+    assert complete
+    assert count_probes(faulty) is None or count_probes(faulty) >= complete
+
+
+def test_an_export_of_a_stopped_volume_does_not_hold_the_probes() -> None:
+    state = nfs.with_servers(nfs.SERVING, *shares.NODES, unavailable_export_ids=(1,))
+    volumes = tuple(replace(volume, is_started=False) for volume in state.nodes[0].volumes)
+    assert SHARE.lasting_endpoints(shares.with_nodes(state, *shares.NODES, volumes=volumes), shares.PROFILE)
 
 
 @pytest.mark.parametrize("program", [BRICK_GUARD, BOOT_GUARD, REPLICA_VERIFICATION], ids=lambda program: program.name)
