@@ -27,6 +27,7 @@ _RESCUE = "/usr/local/lib/nascluster-rescue"
 _BACKUP = "/usr/local/lib/nascluster-backup"
 _BACKUP_RUNNER = "/usr/local/sbin/nascluster-backup"
 _FOLLOW = "/usr/local/lib/nascluster-follow"
+_FOLLOW_MODULES = ("follower.py", "haproxy_backend.py", "health_checks.py", "instances.py")
 _SCALING = "/usr/local/lib/nascluster-scaling"
 _EXPORTER = "/usr/local/lib/nascluster-exporter"
 _PROBES = "/usr/local/lib/nascluster-probes"
@@ -322,7 +323,7 @@ BACKEND_SYNC_AGENT = NodeProgram(
     title=N_("Backend sync agent"),
     version=2,
     own_files=lambda: {
-        **_copies(_FOLLOW, "services", "follower.py", "haproxy_backend.py", "health_checks.py", "instances.py"),
+        **_copies(_FOLLOW, "services", *_FOLLOW_MODULES),
         **_store_module(_FOLLOW),
         f"{_FOLLOW}/find_socket.pl": _haproxy_script(
             'send_command "show cli level";\nprint $socket_used->{address};\n'

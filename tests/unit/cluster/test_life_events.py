@@ -152,7 +152,7 @@ def test_a_fault_of_an_nfs_server_does_not_shorten_the_probes(title: str) -> Non
     assert count_probes(faulty) is None or count_probes(faulty) >= complete
 
 
-def test_an_export_of_a_stopped_volume_does_not_hold_the_probes() -> None:
+def test_the_probes_are_still_known_if_the_volume_of_an_export_is_stopped() -> None:
     state = nfs.with_servers(nfs.SERVING, *shares.NODES, unavailable_export_ids=(1,))
     volumes = tuple(replace(volume, is_started=False) for volume in state.nodes[0].volumes)
     assert SHARE.lasting_endpoints(shares.with_nodes(state, *shares.NODES, volumes=volumes), shares.PROFILE)
