@@ -37,6 +37,7 @@ from tests.lab.shell import run
 from tests.lab.test_setup_snapshots import RUN_SCHEDULE
 
 ALERT_SECONDS = 360  # from the fault; the silence of a planned outage may have to end first
+ALERT_END_SECONDS = 150  # for a round of probes, a scrape, and the minute by which the alert outlasts its fault
 LOG_SECONDS = 90
 JOB_SECONDS = 900
 
@@ -177,8 +178,12 @@ JUDGES: dict[str, Judge] = {
 
 @contextmanager
 def expecting_alert(office: Office) -> Iterator[None]:
-    """Take a share's directory away during the block, and then until the webhook has received an alert about that."""
+    """Take a share's directory away during the block, and then until the webhook has received an alert about that.
+
+    After a short event, it first lets the previous alert end, which the new fault would only prolong.
+    """
     directory = f"{office.storage.mount_point}/{WATCHED_SHARE}"
+    time.sleep(max(0, office.watched_share_restored_at + ALERT_END_SECONDS - time.time()))
     broken_at = time.time()
 
     def has_arrived() -> bool:
@@ -199,6 +204,7 @@ def expecting_alert(office: Office) -> Iterator[None]:
         machine = office.file_server().machine
         office.lab.exec(machine, "mv", "-T", f"{directory}.away", directory)
         office.lab.exec(machine, "sync", "--file-system", directory)  # The next event may be a power cut.
+        office.watched_share_restored_at = time.time()
 
 
 def require_none(names: list[str], description: str) -> None:

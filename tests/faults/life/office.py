@@ -77,6 +77,7 @@ class Office:
         self.folder = lab.paths.root / "office"
         self.documents = Documents(self.folder, storage.addresses)
         self.notifications = self.folder / "notifications.jsonl"
+        self.watched_share_restored_at = 0.0
         self.repository = self.folder / "vault" / BACKUP_JOB
         self.first_workstation = Workstation(lab, self.folder / "first")
         self.second_workstation = Workstation(lab, self.folder / "second")
